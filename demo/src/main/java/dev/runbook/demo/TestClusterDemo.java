@@ -139,7 +139,7 @@ public final class TestClusterDemo implements ContainerDemo {
                                     scratch,
                                     true)),
                     connections,
-                    new ApplyWorkflow.ApplySettings(true, true, true));
+                    new ApplyWorkflow.ApplySettings(true, false, true));
             if (restore != ExitCode.DONE) {
                 return restore;
             }

@@ -24,6 +24,7 @@ import dev.runbook.engine.controller.RunIdentityGenerator;
 import dev.runbook.engine.controller.RunStore;
 import dev.runbook.engine.controller.SimulatedNodeFactory;
 import dev.runbook.engine.controller.UsageException;
+import dev.runbook.engine.controller.reports.PlanConsequences;
 import dev.runbook.engine.controller.reports.RunProgressFormatter;
 import dev.runbook.engine.controller.reports.RunTimingReport;
 import dev.runbook.engine.controller.reports.html.PlanReportPage;
@@ -148,7 +149,8 @@ public final class ApplyWorkflow {
         public boolean applyUnconfirmed(PlanResult.PreparedPlan planned) throws UsageException, IOException {
             lastExitCode = printer.handlePlanResult(planned, _ -> {
                 if (settings.details() || terminal.isJsonEnabled()) {
-                    terminal.printPlan(planned.plan(), () -> {}, true);
+                    new PlanPrinter(terminal, true)
+                            .print(planned.plan(), new DowntimeEstimate(Optional.empty()), List::of);
                 } else {
                     planned.plan().steps().stream()
                             .flatMap(step -> step.hosts().values().stream())
@@ -229,15 +231,9 @@ public final class ApplyWorkflow {
         var impact = new RestoreImpactPreview(ready, settings.yes());
         if (settings.showPlan()) {
             impact.startComparison(terminal, reporting.isHtmlReportEnabled());
-            terminal.printPlan(
-                    ready.plan(),
-                    () -> {
-                        PlanCommand.printDowntime(terminal, outage);
-                        impact.show(terminal, settings.details());
-                        terminal.printLines(
-                                FinallySectionRunner.describe(ready.call().supplementaryPlanDataOrEmpty()));
-                    },
-                    settings.details());
+            new PlanPrinter(terminal, settings.details())
+                    .print(ready.plan(), outage, () -> impact.awaitLines(terminal, settings.details()));
+            terminal.printLines(FinallySectionRunner.describe(ready.call().supplementaryPlanDataOrEmpty()));
         }
         reporting.setExtraDetailsForPlanPage(new PlanReportPage.PlanPageContext(
                 ready.call(), outage.forecast(), impact.detailLines(), Optional.empty()));
@@ -246,7 +242,7 @@ public final class ApplyWorkflow {
         }
         var code = execute(engine, ready, outage, settings, false);
         if (code == ExitCode.DONE) {
-            impact.printFollowUpTasks(terminal);
+            impact.printFollowUpTasks(terminal, settings.details());
         }
         return code;
     }
@@ -296,8 +292,13 @@ public final class ApplyWorkflow {
                 terminal, clock, settings.yes(), plan.steps().size(), outage.forecast())) {
             if (settings.details()) {
                 view.setVerbosity(RunProgressFormatter.Verbosity.DETAILED);
-            } else if (isPreparation || plan.isObservationOnly()) {
+            } else if (isPreparation
+                    || plan.isObservationOnly()
+                    || PlanConsequences.of(plan).onlyCopiesData()) {
                 view.setVerbosity(RunProgressFormatter.Verbosity.QUIET);
+            }
+            if (!settings.details() && !terminal.isJsonEnabled()) {
+                view.shortenResult();
             }
             var result = engine.apply(ready, view);
             var events = view.events();

@@ -35,9 +35,7 @@ import dev.runbook.engine.language.catalog.Catalog;
 import dev.runbook.engine.runtime.planfile.SavedPlan;
 import dev.runbook.engine.runtime.planfile.SavedPlanFile;
 import dev.runbook.etcd.backup.catalog.BackupDownloadCache;
-import dev.runbook.etcd.cluster.downtime.ApiDowntimeFormatter;
 import dev.runbook.etcd.cluster.downtime.DowntimeEstimate;
-import dev.runbook.etcd.cluster.downtime.OutageJsonOutput;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -142,13 +140,8 @@ public final class PlanCommand implements Callable<Integer> {
             var impact = new RestoreImpactPreview(ready, false);
             impact.startComparison(terminal, file != null || reporting.isHtmlReportEnabled());
             var outage = DowntimeEstimate.of(ready.plan(), store);
-            terminal.printPlan(
-                    ready.plan(),
-                    () -> {
-                        printDowntime(terminal, outage);
-                        impact.show(terminal, details.isDetailed());
-                    },
-                    details.isDetailed());
+            new PlanPrinter(terminal, details.isDetailed())
+                    .print(ready.plan(), outage, () -> impact.awaitLines(terminal, details.isDetailed()));
             terminal.printLines(FinallySectionRunner.describe(ready.call().supplementaryPlanDataOrEmpty()));
             terminal.println(view.describeUnchangedHosts());
             var context = new PlanReportPage.PlanPageContext(
@@ -172,14 +165,6 @@ public final class PlanCommand implements Callable<Integer> {
             }
             boolean pending = detailedExitCode && ready.plan().hasChanges();
             return pending ? ExitCode.CHANGES : ExitCode.DONE;
-        });
-    }
-
-    /** Prints the downtime estimate below the plan. */
-    static void printDowntime(Terminal terminal, DowntimeEstimate outage) {
-        outage.forecast().ifPresent(predicted -> {
-            terminal.emitJson(OutageJsonOutput.of(predicted));
-            terminal.printText(ApiDowntimeFormatter.format(predicted));
         });
     }
 
@@ -267,13 +252,7 @@ public final class PlanCommand implements Callable<Integer> {
                 return ExitCode.DONE.number();
             }
             terminal.printProblems(saved.plan().warnings());
-            terminal.printPlan(
-                    saved.plan(),
-                    () -> {
-                        printDowntime(terminal, outage);
-                        terminal.printLines(saved.impact());
-                    },
-                    details.isDetailed());
+            new PlanPrinter(terminal, details.isDetailed()).print(saved.plan(), outage, saved::impact);
             terminal.printLines(FinallySectionRunner.describe(saved.call().supplementaryPlanDataOrEmpty()));
             terminal.println("Created at " + saved.plan().run().planned() + " from "
                     + saved.call().runbookFile() + ".");

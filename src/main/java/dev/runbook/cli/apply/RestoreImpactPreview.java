@@ -60,8 +60,14 @@ final class RestoreImpactPreview {
     /**
      * Prints the remaining post-restore tasks, if the snapshot was compared with the live cluster before the restore.
      */
-    void printFollowUpTasks(Terminal terminal) {
-        terminal.printText(SnapshotDiffPrinter.renderSideEffects(consequences));
+    void printFollowUpTasks(Terminal terminal, boolean details) {
+        if (details) {
+            terminal.printText(SnapshotDiffPrinter.renderSideEffects(consequences));
+        } else if (!terminal.isJsonEnabled()) {
+            terminal.printWrapped(SnapshotDiffPrinter.summarizeSideEffects(consequences).stream()
+                    .map(task -> "  next: " + task)
+                    .toList());
+        }
     }
 
     /**
@@ -77,12 +83,15 @@ final class RestoreImpactPreview {
         }
     }
 
-    /** Waits until the snapshot has been compared with the live cluster, and prints the result. */
-    void show(Terminal terminal, boolean details) {
+    /** Waits until the snapshot has been compared with the live cluster, and returns the text to print. */
+    List<String> awaitLines(Terminal terminal, boolean details) {
         try (var _ = ProgressTicker.startForSnapshotComparison(terminal, readProgress)) {
             lines = pendingComparison.get();
         }
-        terminal.printText(details ? lines : overview.orElse(lines));
+        if (terminal.isJsonEnabled()) {
+            return List.of();
+        }
+        return details ? lines : overview.orElse(lines);
     }
 
     /** Returns the full description of the restore's impact, for HTML reports and saved plans. */
@@ -138,6 +147,13 @@ final class RestoreImpactPreview {
                             ready.fleet(),
                             ClusterFacts.from(ready.plan().facts()).of(host),
                             view));
+                    overview = Optional.of(Stream.of(
+                                    lines,
+                                    sideEffectsOnly ? NOT_COUNTED : SnapshotDiffPrinter.renderOverview(counts),
+                                    others,
+                                    SnapshotDiffPrinter.summarizeSideEffects(consequences))
+                            .flatMap(List::stream)
+                            .toList());
                     if (ClusterFacts.from(ready.plan().facts())
                             .of(host)
                             .findMemberStatusIfLeaderKnown()
@@ -146,13 +162,6 @@ final class RestoreImpactPreview {
                                 "The cluster still accepts writes. The restore also discards every write after revision "
                                         + revision + ".");
                     }
-                    overview = Optional.of(Stream.of(
-                                    lines,
-                                    sideEffectsOnly ? NOT_COUNTED : SnapshotDiffPrinter.renderOverview(counts),
-                                    others,
-                                    SnapshotDiffPrinter.summarizeSideEffects(consequences))
-                            .flatMap(List::stream)
-                            .toList());
                     lines.addAll(sideEffectsOnly ? NOT_COUNTED : SnapshotDiffPrinter.renderLines(counts));
                     lines.addAll(others);
                     lines.addAll(SnapshotDiffPrinter.renderSideEffects(consequences));
@@ -170,7 +179,9 @@ final class RestoreImpactPreview {
                 }
                 case SnapshotClusterComparator.ComparisonResult.ClusterUnreachableResult none ->
                     lines.add("No etcd member is reachable, so the effect of a restore on current objects is unknown.");
-                case SnapshotClusterComparator.ComparisonResult.ConnectionLostResult(var host, var reason) ->
+                case SnapshotClusterComparator.ComparisonResult.ConnectionLostResult _ when ready.fleet().isSimulated() ->
+lines.add("The effect of a restore on current objects is unknown on simulated hosts.");
+case SnapshotClusterComparator.ComparisonResult.ConnectionLostResult(var host, var reason) ->
                     lines.add("The effect of a restore on current objects is unknown because the connection to " + host
                             + " was lost: " + reason);
             }

@@ -34,11 +34,13 @@ import dev.runbook.etcd.cluster.downtime.ApiDowntimeCalculator;
 import dev.runbook.etcd.cluster.downtime.ApiDowntimeFormatter;
 import dev.runbook.etcd.cluster.downtime.EstimatedApiDowntime;
 import dev.runbook.etcd.cluster.downtime.OutageJsonOutput;
+import dev.runbook.etcd.operations.EtcdRunSummary;
 import dev.runbook.etcd.operations.VerificationSummary;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -53,6 +55,7 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
     private final VerificationSummary verification = new VerificationSummary();
     private final ApiDowntimeCalculator outage = new ApiDowntimeCalculator();
     private Optional<EstimatedApiDowntime> predicted;
+    private boolean isResultBrief;
 
     private final List<RunEvent> events = Collections.synchronizedList(new ArrayList<>());
 
@@ -75,6 +78,11 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
         this.assumeYes = assumeYes;
         this.predicted = predicted;
         this.progress = new RunProgressFormatter(terminal.style(), steps);
+    }
+
+    /** Omits IDs, hashes and the phases of the downtime from the result of a successful run. */
+    void shortenResult() {
+        isResultBrief = true;
     }
 
     void setVerbosity(RunProgressFormatter.Verbosity verbosity) {
@@ -172,7 +180,7 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
                     || event instanceof RunEvent.StagePlanned
                     || event instanceof RunEvent.StepIntended) {
                 verification.processEvent(event);
-                progress.render(event);
+                progress.skip(event);
             }
         }
     }
@@ -258,7 +266,11 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
         if (outcome instanceof RunOutcome.SuccessOutcome) {
             showVerificationAndDowntime();
         }
-        showRecap(outcome);
+        if (!(isResultBrief
+                && outcome instanceof RunOutcome.SuccessOutcome
+                && EtcdRunSummary.hasOnlyEtcdSteps(next.plan()))) {
+            showRecap(outcome);
+        }
         var code = showOutcome(next, outcome, lockedHosts);
         var label = "  next: ";
         for (var step : next.suggestCommandsFor(outcome)) {
@@ -310,6 +322,12 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
     }
 
     private void showVerificationAndDowntime() {
+        if (isResultBrief) {
+            terminal.printWrapped(verification.renderBriefly());
+            outage.downtimeDuration()
+                    .ifPresent(length -> terminal.printLines(ApiDowntimeFormatter.format(length, Map.of(), predicted)));
+            return;
+        }
         terminal.printLines(verification.render());
         outage.downtimeDuration()
                 .ifPresent(length -> terminal.printLines(
@@ -336,6 +354,9 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
             }
             case RunOutcome.SuccessOutcome _ -> {
                 terminal.println(style.green("Done.") + " Run " + run + " succeeded.");
+                terminal.printWrapped(EtcdRunSummary.describe(next).stream()
+                        .map(line -> "  " + line)
+                        .toList());
                 verification.activeAlarmHint().ifPresent(advice -> terminal.println("  next: " + advice));
                 yield ExitCode.DONE;
             }

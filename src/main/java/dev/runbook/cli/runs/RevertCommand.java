@@ -47,6 +47,11 @@ public final class RevertCommand extends AbstractRunRecoveryCommand {
     @Nullable
     String limit;
 
+    @Option(
+            names = {"-v", "--details"},
+            description = "Show every step and action of the plan, and every check of the result.")
+    boolean details;
+
     @Override
     RecoveryRequest.Purpose purpose() {
         return RecoveryRequest.Purpose.REVERT;
@@ -54,7 +59,8 @@ public final class RevertCommand extends AbstractRunRecoveryCommand {
 
     @Override
     ExitCode finishRun(RunRecoveryWorkflow session, PreviousRun run) throws UsageException, IOException {
-        return new RevertWorkflow(session, values, Optional.ofNullable(unreachable), Optional.ofNullable(limit))
+        return new RevertWorkflow(
+                        session, values, Optional.ofNullable(unreachable), Optional.ofNullable(limit), details)
                 .revert(run);
     }
 }

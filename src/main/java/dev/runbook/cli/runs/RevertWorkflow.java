@@ -29,9 +29,14 @@ import java.util.stream.Stream;
  * @param values additional inputs for the new run, which override the recorded inputs
  * @param unreachable a pattern that matches the hosts that are down
  * @param limit a pattern that matches the hosts to revert
+ * @param details whether to show every action of the plans
  */
 record RevertWorkflow(
-        RunRecoveryWorkflow session, List<String> values, Optional<String> unreachable, Optional<String> limit) {
+        RunRecoveryWorkflow session,
+        List<String> values,
+        Optional<String> unreachable,
+        Optional<String> limit,
+        boolean details) {
     ExitCode revert(PreviousRun earlier) throws UsageException, IOException {
         if (RunIdentityGenerator.isSimulatedRunId(earlier.runId())) {
             session.connections().simulate(true);
@@ -182,6 +187,6 @@ record RevertWorkflow(
     }
 
     private ApplyWorkflow.ApplySettings createSettings() {
-        return new ApplyWorkflow.ApplySettings(session.assumeYes(), false, true);
+        return new ApplyWorkflow.ApplySettings(session.assumeYes(), false, true, details, false);
     }
 }

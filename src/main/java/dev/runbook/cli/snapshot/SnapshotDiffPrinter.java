@@ -220,10 +220,7 @@ public final class SnapshotDiffPrinter implements Consumer<KeyChange> {
             lines.add("Follow-up tasks after restoring this snapshot:");
         }
         consequences.forEach((consequence, names) -> {
-            var listedNames = String.join(", ", names.subList(0, Math.min(MAX_NAMES_PER_LINE, names.size())));
-            int more = names.size() - MAX_NAMES_PER_LINE;
-            lines.add("  " + consequence.affectedObjects() + ": " + listedNames
-                    + (more > 0 ? " and " + more + " more" : ""));
+            lines.add("  " + consequence.affectedObjects() + ": " + listNames(names));
             lines.add("    " + consequence.description());
             lines.add("    next: " + consequence.advice());
         });
@@ -236,8 +233,14 @@ public final class SnapshotDiffPrinter implements Consumer<KeyChange> {
      */
     public static List<String> summarizeSideEffects(Map<RestoreSideEffect, List<String>> consequences) {
         return consequences.entrySet().stream()
-                .map(each -> "  " + each.getKey().affectedObjects() + " ("
-                        + each.getValue().size() + "): " + each.getKey().advice())
+                .map(each -> each.getKey().affectedObjects() + " (" + listNames(each.getValue()) + "): "
+                        + each.getKey().advice())
                 .toList();
+    }
+
+    private static String listNames(List<String> names) {
+        int more = names.size() - MAX_NAMES_PER_LINE;
+        return String.join(", ", names.subList(0, Math.min(MAX_NAMES_PER_LINE, names.size())))
+                + (more > 0 ? " and " + more + " more" : "");
     }
 }

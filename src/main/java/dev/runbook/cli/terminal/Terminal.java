@@ -10,10 +10,7 @@ import dev.runbook.engine.controller.reports.json.JsonOutputRecord;
 import dev.runbook.engine.controller.reports.live.TerminalStatusLine;
 import dev.runbook.engine.formats.text.OutputStyle;
 import dev.runbook.engine.formats.text.ProblemFormatter;
-import dev.runbook.engine.runtime.plan.Plan;
 import dev.runbook.engine.runtime.text.ControlCharacterEscaper;
-import dev.runbook.engine.runtime.text.PlanFormatter;
-import dev.runbook.engine.runtime.text.PlanSummaryFormatter;
 import java.io.Console;
 import java.io.IOError;
 import java.io.PrintStream;
@@ -191,24 +188,16 @@ public final class Terminal {
         }
     }
 
-    /**
-     * Prints a plan as text or as JSON. {@code effect} prints the plan's impact above the steps, and {@code details}
-     * shows every action with its flags.
-     */
-    public void printPlan(Plan plan, Runnable effect, boolean details) {
-        emitJson(JsonOutputMapper.of(plan));
-        if (!json) {
-            println(new PlanFormatter(style).renderTitle(plan));
+    /** Prints sentences like {@link #printLines}. On a terminal, long lines are broken between words. */
+    public void printWrapped(List<String> lines) {
+        if (screen.isEmpty()) {
+            printLines(lines);
+            return;
         }
-        effect.run();
-        if (!json) {
-            printLines(PlanFormatter.describeControllerLoss(plan));
-            printLines(
-                    details
-                            ? new PlanFormatter(style).renderSteps(plan)
-                            : new PlanSummaryFormatter(style).renderSteps(plan));
-            println("");
-        }
+        int columns = screen.get().columns();
+        printLines(lines.stream()
+                .flatMap(line -> LineWrapper.wrap(line, columns).stream())
+                .toList());
     }
 
     /** Prints a document to standard output, in both text mode and JSON mode. */

@@ -55,11 +55,20 @@ final class TerminalScreen {
         drawn = List.of();
     }
 
-    /** Sets the function that supplies the progress rows, and draws them. The function receives the row limit. */
-    synchronized void showProgressRows(IntFunction<List<TerminalStatusLine>> next) {
+    synchronized int columns() {
+        initialize();
+        return size.columns();
+    }
+
+    private void initialize() {
         var first = initializer;
         initializer = _ -> {};
         first.accept(this);
+    }
+
+    /** Sets the function that supplies the progress rows, and draws them. The function receives the row limit. */
+    synchronized void showProgressRows(IntFunction<List<TerminalStatusLine>> next) {
+        initialize();
         block = next;
         redraw();
     }

@@ -74,6 +74,27 @@ class ApplyOutputTest {
     }
 
     @Test
+    void numbersStepsWithoutGapsAndNamesHostsOnlyIfTheyDiffer() throws Exception {
+        var output = apply("""
+                hosts: web1,web2
+                steps:
+                  - {when: "false", debug: {msg: never}}
+                  - {when: "false", debug: {msg: never}}
+                  - {name: Configure, copy: {dest: "DIR/{{ inventory_hostname }}.conf", content: "port 80"}}
+                  - {name: Check, command: {argv: [test, "{{ inventory_hostname }}", "=", web1], read_only: true}}
+                """, CONFIRMED, ExitCode.ROLLED_BACK);
+
+        assertThat(output)
+                .containsSubsequence(
+                        " 1-2. (nothing to do)\n 3. Configure\n",
+                        "+ port 80",
+                        " 4. Check\n",
+                        "[ 1-2/4] (nothing to do)\n[ 3/4] Configure\n[ 4/4] Check\n",
+                        "failed on web2, step 4 (Check)")
+                .containsPattern("web2 +failed");
+    }
+
+    @Test
     void isBriefWhenNothingWouldChange() throws Exception {
         configure("web1", "web2", "web3", "web4");
 

@@ -9,6 +9,7 @@ import dev.runbook.engine.controller.Engine;
 import dev.runbook.engine.controller.PlanListener;
 import dev.runbook.engine.controller.PlanResult;
 import dev.runbook.engine.controller.RunStore;
+import dev.runbook.engine.controller.reports.ReportExtension;
 import dev.runbook.engine.formats.text.OutputStyle;
 import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.language.inventory.source.InvocationEnvironment;
@@ -116,7 +117,8 @@ class PlanScaleTest {
         assertThat(problems).noneMatch(Problem::isError);
         try (var prepared = (PlanResult.PreparedPlan) result) {
             assertThat(prepared.plan().hosts()).hasSize(hosts);
-            assertThat(new PlanSummaryFormatter(OutputStyle.PLAIN).renderSteps(prepared.plan()))
+            assertThat(new PlanSummaryFormatter(OutputStyle.PLAIN, ReportExtension.listInstalledCondensers())
+                            .renderSteps(prepared.plan()))
                     .hasSizeGreaterThan(tasks);
         }
     }

@@ -2,6 +2,9 @@ package dev.runbook.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.testing.CliResult;
+import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlane;
 import dev.runbook.fleet.Poller;
 import java.time.Duration;
@@ -17,8 +20,8 @@ public record ExpectedRestoreState(Map<String, String> memberIds, String cluster
             "(?m)^ +(\\S+): the member at \\S+ has ID ([0-9a-f]+) in cluster ([0-9a-f]+), revision >= (\\d+)");
 
     /**
-     * Parses the member IDs, cluster ID and revision that {@code runbook apply} prints after verifying them against the
-     * plan.
+     * Parses the member IDs, cluster ID and revision that {@code runbook apply -v} prints after verifying them against
+     * the plan.
      */
     public static ExpectedRestoreState parse(String stdout) {
         Map<String, String> members = new HashMap<>();
@@ -35,6 +38,12 @@ public record ExpectedRestoreState(Map<String, String> memberIds, String cluster
                 members,
                 clusters.iterator().next(),
                 Long.parseLong(revisions.iterator().next()));
+    }
+
+    /** Reads the prediction of a finished run whose own output was brief. */
+    public static ExpectedRestoreState read(CliRunner program, CliResult run) {
+        return parse(
+                program.run("runs", "watch", run.runId()).expect(ExitCode.DONE).stdout());
     }
 
     public void assertMatches(ControlPlane controlPlane) {

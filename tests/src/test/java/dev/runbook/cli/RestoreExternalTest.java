@@ -87,20 +87,26 @@ class RestoreExternalTest {
         var program = new CliRunner(directory.resolve("state"));
         members.awaitHealthy();
         var before = members.writeUniqueObject("before");
-        var snapshot = members.backUp(program, directory.resolve("backup.db"), login);
+        var snapshot = directory.resolve("backup.db");
+        var saved = program.run(members.applyArguments(CliRunner.shippedRunbook("backup.yml"), login, "to=" + snapshot))
+                .expect(ExitCode.DONE);
+        assertThat(saved.listSteadyLines())
+                .hasSizeLessThanOrEqualTo(10)
+                .anyMatch(line -> line.matches("  Saved .*backup.db: .*B, revision \\d+\\."));
         var after = members.writeUniqueObject("after");
 
         var writer = members.fleet().nodes().getFirst();
         writer.exec("(" + START_WRITER + ")").requireSuccess("start the writer");
 
         long startTime = Instant.now().getEpochSecond();
-        var restored = program.run(members.applyArguments(
-                        CliRunner.shippedRunbook("restore.yml"), login, "snapshot=" + snapshot, "--timings"))
+        var restored = program.run(
+                        members.applyArguments(CliRunner.shippedRunbook("restore.yml"), login, "snapshot=" + snapshot))
                 .expect(ExitCode.DONE);
 
         assertThat(members.objectPresence(before)).isEqualTo(members.sameForAllNodes(true));
         assertThat(members.objectPresence(after)).isEqualTo(members.sameForAllNodes(false));
-        ExpectedRestoreState.parse(restored.stdout()).assertMatches(members);
+        assertThat(restored.listSteadyLines()).hasSizeLessThanOrEqualTo(60);
+        ExpectedRestoreState.read(program, restored).assertMatches(members);
         // The leader must not transfer leadership to a member that is also stopping, because it would wait up to 7 s.
         assertThat(members.mapNodes(node -> node.exec("journalctl -u etcd -o cat --no-pager --since @" + startTime)
                         .requireSuccess("log of " + node.name())))
@@ -116,6 +122,7 @@ class RestoreExternalTest {
                         "revert",
                         restored.runId(),
                         "-y",
+                        "-v",
                         "--known-hosts",
                         members.fleet().directory().resolve("known_hosts").toString())
                 .expect(ExitCode.DONE);

@@ -50,13 +50,14 @@ class RestoreStackedTest {
             var exits = MemberExitRecorder.startRecording(cluster);
 
             var restored = program.run(cluster.applyArguments(
-                    CliRunner.shippedRunbook("restore.yml"), LoginAccount.SRE, "snapshot=" + snapshot, "--timings"));
+                    CliRunner.shippedRunbook("restore.yml"), LoginAccount.SRE, "snapshot=" + snapshot));
 
             var exitStatuses = exits.stopRecording();
             assertThat(restored.expect(ExitCode.DONE).stdout())
                     .contains("cp1, cp2, cp3: https://<address>:6443/readyz returns HTTP 200");
-            System.out.println(restored.stdout().substring(restored.stdout().indexOf("     wall")));
-            ExpectedRestoreState.parse(restored.stdout()).assertMatches(cluster);
+            System.out.println(restored.stdout());
+            assertThat(restored.listSteadyLines()).hasSizeLessThanOrEqualTo(60);
+            ExpectedRestoreState.read(program, restored).assertMatches(cluster);
             assertThat(exitStatuses.values())
                     .allSatisfy(status -> assertThat(status).hasSize(1).doesNotContain(MemberExitRecorder.KILLED));
             namespace.watcher().awaitContent(WatchedNamespace.AT_BACKUP, WatchedNamespace.WATCH_LIMIT);

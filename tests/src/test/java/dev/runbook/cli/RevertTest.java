@@ -73,7 +73,7 @@ class RevertTest {
     }
 
     private CliResult revert(String run, String... values) {
-        var arguments = new ArrayList<>(List.of("revert", run, "-y"));
+        var arguments = new ArrayList<>(List.of("revert", run, "-y", "-v"));
         List.of(values).forEach(value -> arguments.addAll(List.of("-e", value)));
         return program.run(arguments);
     }

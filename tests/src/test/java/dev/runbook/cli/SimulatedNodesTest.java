@@ -2,6 +2,7 @@ package dev.runbook.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.CliResult;
 import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlanes;
@@ -50,7 +51,7 @@ class SimulatedNodesTest {
         var planned = restore("plan", "restore.yml", STACKED, "--simulate");
         assertThat(planned.exitCode()).as(planned.stderr()).isZero();
         assertThat(planned.stderr()).contains("SIMULATED: cp1, cp2, cp3");
-        var applied = restore("apply", "restore.yml", STACKED, "--simulate", "-y");
+        var applied = restore("apply", "restore.yml", STACKED, "--simulate", "-y", "-v");
         assertThat(applied.exitCode()).as(applied.stderr()).isZero();
         assertThat(applied.stdout())
                 .contains(
@@ -61,9 +62,32 @@ class SimulatedNodesTest {
                         "\nAPI downtime: ",
                         "when the last API server accepted an authenticated request");
         assertThat(restore("plan", "restore.yml", STACKED, "--simulate").stdout())
-                .containsPattern("Estimated API downtime: \\d+ s .* based on run .*-sim on these hosts");
+                .containsPattern("Estimated API downtime: \\d+ s, based on run .*-sim on these hosts");
         assertThat(applied.stderr()).contains("SIMULATED: no real hosts were contacted.");
         assertThat(program.run("runs").stdout()).contains("-sim");
+    }
+
+    @Test
+    void printsRestoreOnOneScreenWithoutGapsOrWorkingPaths() {
+        var applied =
+                restore("apply", "restore.yml", STACKED, "--simulate", "-y").expect(ExitCode.DONE);
+
+        assertThat(applied.listSteadyLines()).hasSizeLessThanOrEqualTo(60);
+        assertThat(applied.stdout())
+                .containsSubsequence(
+                        "\nData loss: ",
+                        "\nDowntime: ",
+                        "\nSteps:",
+                        "member list: cp1=https://",
+                        "\nWay back: ",
+                        "\nDone.",
+                        "`runbook revert " + applied.runId())
+                .doesNotContain("runbook-<run-id>", "runbook-" + applied.runId(), "has ID ");
+        for (int step = 1; step <= 15; step++) {
+            assertThat(applied.stdout())
+                    .containsOnlyOnce("\n%2d. ".formatted(step))
+                    .containsOnlyOnce("[%2d/15] ".formatted(step));
+        }
     }
 
     @Test
@@ -76,7 +100,7 @@ class SimulatedNodesTest {
         assertThat(program.run("snapshot", "status", compressed.toString()).stdout())
                 .isEqualTo(status);
         snapshot = compressed;
-        var applied = restore("apply", "restore.yml", STACKED, "--simulate", "-y");
+        var applied = restore("apply", "restore.yml", STACKED, "--simulate", "-y", "-v");
         assertThat(applied.exitCode()).as(applied.stderr()).isZero();
         assertThat(applied.stdout()).contains("upload snapshot.db to", "-sim succeeded");
     }
@@ -150,7 +174,7 @@ class SimulatedNodesTest {
                   hosts:
                     k1: {ansible_host: 192.0.2.14}
             """);
-        var applied = restore("apply", "restore.yml", inventory.toString(), "--simulate", "-y");
+        var applied = restore("apply", "restore.yml", inventory.toString(), "--simulate", "-y", "-v");
         assertThat(applied.exitCode()).as(applied.stderr()).isZero();
         assertThat(applied.stdout()).contains("etcd.service", "k1: https://192.0.2.14:6443/readyz returns HTTP 200");
     }

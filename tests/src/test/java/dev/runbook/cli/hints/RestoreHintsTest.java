@@ -222,7 +222,7 @@ class RestoreHintsTest extends ClusterHintsTestBase {
         var failed = shell.run(APPLY_TEST + " -e snapshot=backup.db", ExitCode.STUCK);
         assertThat(cluster.getValue("later")).isEmpty();
         runOn("etcd1", "touch /root/repaired");
-        shell.follow(failed, "runbook revert");
+        shell.follow(failed, "runbook revert " + failed.runId());
         assertThat(cluster.getValue("later")).contains("yes");
     }
 

@@ -81,7 +81,7 @@ public final class QuorumLoss {
         assertThat(inDatabase).contains(committed);
 
         var arguments = new ArrayList<>(List.of(
-                "apply", CliRunner.shippedRunbook("restore-lost-quorum.yml").toString(), "-y"));
+                "apply", CliRunner.shippedRunbook("restore-lost-quorum.yml").toString(), "-y", "-v"));
         arguments.addAll(members.connectionArguments(LoginAccount.ROOT));
         var restored = program.run(arguments).expect(ExitCode.DONE);
         System.out.println(restored.stdout());

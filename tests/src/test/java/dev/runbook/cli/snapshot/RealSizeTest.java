@@ -61,7 +61,8 @@ class RealSizeTest {
                                             CliRunner.shippedRunbook("drill.yml"),
                                             LoginAccount.ROOT,
                                             "snapshot=" + store,
-                                            "--no-download"),
+                                            "--no-download",
+                                            "-v"),
                                     ExitCode.BAD_INPUT)
                             .stderr())
                     .contains("[not-downloaded]");
@@ -127,7 +128,8 @@ class RealSizeTest {
                                 LoginAccount.ROOT,
                                 "snapshot=" + snapshot,
                                 "-e",
-                                "allow=snapshot-member-mismatch"),
+                                "allow=snapshot-member-mismatch",
+                                "-v"),
                         ExitCode.DONE)
                 .stdout();
         assertThat(restored).contains("revision " + status[1] + ", newest object created at 2026-01-01T00:00:09Z");

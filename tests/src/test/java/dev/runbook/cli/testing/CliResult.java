@@ -4,11 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.terminal.ExitCode;
 import java.time.Duration;
+import java.util.List;
 import java.util.regex.Pattern;
 
 /** The exit code and the output of a CLI invocation. */
 public record CliResult(int exitCode, String stdout, String stderr, Duration elapsed) {
     static final Pattern RUN = Pattern.compile("\\b\\d{8}-\\d{6}-[0-9a-f]{4}\\b");
+
+    /** Matches the periodic reports about a wait, whose number depends on the speed of the machine. */
+    private static final Pattern PERIODIC_REPORT = Pattern.compile("^ {8}(.*, \\d+ (s|min)\\b|API downtime: )");
+
+    /** Returns the lines of standard output that do not depend on how long the command took. */
+    public List<String> listSteadyLines() {
+        return stdout.lines().filter(PERIODIC_REPORT.asPredicate().negate()).toList();
+    }
 
     /** Asserts the exit code. The failure message includes the complete output. */
     public CliResult expect(ExitCode expected) {

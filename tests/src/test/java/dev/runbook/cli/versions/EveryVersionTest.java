@@ -99,7 +99,7 @@ class EveryVersionTest {
                     .expect(ExitCode.DONE);
             assertThat(members.objectPresence(before)).isEqualTo(members.sameForAllNodes(true));
             assertThat(members.objectPresence(after)).isEqualTo(members.sameForAllNodes(false));
-            ExpectedRestoreState.parse(restored.stdout()).assertMatches(members);
+            ExpectedRestoreState.read(program, restored).assertMatches(members);
 
             assertSalvageRestoresWrites(kind, members, program);
         }

@@ -65,7 +65,8 @@ class KubernetesVersionsTest {
                     .run(cluster.applyArguments(
                             CliRunner.shippedRunbook("restore.yml"),
                             LoginAccount.OPS,
-                            "snapshot=" + harness.snapshot()))
+                            "snapshot=" + harness.snapshot(),
+                            "-v"))
                     .expect(ExitCode.DONE);
             ExpectedRestoreState.parse(restored.stdout()).assertMatches(cluster);
             harness.assertRestored();

@@ -53,7 +53,7 @@ class TopologyExternalTest {
                     .expect(ExitCode.DONE);
             assertThat(members.objectPresence(before)).isEqualTo(members.sameForAllNodes(true));
             assertThat(members.objectPresence(after)).isEqualTo(members.sameForAllNodes(false));
-            ExpectedRestoreState.parse(restored.stdout()).assertMatches(members);
+            ExpectedRestoreState.read(program, restored).assertMatches(members);
             assertThat(listOwners(members)).isEqualTo(owners);
 
             program.run(members.argumentsForRun("revert", restored.runId())).expect(ExitCode.DONE);

@@ -4,6 +4,8 @@ import dev.runbook.api.action.Action;
 import dev.runbook.api.action.Probe;
 import dev.runbook.engine.language.catalog.Catalog;
 import dev.runbook.engine.runtime.journal.RunEvent;
+import dev.runbook.engine.runtime.plan.Plan;
+import dev.runbook.engine.runtime.text.StepCondenser;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,6 +37,23 @@ public interface ReportExtension {
     /** Returns the extensions of the installed plugins. */
     static Stream<ReportExtension> streamInstalled() {
         return Catalog.installed().extensions(ReportExtension.class).stream();
+    }
+
+    /** Returns the step condensers of the installed plugins. */
+    static List<StepCondenser> listInstalledCondensers() {
+        return streamInstalled()
+                .flatMap(extension -> extension.createStepCondenser().stream())
+                .toList();
+    }
+
+    /** Returns the condenser that shortens the plugin's own steps in a plan without {@code -v}. */
+    default Optional<StepCondenser> createStepCondenser() {
+        return Optional.empty();
+    }
+
+    /** Returns what a plan means for the plugin's services. */
+    default PlanConsequences assessPlan(Plan plan) {
+        return PlanConsequences.UNKNOWN;
     }
 
     /** Returns a new tracker for one run. Reports show the downtime of only one service: the first with a tracker. */

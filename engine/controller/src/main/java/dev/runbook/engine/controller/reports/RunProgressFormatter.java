@@ -9,6 +9,7 @@ import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunPlan;
 import dev.runbook.engine.runtime.journal.StepVerdict;
 import dev.runbook.engine.runtime.text.PlanFormatter;
+import dev.runbook.engine.runtime.text.StepCondenser;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -20,7 +21,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Renders the progress of a run, with one line for each step and one line for each host that finishes the step. */
+/** Renders the progress of a run, with one line for each step. Hosts get their own lines unless all simply succeed. */
 public final class RunProgressFormatter {
     private final OutputStyle style;
     private int steps;
@@ -38,6 +39,16 @@ public final class RunProgressFormatter {
 
     private boolean hasShownCause;
 
+    private final List<StepCondenser> condensers = ReportExtension.listInstalledCondensers();
+
+    /** The latest consecutive steps that had nothing to do. They share one line, which keeps the numbers free of gaps. */
+    private final List<Integer> idleSteps = new ArrayList<>();
+
+    /** The lines of the hosts that have succeeded in the current step, until another host has a different result. */
+    private final List<String> withheldSuccesses = new ArrayList<>();
+
+    private boolean hostsDiffer;
+
     private record HostProgress(int finished, int total, Duration elapsed) {}
 
     public RunProgressFormatter(OutputStyle style, int steps) {
@@ -49,9 +60,9 @@ public final class RunProgressFormatter {
     public enum Verbosity {
         /** Only messages and failures, each below the heading of its step. */
         QUIET,
-        /** Every step that has something to do. */
+        /** Every step, with one line for consecutive tasks that have nothing to do. */
         NORMAL,
-        /** Every step, and the output of successful commands. */
+        /** Every step and host, and the output of successful commands. */
         DETAILED
     }
 
@@ -64,7 +75,18 @@ public final class RunProgressFormatter {
         var lines = renderEvent(event);
         if (event instanceof RunEvent.StepIntended intended) {
             withheldHeading = isShown(intended) ? List.of() : lines;
-            return withheldHeading.isEmpty() ? lines : List.of();
+            if (!withheldHeading.isEmpty()) {
+                if (verbosity == Verbosity.NORMAL) {
+                    idleSteps.add(intended.step());
+                }
+                return List.of();
+            }
+        }
+        if (!idleSteps.isEmpty() && (!lines.isEmpty() || event instanceof RunEvent.RunEnded)) {
+            var idle =
+                    formatStepHeading(idleSteps.getFirst(), idleSteps.getLast()) + style.dim(PlanFormatter.IDLE_NOTE);
+            lines = Stream.concat(Stream.of(idle), lines.stream()).toList();
+            idleSteps.clear();
         }
         if (event instanceof RunEvent.ActionEnded && !lines.isEmpty()) {
             lines = Stream.concat(withheldHeading.stream(), lines.stream()).toList();
@@ -73,12 +95,19 @@ public final class RunProgressFormatter {
         return verbosity == Verbosity.QUIET && event instanceof RunEvent.CommitBegan ? List.of() : lines;
     }
 
+    /** Learns the steps from an event that an earlier process has already printed. */
+    public void skip(RunEvent event) {
+        var _ = renderEvent(event);
+    }
+
     private boolean isShown(RunEvent.StepIntended step) {
         return switch (verbosity) {
             case QUIET -> false;
             case NORMAL ->
-                step.actions().values().stream()
-                        .anyMatch(actions -> !actions.isEmpty() || step.roles().contains(StepExecutionRole.CHECKPOINT));
+                condensers.stream().anyMatch(condenser -> condenser.canCondense(step.type()))
+                        || step.actions().values().stream()
+                                .anyMatch(actions ->
+                                        !actions.isEmpty() || step.roles().contains(StepExecutionRole.CHECKPOINT));
             case DETAILED -> true;
         };
     }
@@ -102,7 +131,7 @@ public final class RunProgressFormatter {
             case RunEvent.ActionEnded ended ->
                 Stream.of(
                                 renderNote(ended.host(), ended.result()),
-                                renderActionResult(ended).stream().toList(),
+                                renderActionResult(ended),
                                 verbosity == Verbosity.DETAILED
                                         ? renderCommandOutput(ended.result())
                                         : List.<String>of())
@@ -184,27 +213,39 @@ public final class RunProgressFormatter {
                 : "Rolling back all hosts to their original state.";
     }
 
-    private List<String> renderStepStart(RunEvent.StepIntended intended) {
+    private void resetHosts() {
         hosts.clear();
+        withheldSuccesses.clear();
+        hostsDiffer = false;
+    }
+
+    private List<String> renderStepStart(RunEvent.StepIntended intended) {
+        resetHosts();
         names.put(intended.step(), intended.name());
         intended.actions()
                 .forEach((host, actions) -> hosts.put(host, new HostProgress(0, actions.size(), Duration.ZERO)));
-        if (intended.actions().isEmpty()) {
+        if (intended.actions().isEmpty() && verbosity == Verbosity.DETAILED) {
             return List.of(style.dim("[skipped] " + intended.name()));
         }
-        if (intended.roles().contains(StepExecutionRole.CHECKPOINT)) {
+        if (intended.roles().contains(StepExecutionRole.CHECKPOINT)
+                && !intended.actions().isEmpty()) {
             checkpoint = Optional.of(intended.step());
             return List.of(formatStepHeading(intended.step())
                     + intended.name()
                     + style.dim("  (" + PlanFormatter.CHECKPOINT_NOTE + ")"));
         }
         var idle = intended.actions().values().stream().allMatch(List::isEmpty);
-        return List.of(
-                formatStepHeading(intended.step()) + intended.name() + (idle ? style.dim("  (nothing to do)") : ""));
+        // A read-only step without actions, such as a pre-flight check, has done its work during planning.
+        var note = intended.roles().contains(StepExecutionRole.READ_ONLY)
+                        && !intended.actions().isEmpty()
+                        && verbosity != Verbosity.DETAILED
+                ? "(done while planning)"
+                : PlanFormatter.IDLE_NOTE;
+        return List.of(formatStepHeading(intended.step()) + intended.name() + (idle ? style.dim("  " + note) : ""));
     }
 
     private List<String> renderStepResumed(RunEvent.StepResumed resumed) {
-        hosts.clear();
+        resetHosts();
         withheldHeading = List.of();
         resumed.actions()
                 .forEach((host, actions) -> hosts.put(host, new HostProgress(0, actions.size(), Duration.ZERO)));
@@ -225,7 +266,12 @@ public final class RunProgressFormatter {
 
     /** Returns the heading of a step. The total number of steps is omitted if the plan is unknown. */
     private String formatStepHeading(int step) {
-        return style.bold("[" + (step < 9 ? " " : "") + (step + 1) + (steps == 0 ? "" : "/" + steps) + "]") + " ";
+        return formatStepHeading(step, step);
+    }
+
+    private String formatStepHeading(int first, int last) {
+        return style.bold("[" + PlanFormatter.formatStepNumbers(first, last) + (steps == 0 ? "" : "/" + steps) + "]")
+                + " ";
     }
 
     private Optional<String> renderUndoResult(RunEvent.UndoEnded ended) {
@@ -258,7 +304,24 @@ public final class RunProgressFormatter {
         return lines;
     }
 
-    private Optional<String> renderActionResult(RunEvent.ActionEnded ended) {
+    private List<String> renderActionResult(RunEvent.ActionEnded ended) {
+        var line = renderHostResult(ended);
+        if (line.isEmpty()) {
+            return List.of();
+        }
+        hostsDiffer |= !ended.result().succeeded()
+                || (ended.result() instanceof ActionResult.UnchangedResult(var _, var reason) && reason.isPresent());
+        if (verbosity == Verbosity.NORMAL && !hostsDiffer) {
+            withheldSuccesses.add(line.get());
+            return List.of();
+        }
+        var lines = new ArrayList<>(withheldSuccesses);
+        withheldSuccesses.clear();
+        lines.add(line.get());
+        return lines;
+    }
+
+    private Optional<String> renderHostResult(RunEvent.ActionEnded ended) {
         var before = hosts.get(ended.host());
         if (before == null) {
             return Optional.empty();

@@ -24,6 +24,13 @@ public record PlanFormatter(OutputStyle style) {
 
     public static final String CHECKPOINT_NOTE = "a later failure rolls back only to this point";
 
+    public static final String IDLE_NOTE = "(nothing to do)";
+
+    /** Formats an inclusive range of zero-based step indexes as " 4" or " 4-7". */
+    public static String formatStepNumbers(int first, int last) {
+        return (first < 9 ? " " : "") + (first + 1) + (last > first ? "-" + (last + 1) : "");
+    }
+
     /** Returns the title line of a plan, which names the run, the runbook and the hosts. */
     public String renderTitle(Plan plan) {
         return style.bold("Plan for run " + plan.run().id()) + ": " + plan.runbook() + " on "
@@ -126,13 +133,17 @@ public record PlanFormatter(OutputStyle style) {
                 .toList();
     }
 
-    /** Returns what happens if the controller is lost during the plan's outage, or no lines if there is no outage. */
-    public static List<String> describeControllerLoss(Plan plan) {
-        boolean hasOutage = plan.withForecastSteps().steps().stream()
+    /** Returns whether a step of the plan stops a service for all its clients. */
+    public static boolean hasOutage(Plan plan) {
+        return plan.withForecastSteps().steps().stream()
                 .filter(step -> step.roles().contains(StepExecutionRole.DECLARES_OUTAGE))
                 .flatMap(step -> step.hosts().values().stream())
                 .anyMatch(host -> !host.actions().isEmpty());
-        if (!hasOutage) {
+    }
+
+    /** Returns what happens if the controller is lost during the plan's outage, or no lines if there is no outage. */
+    public static List<String> describeControllerLoss(Plan plan) {
+        if (!hasOutage(plan)) {
             return List.of();
         }
         var run = plan.run().id();

@@ -24,10 +24,10 @@ import java.util.stream.Stream;
 /**
  * Renders a one-screen summary of a plan, in which each change is shown once for all hosts. The summary omits the run's
  * working directories, waits that follow changes, the details of actions, and unchanged lines of edited files.
- * A serial block is shown once for all its batches, and steps that have nothing to do are only counted.
+ * A serial block is shown once for all its batches, and consecutive tasks that have nothing to do share one line.
  * {@link PlanFormatter} shows the full plan.
  */
-public record PlanSummaryFormatter(OutputStyle style) {
+public record PlanSummaryFormatter(OutputStyle style, List<StepCondenser> condensers) {
     /** The maximum length in lines of a new file that the plan summary shows. For longer files, it shows the path. */
     private static final int MAX_NEW_FILE_LINES = 20;
 
@@ -38,26 +38,63 @@ public record PlanSummaryFormatter(OutputStyle style) {
     private static final String DIFF_LINE_BREAK = "\0";
 
     public List<String> renderSteps(Plan plan) {
-        var lines = new ArrayList<>(List.of(""));
+        var lines = new ArrayList<String>();
         var sections = listSections(plan.steps());
         if (plan.isObservationOnly()) {
             lines.add(style.green("No changes.") + " This plan changes nothing on "
                     + CountFormatter.format(plan.hosts().size(), "host") + ".");
         } else {
-            sections.forEach(section -> lines.addAll(renderSection(section, plan)));
+            lines.addAll(renderSections(sections, plan));
             plan.forecast().ifPresent(forecast -> {
+                var later = listSections(forecast.steps());
                 lines.addAll(PlanFormatter.renderForecastHeading(forecast, style));
                 lines.add("");
-                for (var section : listSections(forecast.steps())) {
-                    lines.addAll(renderSection(section, plan));
-                    sections.add(section);
-                }
+                lines.addAll(renderSections(later, plan));
+                sections.addAll(later);
             });
-            lines.add("");
+            sections.removeIf(this::isCondensed);
         }
-        lines.add(style.dim(
-                countOmittedSteps(sections, plan.isObservationOnly()) + "Use -v to show every step, action and flag."));
+        var omitted = countOmittedSteps(sections, plan.isObservationOnly());
+        if (!omitted.isEmpty()) {
+            lines.add(style.dim(omitted + "Use -v to show them."));
+        }
         return lines;
+    }
+
+    /** Renders sections so that every step number appears, alone or in a range. */
+    private List<String> renderSections(List<Section> sections, Plan plan) {
+        var lines = new ArrayList<String>();
+        var idle = new ArrayList<PlannedStep>();
+        for (var section : sections) {
+            if (isCondensed(section) || section.listEntries().stream().anyMatch(Entry::isShown)) {
+                lines.addAll(renderIdleSteps(idle));
+                idle.clear();
+                lines.addAll(renderSection(section, plan));
+            } else {
+                idle.addAll(section.steps());
+            }
+        }
+        lines.addAll(renderIdleSteps(idle));
+        return lines;
+    }
+
+    private List<String> renderIdleSteps(List<PlannedStep> steps) {
+        if (steps.isEmpty()) {
+            return List.of();
+        }
+        return List.of(style.dim(PlanFormatter.formatStepNumbers(
+                        steps.getFirst().index(), steps.getLast().index()) + ". " + PlanFormatter.IDLE_NOTE));
+    }
+
+    private boolean isCondensed(Section section) {
+        var first = section.steps().getFirst();
+        return first.serial().isEmpty() && findCondenser(first).isPresent();
+    }
+
+    private Optional<StepCondenser> findCondenser(PlannedStep step) {
+        return condensers.stream()
+                .filter(condenser -> condenser.canCondense(step.type()))
+                .findFirst();
     }
 
     /** One step of the runbook. In a serial block, the step has at least one execution for each batch. */
@@ -148,26 +185,13 @@ public record PlanSummaryFormatter(OutputStyle style) {
     }
 
     private List<String> renderSection(Section section, Plan plan) {
-        var run = plan.run().id();
-        var shown = section.listEntries().stream().filter(Entry::isShown).toList();
-        if (shown.isEmpty()) {
-            return List.of();
-        }
-        var lines = new ArrayList<String>();
         var first = section.steps().getFirst();
         var batches = listBatches(section.steps());
         if (batches.isEmpty()) {
-            var selected = String.join(", ", first.hosts().keySet());
-            // The name of a step that runs on one host at a time already ends with its host.
-            boolean namesHosts = !first.name().endsWith(": " + selected + ")")
-                    && !first.commits()
-                    && shown.getFirst().hasActions()
-                    && first.hosts().size() < plan.hosts().size();
-            lines.add(PlanFormatter.renderHeading(first, style)
-                    + (namesHosts ? " (on " + style.cyan(selected) + ")" : ""));
-            renderEntry(shown.getFirst(), first.hosts().keySet(), run).forEach(line -> lines.add("      " + line));
-            return lines;
+            return renderSingleStep(first, plan);
         }
+        var shown = section.listEntries().stream().filter(Entry::isShown).toList();
+        var lines = new ArrayList<String>();
         lines.add(style.bold("%2d-%d. Serial block in %s:"
                         .formatted(
                                 first.index() + 1,
@@ -182,25 +206,53 @@ public record PlanSummaryFormatter(OutputStyle style) {
             lines.add("    - "
                     + style.bold(steps.getFirst().serial().orElseThrow().name())
                     + (steps.size() > listBatches(steps).size() ? " (one host at a time)" : ""));
-            renderEntry(entry, hosts, run).forEach(line -> lines.add("        " + line));
+            renderEntry(entry, hosts, plan).forEach(line -> lines.add("        " + line));
+        }
+        return lines;
+    }
+
+    private List<String> renderSingleStep(PlannedStep step, Plan plan) {
+        var entry = new Entry(List.of(step));
+        var heading = PlanFormatter.formatStepNumbers(step.index(), step.index()) + ". " + step.name();
+        if (step.commits()) {
+            return List.of(heading + ": " + style.yellow(PlanFormatter.COMMIT_NOTE));
+        }
+        var selected = String.join(", ", step.hosts().keySet());
+        // The name of a step that runs on one host at a time already ends with its host.
+        boolean namesHosts = !step.name().endsWith(": " + selected + ")")
+                && entry.hasActions()
+                && step.hosts().size() < plan.hosts().size();
+        var lines = new ArrayList<String>();
+        if (entry.isShown()) {
+            lines.add(heading + (namesHosts ? " (on " + style.cyan(selected) + ")" : ""));
+        } else {
+            lines.add(style.dim(heading + " " + PlanFormatter.IDLE_NOTE));
+        }
+        if (!entry.isSkipped()) {
+            renderEntry(entry, step.hosts().keySet(), plan).forEach(line -> lines.add("      " + line));
         }
         return lines;
     }
 
     /** Renders what a step does. A line names its hosts unless it applies to exactly {@code allHosts}. */
-    private Stream<String> renderEntry(Entry entry, Set<String> allHosts, String run) {
+    private Stream<String> renderEntry(Entry entry, Set<String> allHosts, Plan plan) {
         if (entry.executions().stream().anyMatch(PlannedStep::commits)) {
             return Stream.of(style.yellow(PlanFormatter.COMMIT_NOTE));
         }
         var byHost = new LinkedHashMap<String, List<String>>();
         for (var step : entry.executions()) {
+            var condenser = findCondenser(step);
             step.hosts()
                     .forEach((host, planned) -> byHost.computeIfAbsent(
                                     step.serial()
                                             .flatMap(SerialOrigin::delegatedFor)
                                             .orElse(host),
                                     _ -> new ArrayList<>())
-                            .addAll(renderHostLines(planned, run)));
+                            .addAll(renderHostLines(
+                                    condenser
+                                            .map(found -> found.condense(plan, step, planned))
+                                            .orElse(planned),
+                                    plan.run().id())));
         }
         return MultiHostOutputLine.mergeLinesAcrossHosts(byHost).stream()
                 .map(line -> allHosts.equals(Set.copyOf(line.hosts()))
@@ -219,19 +271,23 @@ public record PlanSummaryFormatter(OutputStyle style) {
         shown.forEach(action -> lines.add(action.describeInPlan()));
         // Omit the "edit" action of a file that has a diff, because the diff's heading says the same.
         planned.diffs().forEach(diff -> lines.removeIf(("edit " + diff.path())::equals));
-        planned.diffs().forEach(diff -> lines.add(renderDiff(diff)));
+        planned.diffs().forEach(diff -> lines.add(renderDiff(diff, run)));
         lines.addAll(planned.notes());
         lines.replaceAll(line -> line.replace(run, "<run-id>"));
         return lines;
     }
 
     /** Renders a file's name and changed lines as one item, so that they stay together when hosts are merged. */
-    private static String renderDiff(StepPlan.FileDiff diff) {
+    private static String renderDiff(StepPlan.FileDiff diff, String run) {
+        // A file in a working directory of the run is there only until a later step moves it into place.
+        var name = diff.path().contains("/runbook-" + run + "/")
+                ? diff.path().substring(diff.path().lastIndexOf('/') + 1)
+                : diff.path();
         long length = diff.after().lines().count();
         if (diff.before().isEmpty() && length > MAX_NEW_FILE_LINES) {
-            return "new file " + diff.path() + " (" + length + " lines, use -v to show them)";
+            return "new file " + name + " (" + length + " lines, use -v to show them)";
         }
-        return (diff.before().isEmpty() ? "new file " : "edit ") + diff.path() + ":"
+        return (diff.before().isEmpty() ? "new file " : "edit ") + name + ":"
                 + UnifiedDiff.render(diff).stream()
                         .skip(2) // The two header lines repeat the file name.
                         .filter(line -> line.startsWith("+") || line.startsWith("-"))

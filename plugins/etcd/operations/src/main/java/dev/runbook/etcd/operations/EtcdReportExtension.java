@@ -4,9 +4,12 @@ import dev.runbook.api.action.Action;
 import dev.runbook.api.action.Probe;
 import dev.runbook.engine.controller.reports.DowntimeTracker;
 import dev.runbook.engine.controller.reports.FollowUpCommandSuggester;
+import dev.runbook.engine.controller.reports.PlanConsequences;
 import dev.runbook.engine.controller.reports.ReportExtension;
 import dev.runbook.engine.formats.text.CountFormatter;
 import dev.runbook.engine.runtime.journal.RunEvent;
+import dev.runbook.engine.runtime.plan.Plan;
+import dev.runbook.engine.runtime.text.StepCondenser;
 import dev.runbook.etcd.backup.actions.SaveSnapshot;
 import dev.runbook.etcd.backup.actions.StreamSnapshot;
 import dev.runbook.etcd.cluster.action.SshTunnelProbe;
@@ -31,6 +34,16 @@ import java.util.Optional;
 public final class EtcdReportExtension implements ReportExtension {
 
     private static final String SNAPSHOT = "cluster snapshot taken during this run";
+
+    @Override
+    public Optional<StepCondenser> createStepCondenser() {
+        return Optional.of(new EtcdStepCondenser());
+    }
+
+    @Override
+    public PlanConsequences assessPlan(Plan plan) {
+        return EtcdPlanAssessment.assess(plan);
+    }
 
     @Override
     public Optional<DowntimeTracker> createDowntimeTracker() {

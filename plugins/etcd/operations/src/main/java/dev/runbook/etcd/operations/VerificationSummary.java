@@ -10,8 +10,10 @@ import dev.runbook.engine.runtime.text.MultiHostOutputLine;
 import dev.runbook.etcd.backup.actions.BackupAction;
 import dev.runbook.etcd.backup.actions.SaveSnapshot;
 import dev.runbook.etcd.backup.actions.StreamSnapshot;
+import dev.runbook.etcd.cluster.probes.AuthenticatedApiRequestProbe;
 import dev.runbook.etcd.cluster.probes.BestEffortConsistencyProbe;
 import dev.runbook.etcd.cluster.probes.KeyExistenceProbe;
+import dev.runbook.etcd.cluster.probes.LeaseRenewalProbe;
 import dev.runbook.etcd.cluster.probes.MemberConsistencyProbe;
 import dev.runbook.etcd.cluster.probes.MemberStateProbe;
 import dev.runbook.etcd.cluster.probes.MemberVersionProbe;
@@ -21,10 +23,12 @@ import dev.runbook.etcd.cluster.probes.PeerPortOpenProbe;
 import dev.runbook.etcd.operations.restore.RestoreDrillTimer;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -42,6 +46,9 @@ public final class VerificationSummary {
     private final Map<Integer, Map<String, List<Action>>> intended = new HashMap<>();
     /** The description of each passed check, by host and by the subject of the check. */
     private final Map<String, Map<String, String>> verified = new LinkedHashMap<>();
+
+    /** The descriptions of the checks that only a detailed summary lists. */
+    private final Set<String> details = new HashSet<>();
 
     private final List<String> retained = new ArrayList<>();
     private Optional<String> remainingAlarm = Optional.empty();
@@ -147,6 +154,9 @@ public final class VerificationSummary {
                     ? new MemberWritableProbe(access, List.of())
                     : probe;
             recordPassedCheck(host, toCheckDeduplicationKey(proven), proven.describe() + caveat);
+            if (isDetail(proven)) {
+                details.add(proven.describe());
+            }
         }
     }
 
@@ -158,6 +168,13 @@ public final class VerificationSummary {
         return !(probe.isRollbackPrecondition()
                 || probe instanceof PeerPortOpenProbe
                 || probe instanceof PeerPortClosedProbe);
+    }
+
+    private static boolean isDetail(Probe probe) {
+        return probe instanceof AuthenticatedApiRequestProbe
+                || probe instanceof LeaseRenewalProbe
+                || (probe instanceof MemberStateProbe member
+                        && member.expected().tolerated().isEmpty());
     }
 
     private static String toCheckDeduplicationKey(Probe probe) {
@@ -192,6 +209,27 @@ public final class VerificationSummary {
     public List<String> render() {
         var byHost = new TreeMap<String, List<String>>();
         verified.forEach((host, checks) -> byHost.put(host, List.copyOf(checks.values())));
+        return render(byHost);
+    }
+
+    /** Formats the passed checks without the IDs, hashes and URLs of single members. A single check takes one line. */
+    public List<String> renderBriefly() {
+        var byHost = new TreeMap<String, List<String>>();
+        verified.forEach((host, checks) -> byHost.put(
+                host,
+                checks.values().stream()
+                        .filter(check -> !details.contains(check))
+                        .map(check ->
+                                check.replaceFirst("^the member at https?://127\\.0\\.0\\.1:2379 ", "the member "))
+                        .toList()));
+        var lines = render(byHost);
+        if (lines.isEmpty()) {
+            return render();
+        }
+        return lines.size() == 2 ? List.of("Verified on " + lines.getLast().strip()) : lines;
+    }
+
+    private static List<String> render(Map<String, List<String>> byHost) {
         var checks = MultiHostOutputLine.mergePreservingIds(byHost).stream()
                 .map(line -> "  " + line.format())
                 .toList();

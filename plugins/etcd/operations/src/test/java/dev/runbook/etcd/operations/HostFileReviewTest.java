@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.RemoteFileResolver;
+import dev.runbook.engine.controller.reports.ReportExtension;
 import dev.runbook.engine.formats.text.OutputStyle;
 import dev.runbook.engine.runtime.plan.Planner;
 import dev.runbook.engine.runtime.text.PlanFormatter;
@@ -72,7 +73,10 @@ class HostFileReviewTest {
                 .filteredOn(warning -> warning.code().equals("unusual-host-files"))
                 .singleElement()
                 .satisfies(warning -> assertThat(warning.summary()).endsWith("etcd directories: " + UNUSUAL));
-        assertThat(String.join("\n", new PlanSummaryFormatter(OutputStyle.PLAIN).renderSteps(plan)))
+        assertThat(String.join(
+                        "\n",
+                        new PlanSummaryFormatter(OutputStyle.PLAIN, ReportExtension.listInstalledCondensers())
+                                .renderSteps(plan)))
                 .contains(
                         "etcd.yaml runs `etcd` from registry.k8s.io/etcd:", "etcd.yaml mounts ", "use -v to show them");
         assertThat(String.join("\n", new PlanFormatter(OutputStyle.PLAIN).renderSteps(plan)))

@@ -14,15 +14,25 @@ public final class ApiDowntimeFormatter {
 
     /** Returns a one-sentence description of the estimated downtime, for display in a plan. */
     public static String format(EstimatedApiDowntime forecast) {
-        return "Estimated API downtime: "
-                + Math.max(1, Math.round(forecast.length().toMillis() / 1000.0)) + " s ("
-                + forecast.phases().entrySet().stream()
+        return formatEstimate(
+                forecast,
+                forecast.phases().entrySet().stream()
                         .map(phase -> Durations.describeInSeconds(phase.getValue()) + " "
                                 + phase.getKey().description())
-                        .collect(Collectors.joining(", "))
+                        .collect(Collectors.joining(", ", " (", ")")));
+    }
+
+    /** Returns the estimated downtime and its basis, without the phases. */
+    public static String formatBriefly(EstimatedApiDowntime forecast) {
+        return formatEstimate(forecast, "");
+    }
+
+    private static String formatEstimate(EstimatedApiDowntime forecast, String phases) {
+        return "Estimated API downtime: "
+                + Math.max(1, Math.round(forecast.length().toMillis() / 1000.0)) + " s" + phases
                 + forecast.earlierRun()
-                        .map(run -> "), based on run " + run + " on these hosts.")
-                        .orElse("), based on measurements from other clusters.");
+                        .map(run -> ", based on run " + run + " on these hosts.")
+                        .orElse(", based on measurements from other clusters.");
     }
 
     /** Returns lines that show the measured downtime of each phase next to the estimate. */

@@ -36,6 +36,17 @@ public final class BboltCursor {
         return owner.<Boolean>readWithCorruptionCheck(this::advanceWithoutCorruptionCheck);
     }
 
+    /** Makes an unused cursor skip all entries before the last leaf page, without reading them. */
+    public void skipToLastLeaf() throws InvalidSnapshotException {
+        var _ = owner.readWithCorruptionCheck(() -> {
+            for (var frame = path.element(); frame.page.branch() && frame.page.count() > 0; frame = path.element()) {
+                frame.index = frame.page.count() - 1;
+                descendToChildPage(frame);
+            }
+            return this;
+        });
+    }
+
     /** Returns the key of the current entry as a view that is valid while the file is open. */
     public MemorySegment key() {
         return currentFrame().page.key(currentFrame().index);

@@ -59,6 +59,19 @@ public final class SnapshotFile implements AutoCloseable {
         return database.pageReader().meta().pageSize();
     }
 
+    /** Returns the revision at which a member would start with this snapshot. Reads only a few pages. */
+    public long readRevision() throws InvalidSnapshotException {
+        return readWithCorruptionCheck(() -> {
+            long revision = Math.max(1, readCompactRevision());
+            BboltCursor cursor = requireBucket("key").cursor();
+            cursor.skipToLastLeaf();
+            while (cursor.next()) {
+                revision = Math.max(revision, KeyRevision.readAt(cursor).main());
+            }
+            return revision;
+        });
+    }
+
     public SnapshotContents read() throws InvalidSnapshotException {
         return new SnapshotSummarizer(this, database).readWithChecksum();
     }

@@ -110,6 +110,7 @@ class RandomHistorySnapshotTest {
                 assertThat(summary.revisions().latest())
                         .isEqualTo(status.path("revision").asLong());
                 assertThat(summary.storage().trailer()).isInstanceOf(SnapshotChecksumResult.TrailerVerified.class);
+                assertThat(opened.readRevision()).isEqualTo(latest);
                 assertThat(opened.computeHashKv(latest).hash()).isEqualTo(hashAtEnd.hash());
                 assertThat(opened.computeHashKv(between).hash()).isEqualTo(hashBetween.hash());
             }

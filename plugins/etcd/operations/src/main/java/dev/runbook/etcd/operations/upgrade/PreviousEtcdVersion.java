@@ -26,19 +26,13 @@ import java.util.stream.Stream;
  * @param image the container image, if the members run as static pods
  * @param upgraded whether the run installed a later version
  */
-record PreviousEtcdVersion(String version, Optional<String> image, boolean upgraded) {
+public record PreviousEtcdVersion(String version, Optional<String> image, boolean upgraded) {
     /**
      * Returns the etcd version from before a run. Returns empty if the run did not change the version, or if the
      * members had different versions.
      */
     static Optional<PreviousEtcdVersion> of(List<RunPlan.Step> steps) {
-        var waits = steps.stream()
-                .filter(step -> step.roles().contains(ControlPlaneRoles.CHANGES_ETCD_VERSION))
-                .flatMap(step -> step.actions().values().stream())
-                .flatMap(List::stream)
-                .filter(WaitForProbeAction.class::isInstance)
-                .map(WaitForProbeAction.class::cast)
-                .toList();
+        var waits = listWaits(steps);
         var before = findExpectedEtcdVersions(waits, ActionExecutionPhase.BACKWARD);
         if (before.size() != 1 || before.equals(findExpectedEtcdVersions(waits, ActionExecutionPhase.FORWARD))) {
             return Optional.empty();
@@ -57,6 +51,37 @@ record PreviousEtcdVersion(String version, Optional<String> image, boolean upgra
                 before.getFirst()
                         .isBefore(findExpectedEtcdVersions(waits, ActionExecutionPhase.FORWARD)
                                 .getFirst())));
+    }
+
+    /** Describes for a plan how to return to the current version. Returns no lines if that version is unknown. */
+    public static List<String> describeWayBack(List<RunPlan.Step> steps) {
+        if (of(steps).isEmpty()) {
+            return List.of();
+        }
+        var before = findExpectedEtcdVersions(listWaits(steps), ActionExecutionPhase.BACKWARD)
+                .getFirst();
+        var after = findExpectedEtcdVersions(listWaits(steps), ActionExecutionPhase.FORWARD)
+                .getFirst();
+        var revert = "After the run, `runbook revert` returns from etcd " + after + " to " + before + " without data loss.";
+        if (before.hasSameMinorVersion(after) || after.isBefore(before)) {
+            return List.of(revert);
+        }
+        return List.of(
+                "Exception: once every member runs etcd " + after + ", a rollback is no longer possible.",
+                after.minor() >= 6
+                        ? revert
+                        : "After the run, only the runbook restore-before-upgrade returns to etcd " + before
+                                + ". It loses the writes since its snapshot.");
+    }
+
+    private static List<WaitForProbeAction> listWaits(List<RunPlan.Step> steps) {
+        return steps.stream()
+                .filter(step -> step.roles().contains(ControlPlaneRoles.CHANGES_ETCD_VERSION))
+                .flatMap(step -> step.actions().values().stream())
+                .flatMap(List::stream)
+                .filter(WaitForProbeAction.class::isInstance)
+                .map(WaitForProbeAction.class::cast)
+                .toList();
     }
 
     private static List<EtcdVersion> findExpectedEtcdVersions(

@@ -3,12 +3,13 @@ package dev.runbook.etcd.operations.restore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.GoldenFiles;
+import dev.runbook.engine.controller.reports.PlanOverview;
 import dev.runbook.engine.formats.text.OutputStyle;
-import dev.runbook.engine.runtime.text.PlanSummaryFormatter;
 import dev.runbook.etcd.cluster.facts.SampleFacts;
 import dev.runbook.etcd.cluster.testing.SamplePlans;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -25,11 +26,9 @@ class PlanOverviewTest {
         var plans = new SamplePlans(directory, facts);
         var plan = SamplePlans.requirePlan(plans.planBundled("restore.yml", plans.snapshotInput()));
 
-        var lines = new PlanSummaryFormatter(OutputStyle.PLAIN).renderSteps(plan);
+        var lines = new PlanOverview(plan, OutputStyle.PLAIN, false).render(List.of(), List.of());
 
-        // Leave room on the screen above the steps for the plan's title, the downtime estimate and the data loss
-        // summary.
-        assertThat(lines).hasSizeLessThan(56);
+        assertThat(lines).hasSizeLessThanOrEqualTo(24);
         GoldenFiles.assertMatches(
                 "plan/overview/" + layout + "-" + members + ".txt",
                 String.join("\n", lines).replace(directory.toString(), "FOLDER") + "\n");

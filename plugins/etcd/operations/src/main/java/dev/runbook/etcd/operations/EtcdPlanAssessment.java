@@ -1,0 +1,189 @@
+package dev.runbook.etcd.operations;
+
+import dev.runbook.api.action.Effect;
+import dev.runbook.api.step.StepExecutionRole;
+import dev.runbook.engine.controller.reports.PlanConsequences;
+import dev.runbook.engine.runtime.execute.PlanJournalConverter;
+import dev.runbook.engine.runtime.plan.Plan;
+import dev.runbook.engine.runtime.plan.PlannedStep;
+import dev.runbook.etcd.backup.actions.BackupAction;
+import dev.runbook.etcd.backup.actions.StreamSnapshot;
+import dev.runbook.etcd.cluster.downtime.EstimatedApiDowntime;
+import dev.runbook.etcd.cluster.facts.ClusterFacts;
+import dev.runbook.etcd.cluster.model.ControlPlaneRoles;
+import dev.runbook.etcd.cluster.model.DowntimeCodes;
+import dev.runbook.etcd.operations.restore.ReplacedDataFinder;
+import dev.runbook.etcd.operations.upgrade.PreviousEtcdVersion;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Works out which etcd data a plan discards, when clients cannot reach the cluster, and how the run is taken back. */
+final class EtcdPlanAssessment {
+    private final Plan plan;
+
+    /** The steps that have something to do. */
+    private final List<PlannedStep> steps;
+
+    private EtcdPlanAssessment(Plan plan) {
+        this.plan = plan;
+        this.steps = plan.withForecastSteps().steps().stream()
+                .filter(step -> step.streamForwardActions().findAny().isPresent())
+                .toList();
+    }
+
+    static PlanConsequences assess(Plan plan) {
+        return plan.facts().find(ClusterFacts.class).isEmpty()
+                ? PlanConsequences.UNKNOWN
+                : new EtcdPlanAssessment(plan).assess();
+    }
+
+    private PlanConsequences assess() {
+        var condenser = new EtcdStepCondenser();
+        if (steps.stream().noneMatch(step -> condenser.canCondense(step.type()))) {
+            return new PlanConsequences(List.of(), describeAnnouncedDowntime(), List.of(), false);
+        }
+        if (plan.forecast().isEmpty()
+                && steps.stream()
+                        .flatMap(PlannedStep::streamForwardActions)
+                        .allMatch(action -> action.isObservation()
+                                || action instanceof StreamSnapshot
+                                || action instanceof BackupAction)) {
+            return PlanConsequences.COPY;
+        }
+        if (steps.stream().allMatch(step -> Set.of("salvage", "replay", "drill").contains(step.type()))) {
+            return assessWorkOnCopy();
+        }
+        var loss = new ArrayList<>(describeDataLoss());
+        if (steps.stream()
+                .filter(step -> !condenser.canCondense(step.type()))
+                .flatMap(PlannedStep::streamForwardActions)
+                .anyMatch(action -> action.hasEffect(Effect.DiscardsContent.class))) {
+            loss.add("The steps below also replace or remove files.");
+        }
+        return new PlanConsequences(loss, describeDowntime(), describeWayBack(), false);
+    }
+
+    private PlanConsequences assessWorkOnCopy() {
+        var loss = new ArrayList<>(List.of("None in this run, which works on a copy of the data."));
+        var downtime = new ArrayList<>(List.of("This run stops no service."));
+        if (hasType("salvage")) {
+            loss.add("A restore of the result loses only writes that the selected data lacks.");
+        }
+        if (!hasType("drill")) {
+            downtime.add("A restore of the result stops etcd and the API servers, and has its own plan.");
+        }
+        return new PlanConsequences(
+                loss,
+                downtime,
+                List.of("After the run, there is nothing to undo, because the members are unchanged."),
+                false);
+    }
+
+    private List<String> describeDataLoss() {
+        if (hasRole(ControlPlaneRoles.RESTORES_DATA)) {
+            return List.of("Every write that is not in the snapshot, up to the moment etcd stops.");
+        }
+        var lines = new ArrayList<String>();
+        if (hasType("compact")) {
+            lines.add("The compacted history of the keys. Their current values are kept.");
+        }
+        if (hasType("add-member") || hasType("remove-member")) {
+            lines.add("Only writes that the affected member has not shared with the cluster.");
+        }
+        if (hasType("retire-encryption-keys")) {
+            lines.add("None in etcd. Earlier backups can be read only with the old key.");
+        }
+        return lines.isEmpty() ? List.of("None in etcd. The members keep their data.") : lines;
+    }
+
+    private List<String> describeDowntime() {
+        var lines = new ArrayList<String>();
+        describeOutage("The Kubernetes API", StepExecutionRole.BEGINS_OUTAGE, StepExecutionRole.ENDS_OUTAGE)
+                .or(() -> describeOutage("etcd", StepExecutionRole.STOPS_MEMBERS, StepExecutionRole.STARTS_MEMBERS))
+                .ifPresent(lines::add);
+        if (!lines.isEmpty()
+                && ClusterFacts.from(plan.facts()).hosts().values().stream()
+                        .allMatch(host -> host.findMemberStatusIfLeaderKnown().isEmpty())) {
+            lines.add("No member reports a leader, so the outage may already have begun.");
+        }
+        if (!lines.isEmpty() && (hasType("add-member") || hasType("remove-member"))) {
+lines.add("The other members keep running.");
+}
+lines.addAll(describeAnnouncedDowntime());
+        if (!lines.isEmpty()) {
+            if (EstimatedApiDowntime.of(plan.withForecastSteps(), Optional.empty())
+                    .isEmpty()) {
+                lines.add("The duration is not estimated.");
+            }
+            return lines;
+        }
+        if (hasType("defragment")) {
+            return List.of("One member at a time pauses while it is defragmented, as shown below.");
+        }
+        if (hasRole(StepExecutionRole.ROLLING)) {
+            return List.of(
+                    "None expected, because only one host at a time is interrupted.",
+                    "Requests to that host can fail until it is healthy again.");
+        }
+        return List.of();
+    }
+
+    private List<String> describeAnnouncedDowntime() {
+        boolean isAnnounced = plan.warnings().stream()
+                .anyMatch(warning -> Set.of(DowntimeCodes.ETCD_DOWNTIME, DowntimeCodes.API_DOWNTIME)
+                        .contains(warning.code()));
+        return isAnnounced ? List.of("The cluster is unavailable during the steps that the warnings name.") : List.of();
+    }
+
+    private Optional<String> describeOutage(String service, StepExecutionRole stop, StepExecutionRole start) {
+        var stops = listSteps(stop);
+        if (stops.isEmpty()) {
+            return Optional.empty();
+        }
+        var hosts = new TreeSet<String>();
+        stops.forEach(step -> hosts.addAll(step.hosts().keySet()));
+        var starts = listSteps(start);
+        // A restore stops every instance. Another runbook may stop only some.
+        return Optional.of(service + (hasRole(ControlPlaneRoles.RESTORES_DATA) ? " is unavailable" : " is stopped on " + String.join(", ", hosts)) + " from step "
+                + (stops.getFirst().index() + 1)
+                + (starts.isEmpty() ? "" : " to step " + (starts.getLast().index() + 1)) + ".");
+    }
+
+    private List<String> describeWayBack() {
+        if (hasType("add-member") || hasType("remove-member")) {
+            return List.of("After the run, change the members with the runbook remove-member or rejoin.");
+        }
+        boolean restores = hasRole(ControlPlaneRoles.RESTORES_DATA);
+        if (!(restores || hasRole(ControlPlaneRoles.CHANGES_ETCD_VERSION))
+                || plan.steps().stream().noneMatch(PlannedStep::commits)) {
+            return List.of();
+        }
+        var recorded = PlanJournalConverter.toJournalRecord(
+                        plan.withoutDiffs(), plan.run().planned())
+                .plan();
+        if (!restores) {
+            return PreviousEtcdVersion.describeWayBack(recorded.steps());
+        }
+        boolean keepsData = hasRole(ControlPlaneRoles.SAVES_SNAPSHOT)
+                || !ReplacedDataFinder.findReplacedData(recorded).isEmpty();
+        return List.of(
+                keepsData
+                        ? "After the run, `runbook revert` restores the old data and loses newer writes."
+                        : "After the run, you can only restore another backup, because no member has data now.");
+    }
+
+    private List<PlannedStep> listSteps(StepExecutionRole role) {
+        return steps.stream().filter(step -> step.roles().contains(role)).toList();
+    }
+
+    private boolean hasRole(StepExecutionRole role) {
+        return !listSteps(role).isEmpty();
+    }
+
+    private boolean hasType(String type) {
+        return steps.stream().anyMatch(step -> step.type().equals(type));
+    }
+}

@@ -1,0 +1,83 @@
+package dev.runbook.etcd.operations;
+
+import dev.runbook.api.action.TransferAction;
+import dev.runbook.api.action.Action;
+import java.util.Optional;
+import java.util.Set;
+import dev.runbook.api.model.ActionResult;
+import dev.runbook.api.model.SuggestedCommand;
+import dev.runbook.engine.controller.reports.FollowUpCommandSuggester;
+import dev.runbook.engine.formats.text.ByteSizeFormatter;
+import dev.runbook.engine.runtime.journal.RunEvent;
+import dev.runbook.engine.runtime.journal.RunPlan;
+import dev.runbook.etcd.backup.actions.StreamSnapshot;
+import dev.runbook.etcd.cluster.model.ControlPlaneRoles;
+import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
+import dev.runbook.etcd.core.snapshot.SnapshotFile;
+import dev.runbook.etcd.operations.restore.ReplacedDataFinder;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Describes what is true after a successful run with etcd steps, and what the operator can do next. */
+public final class EtcdRunSummary {
+    private EtcdRunSummary() {}
+
+    /** Returns whether only etcd steps have acted, in which case a count of changed hosts tells the operator nothing. */
+    public static boolean hasOnlyEtcdSteps(RunPlan plan) {
+        var condenser = new EtcdStepCondenser();
+        var acting = plan.steps().stream().filter(step -> !step.commits())
+                .filter(step -> step.actions().values().stream().anyMatch(actions -> !actions.isEmpty()))
+                .toList();
+        return !acting.isEmpty()
+                && acting.stream().allMatch(step -> condenser.canCondense(step.type()) && !step.toleratesFailure());
+    }
+
+    /** Returns the lines that follow the outcome. This method reads the snapshots that the run has saved. */
+    public static List<String> describe(FollowUpCommandSuggester run) {
+        var lines = new ArrayList<String>();
+        var steps = run.plan().steps();
+        boolean hasRestored = run.isRunCommitted() && run.hasStepWithExecutionRole(ControlPlaneRoles.RESTORES_DATA);
+        if (hasRestored) {
+            lines.add("The cluster now has the data of the snapshot."
+                    + (ReplacedDataFinder.findReplacedData(run.plan()).isEmpty()
+                            ? ""
+                            : " The hosts retain the old data."));
+            lines.add("next: check your workloads, and take a new backup");
+        } else {
+            for (var event : run.events()) {
+                if (event instanceof RunEvent.ActionEnded ended
+                        && ended.result() instanceof ActionResult.SuccessResult
+                        && !ended.result().isIgnoredFailure()
+                        && ended.step() < steps.size()) {
+var step = steps.get(ended.step());
+// A snapshot in the run's own directory is a working file.
+findSavedSnapshot(step, step.actionsOn(ended.host()).get(ended.index()))
+.filter(file -> !file.toString().contains("/runs/" + run.run() + "/"))
+.ifPresent(file -> lines.add(describeSnapshot(file)));
+}}}
+if (run.canRevert()) {
+            lines.add("way back: " + SuggestedCommand.of("revert", run.run()).inBackticks() + " "
+                    + run.describeEffectOfRevertCommand());
+        }
+        return lines;
+    }
+
+    private static Optional<Path> findSavedSnapshot(RunPlan.Step step, Action action) {
+return switch (action) {
+case StreamSnapshot stream -> Optional.of(stream.target());
+case TransferAction.FetchFile fetch when Set.of("salvage", "replay").contains(step.type()) -> Optional.of(fetch.target());
+case Action _ -> Optional.empty();
+};
+}
+
+private static String describeSnapshot(Path file) {
+        try (var snapshot = SnapshotFile.open(file)) {
+            return "Saved " + file + ": " + ByteSizeFormatter.format(snapshot.size()) + ", revision "
+                    + snapshot.readRevision() + ".";
+        } catch (InvalidSnapshotException unreadable) {
+            // A later step may have moved the file, or another controller may have saved it.
+            return "Saved " + file + ", which cannot be read now: " + unreadable.getMessage();
+        }
+    }
+}
