@@ -179,9 +179,10 @@ final class RestoreImpactPreview {
                 }
                 case SnapshotClusterComparator.ComparisonResult.ClusterUnreachableResult none ->
                     lines.add("No etcd member is reachable, so the effect of a restore on current objects is unknown.");
-                case SnapshotClusterComparator.ComparisonResult.ConnectionLostResult _ when ready.fleet().isSimulated() ->
-lines.add("The effect of a restore on current objects is unknown on simulated hosts.");
-case SnapshotClusterComparator.ComparisonResult.ConnectionLostResult(var host, var reason) ->
+                case SnapshotClusterComparator.ComparisonResult.ConnectionLostResult _
+                when ready.fleet().isSimulated() ->
+                    lines.add("The effect of a restore on current objects is unknown on simulated hosts.");
+                case SnapshotClusterComparator.ComparisonResult.ConnectionLostResult(var host, var reason) ->
                     lines.add("The effect of a restore on current objects is unknown because the connection to " + host
                             + " was lost: " + reason);
             }

@@ -75,6 +75,7 @@ class ApplyOutputTest {
 
     @Test
     void numbersStepsWithoutGapsAndNamesHostsOnlyIfTheyDiffer() throws Exception {
+        Files.setAttribute(directory, "unix:mode", 0755);
         var output = apply("""
                 hosts: web1,web2
                 steps:

@@ -152,7 +152,8 @@ class RestartReadinessExternalTest {
                     LoginAccount.ROOT,
                     "snapshot=" + full,
                     "-e",
-                    "allow=[\"snapshot-member-mismatch\",\"snapshot-has-alarms\"]"));
+                    "allow=[\"snapshot-member-mismatch\",\"snapshot-has-alarms\"]",
+                    "-v"));
             restored.expect(ExitCode.DONE);
             assertThat(restored.stdout())
                     .contains(

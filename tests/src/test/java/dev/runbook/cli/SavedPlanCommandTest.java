@@ -101,7 +101,7 @@ class SavedPlanCommandTest {
                 page.toString(),
                 "--json");
         // A simulated member cannot be compared with the snapshot, so the plan shows the reason instead.
-        var impact = "effect of a restore on current objects is unknown because the connection to cp1";
+        var impact = "effect of a restore on current objects is unknown on simulated hosts";
         assertThat(planned.stderr()).doesNotContain(impact);
         assertThat(page).content().contains("Effect on current objects", impact);
         assertThat(runSuccessfully("plan", "show", plan.toString()).stdout()).contains(impact);

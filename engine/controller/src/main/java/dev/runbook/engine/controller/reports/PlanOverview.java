@@ -130,9 +130,9 @@ public final class PlanOverview {
                         undoable,
                         step -> !step.rollsBack() || step.roles().contains(StepExecutionRole.CONTINUES_AFTER_FAILURE))
                 .ifPresent(found -> lines.add("Exception: a failure in " + found + " starts no rollback."));
-if (undoable.size() + 1 < steps.size()) {
-lines.add("After a later failure, fix the cause and resume the run.");
-}
+        if (undoable.size() + 1 < steps.size()) {
+            lines.add("After a later failure, fix the cause and resume the run.");
+        }
         return lines;
     }
 

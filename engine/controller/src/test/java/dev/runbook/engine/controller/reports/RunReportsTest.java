@@ -95,12 +95,13 @@ class RunReportsTest {
     }
 
     @Test
-    void doesNotNumberSkippedStep() {
+    void namesSkippedStepOnlyInDetailedOutput() {
         var skipped =
                 new RunEvent.StepIntended(Instant.EPOCH, 2, "Raise the quota", "restart-etcd", Set.of(), Map.of());
 
         var progress = new RunProgressFormatter(OutputStyle.PLAIN, 4);
         assertThat(progress.render(skipped)).isEmpty();
+        assertThat(progress.render(new RunEvent.CommitBegan(Instant.EPOCH, 3))).startsWith("[ 3/4] (nothing to do)");
 
         progress.setVerbosity(RunProgressFormatter.Verbosity.DETAILED);
         assertThat(progress.render(skipped)).containsExactly("[skipped] Raise the quota");

@@ -110,9 +110,9 @@ final class EtcdPlanAssessment {
             lines.add("No member reports a leader, so the outage may already have begun.");
         }
         if (!lines.isEmpty() && (hasType("add-member") || hasType("remove-member"))) {
-lines.add("The other members keep running.");
-}
-lines.addAll(describeAnnouncedDowntime());
+            lines.add("The other members keep running.");
+        }
+        lines.addAll(describeAnnouncedDowntime());
         if (!lines.isEmpty()) {
             if (EstimatedApiDowntime.of(plan.withForecastSteps(), Optional.empty())
                     .isEmpty()) {
@@ -147,7 +147,11 @@ lines.addAll(describeAnnouncedDowntime());
         stops.forEach(step -> hosts.addAll(step.hosts().keySet()));
         var starts = listSteps(start);
         // A restore stops every instance. Another runbook may stop only some.
-        return Optional.of(service + (hasRole(ControlPlaneRoles.RESTORES_DATA) ? " is unavailable" : " is stopped on " + String.join(", ", hosts)) + " from step "
+        return Optional.of(service
+                + (hasRole(ControlPlaneRoles.RESTORES_DATA)
+                        ? " is unavailable"
+                        : " is stopped on " + String.join(", ", hosts))
+                + " from step "
                 + (stops.getFirst().index() + 1)
                 + (starts.isEmpty() ? "" : " to step " + (starts.getLast().index() + 1)) + ".");
     }

@@ -1,9 +1,7 @@
 package dev.runbook.etcd.operations;
 
-import dev.runbook.api.action.TransferAction;
 import dev.runbook.api.action.Action;
-import java.util.Optional;
-import java.util.Set;
+import dev.runbook.api.action.TransferAction;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.engine.controller.reports.FollowUpCommandSuggester;
@@ -15,9 +13,11 @@ import dev.runbook.etcd.cluster.model.ControlPlaneRoles;
 import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.core.snapshot.SnapshotFile;
 import dev.runbook.etcd.operations.restore.ReplacedDataFinder;
+import dev.runbook.etcd.operations.restore.VerifyReplayAction;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Describes what is true after a successful run with etcd steps, and what the operator can do next. */
 public final class EtcdRunSummary {
@@ -26,7 +26,8 @@ public final class EtcdRunSummary {
     /** Returns whether only etcd steps have acted, in which case a count of changed hosts tells the operator nothing. */
     public static boolean hasOnlyEtcdSteps(RunPlan plan) {
         var condenser = new EtcdStepCondenser();
-        var acting = plan.steps().stream().filter(step -> !step.commits())
+        var acting = plan.steps().stream()
+                .filter(step -> !step.commits())
                 .filter(step -> step.actions().values().stream().anyMatch(actions -> !actions.isEmpty()))
                 .toList();
         return !acting.isEmpty()
@@ -50,13 +51,15 @@ public final class EtcdRunSummary {
                         && ended.result() instanceof ActionResult.SuccessResult
                         && !ended.result().isIgnoredFailure()
                         && ended.step() < steps.size()) {
-var step = steps.get(ended.step());
-// A snapshot in the run's own directory is a working file.
-findSavedSnapshot(step, step.actionsOn(ended.host()).get(ended.index()))
-.filter(file -> !file.toString().contains("/runs/" + run.run() + "/"))
-.ifPresent(file -> lines.add(describeSnapshot(file)));
-}}}
-if (run.canRevert()) {
+                    var step = steps.get(ended.step());
+                    // A snapshot in the run's own directory is a working file.
+                    findSavedSnapshot(step, step.actionsOn(ended.host()).get(ended.index()))
+                            .filter(file -> !file.toString().contains("/runs/" + run.run() + "/"))
+                            .ifPresent(file -> lines.add(describeSnapshot(file)));
+                }
+            }
+        }
+        if (run.canRevert()) {
             lines.add("way back: " + SuggestedCommand.of("revert", run.run()).inBackticks() + " "
                     + run.describeEffectOfRevertCommand());
         }
@@ -64,14 +67,15 @@ if (run.canRevert()) {
     }
 
     private static Optional<Path> findSavedSnapshot(RunPlan.Step step, Action action) {
-return switch (action) {
-case StreamSnapshot stream -> Optional.of(stream.target());
-case TransferAction.FetchFile fetch when Set.of("salvage", "replay").contains(step.type()) -> Optional.of(fetch.target());
-case Action _ -> Optional.empty();
-};
-}
+        return switch (action) {
+            case StreamSnapshot stream -> Optional.of(stream.target());
+            case TransferAction.FetchFile fetch when step.type().equals("salvage") -> Optional.of(fetch.target());
+            case VerifyReplayAction replay -> Optional.of(replay.target());
+            case Action _ -> Optional.empty();
+        };
+    }
 
-private static String describeSnapshot(Path file) {
+    private static String describeSnapshot(Path file) {
         try (var snapshot = SnapshotFile.open(file)) {
             return "Saved " + file + ": " + ByteSizeFormatter.format(snapshot.size()) + ", revision "
                     + snapshot.readRevision() + ".";

@@ -166,10 +166,12 @@ public sealed interface RecoverySource {
                 ? DataConflict.find(cluster).map(DataConflict::directory).stream()
                         .toList()
                 : listDirectories(cluster);
+        // A snapshot without keys reports revision 0, but a member with the same data reports 1.
+        long revision = Math.max(1, snapshot.revision());
         var fingerprint = new DataFingerprint(
                 "",
-                snapshot.revision(),
-                snapshot.revision(),
+                revision,
+                revision,
                 Optional.empty(),
                 Optional.empty(),
                 directories.isEmpty() ? Optional.empty() : snapshots.sampleWrites(snapshot.path()));

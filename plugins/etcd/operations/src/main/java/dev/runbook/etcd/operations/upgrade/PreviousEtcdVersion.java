@@ -62,7 +62,8 @@ public record PreviousEtcdVersion(String version, Optional<String> image, boolea
                 .getFirst();
         var after = findExpectedEtcdVersions(listWaits(steps), ActionExecutionPhase.FORWARD)
                 .getFirst();
-        var revert = "After the run, `runbook revert` returns from etcd " + after + " to " + before + " without data loss.";
+        var revert =
+                "After the run, `runbook revert` returns from etcd " + after + " to " + before + " without data loss.";
         if (before.hasSameMinorVersion(after) || after.isBefore(before)) {
             return List.of(revert);
         }

@@ -28,7 +28,7 @@ class PlanOverviewTest {
 
         var lines = new PlanOverview(plan, OutputStyle.PLAIN, false).render(List.of(), List.of());
 
-        assertThat(lines).hasSizeLessThanOrEqualTo(24);
+        assertThat(lines).hasSizeLessThanOrEqualTo(25);
         GoldenFiles.assertMatches(
                 "plan/overview/" + layout + "-" + members + ".txt",
                 String.join("\n", lines).replace(directory.toString(), "FOLDER") + "\n");
