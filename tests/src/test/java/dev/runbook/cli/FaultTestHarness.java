@@ -96,6 +96,29 @@ public record FaultTestHarness(ControlPlane controlPlane, Path snapshot, String 
         controlPlane.write(after);
     }
 
+    /** Applies the example of the textbook restore to a kubeadm cluster, and checks the result. */
+    public CliResult assertTextbookRestoreCompletes(CliRunner program) {
+        var result = program.run(controlPlane.applyArguments(
+                        CliRunner.shippedRunbook("examples/textbook-restore.yml"),
+                        LoginAccount.ROOT,
+                        "snapshot=" + snapshot))
+                .expect(ExitCode.DONE);
+        assertRestored();
+        assertKubeadmDataDirectory("/var/lib/etcd-restored");
+        return result;
+    }
+
+    /** Asserts that every member has locked the database in the directory, and that kubeadm would keep the directory. */
+    void assertKubeadmDataDirectory(String path) {
+        controlPlane.mapNodes(node -> node.exec("cd " + path + "/member/snap && ! flock -n db true")
+                .requireSuccess("check that etcd uses " + path));
+        assertThat(controlPlane
+                        .fleet()
+                        .runKubectl("-n", "kube-system", "get", "configmap", "kubeadm-config", "-o", "yaml")
+                        .requireSuccess("read kubeadm-config"))
+                .contains("dataDir: " + path + "\n");
+    }
+
     public CliResult runWithInterference(
             RunbookText runbook, Consumer<CliProcess> interference, ExitCode expected, Path directory) {
         var running = new CliRunner(directory.resolve("state"))

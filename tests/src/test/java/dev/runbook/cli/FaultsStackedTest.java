@@ -94,7 +94,7 @@ public class FaultsStackedTest {
      * Returns a fault that prevents a manifest from being moved. The manifest is bind-mounted onto itself, and a mount
      * point cannot be renamed.
      */
-    private static InjectedFault immovableManifest(String host, String step, String manifest) {
+    static InjectedFault immovableManifest(String host, String step, String manifest) {
         var path = MANIFESTS + manifest;
         return InjectedFault.inStep(
                         manifest + " cannot be moved",

@@ -47,6 +47,12 @@ public record InjectedFault(
                 title, text -> change.apply(runbook.apply(text)), host, prepare, repair, step, expectedOutput);
     }
 
+    /** Injects the fault into the textbook restore instead of the shipped restore. */
+    public InjectedFault inTextbookRestore() {
+        return new InjectedFault(
+                title, _ -> runbook.apply(RunbookText.textbookRestore()), host, prepare, repair, step, expectedOutput);
+    }
+
     public InjectedFault withSetupScript(String script) {
         return new InjectedFault(title, runbook, host, scriptRunner(script), repair, step, expectedOutput);
     }

@@ -74,24 +74,29 @@ class RestoreStackedTest {
 
     /**
      * With etcd's own corruption check, a member would exit at once, and timing would decide which step notices that. The
-     * fault is on the host that also compares the members, so no other host can fail first.
+     * fault is on the host that also compares the members, so no other host can fail first. The textbook restore has every
+     * step of the shipped restore, and also changes the path of the data.
      */
     @Test
     void rollsBackEveryHostWhenRestoredValueIsWrong() {
-        var state = "        initial-cluster-state: existing\n";
+        var patch = "    patch-manifest:\n";
         var fault = InjectedFault.inStep(
                         "a byte of a restored value is wrong",
                         "cp1",
-                        FaultsStackedTest.START,
-                        "LC_ALL=C sed -i 's/%s/%s/' /var/lib/etcd/member/snap/db"
+                        "restart-kubelet",
+                        "LC_ALL=C sed -i 's/%s/%s/' /var/lib/etcd-restored/member/snap/db"
                                 .formatted(ControlPlane.VALUE, ControlPlane.VALUE.toUpperCase(Locale.ROOT)),
-                        FaultsStackedTest.VERIFY,
+                        "verify",
                         "KV hash")
-                .withRunbook(
-                        text -> text.replace(state, state + "        experimental-initial-corrupt-check: \"false\"\n"))
-                .withTimeout(FaultsStackedTest.VERIFY, "40s");
+                .withRunbook(text ->
+                        text.replace(patch, patch + "      flags: {experimental-initial-corrupt-check: \"false\"}\n"))
+                .withTimeout("verify", "40s")
+                .inTextbookRestore();
 
         FaultTestHarness.create(ControlPlanes.stacked(), directory).assertFailsAndRollsBack(fault, directory);
+        ControlPlanes.stacked()
+                .mapNodes(node -> node.exec("test ! -e /var/lib/etcd-restored")
+                        .requireSuccess("check that the new data directory is gone"));
     }
 
     /** Runs a pod that can only be scheduled on the worker, and returns its container ID. */

@@ -101,6 +101,21 @@ class RevertTest {
     }
 
     @Test
+    void refusesRestoreIntoFixedDirectoryAndSuggestsShippedRunbooks() throws IOException {
+        Files.writeString(
+                directory.resolve("fixed.yml"),
+                Files.readString(CliRunner.shippedRunbook("examples/textbook-restore.yml"))
+                        .replaceFirst("  data_dir: \\{type.*\n", "")
+                        .replace("{{ inputs.data_dir }}", "/var/lib/etcd-new"));
+
+        assertRefused(
+                revert(apply("fixed.yml", "snapshot=" + backup)),
+                "has no input named data_dir",
+                "apply salvage",
+                "cp1:/var/lib/etcd.runbook-");
+    }
+
+    @Test
     void refusesChangedOrMissingRunbookFiles() throws IOException {
         var run = apply("site.yml", "snapshot=" + backup);
         var included = directory.resolve("pause.yml");

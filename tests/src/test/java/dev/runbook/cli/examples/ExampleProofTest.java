@@ -38,7 +38,18 @@ class ExampleProofTest {
         var result = CliRunner.resident(directory).run(arguments).expect(ExitCode.DONE);
 
         assertThat(result.stderr().lines().filter(line -> line.contains("no problems found")))
-                .hasSize(6);
+                .hasSize(7);
+    }
+
+    @Test
+    void readmeAndTutorialShowTextbookRestore() throws IOException {
+        var example = Files.readString(ExampleRunner.resolveExample("textbook-restore"));
+
+        assertThat(example.lines()).hasSizeLessThanOrEqualTo(25);
+        for (var page : List.of("README.md", "docs/tutorial.md")) {
+            assertThat(Files.readString(CliRunner.home().resolve(page)))
+                    .contains(example.substring(example.indexOf("hosts: etcd")));
+        }
     }
 
     @Test
@@ -66,6 +77,7 @@ class ExampleProofTest {
         haproxy-rolling-change     | {balancer: localhost}
         patch-and-reboot           | {}
         restore-with-notifications | {webhook: 'https://hooks.example/secret'}
+        textbook-restore           | {}
         upgrade-kubernetes         | {from: 1.33.4, to: 1.34.3}
         """)
     void findsNoViolations(String example, String inputs) {

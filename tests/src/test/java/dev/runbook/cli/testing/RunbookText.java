@@ -42,6 +42,12 @@ public record RunbookText(String text) {
                 .replace("inputs_from: ", "inputs_from: " + file.getParent() + "/"));
     }
 
+    /** Returns the example of the textbook restore, in which each step has its type as its name. */
+    public static RunbookText textbookRestore() {
+        return new RunbookText(read(CliRunner.shippedRunbook("examples/textbook-restore.yml"))
+                .replaceAll("(?m)^  - ([a-z-]+):", "  - name: $1\n    $1:"));
+    }
+
     /**
      * Replaces each include step with the steps of the included file.
      *

@@ -13,7 +13,7 @@ import java.util.Optional;
 /**
  * An input that a runbook declares.
  *
- * @param from the name of another runbook in the same directory that produces the input's file if no value is provided
+ * @param from the relative path or the shipped name of a runbook that produces the input's file if no value is provided
  * @param fromIf the name of a string input. If present, the runbook {@code from} runs exactly if that input is not
  *     empty, and derives a new file from the file that the user provided, if any.
  * @param choices the permitted values as text, or an empty list to permit any value

@@ -238,7 +238,11 @@ final class StepExpander {
         var keys = YamlMappingReader.withoutExpressions(owner, "a " + noun, problems);
         var value = keys.find(key);
         if (value.orElse(null) instanceof Sequence list && !list.items().isEmpty()) {
-            list.items().forEach(item -> expandItem(item, context));
+            var items = list.items();
+            for (var completer : catalog.extensions(StepListCompleter.class)) {
+                items = completer.complete(items, name -> context.names().isDeclared("inputs." + name));
+            }
+            items.forEach(item -> expandItem(item, context));
         } else if (value.isPresent() && !(value.get() instanceof Sequence)) {
             keys.reportWrongType(value.get(), "\"" + key + "\" must be a list", "start each step with a dash (-)");
         } else {

@@ -128,7 +128,7 @@ $defs:
           default: {description: 'The value to use if the input is not provided on the command line.'}
           description: {$ref: '#/$defs/text'}
           from:
-            description: 'For a path input, a runbook in the same directory that creates the file if no path is provided on the command line. The apply command runs that runbook first and passes the file as its `to` input.'
+            description: 'For a path input, the relative path or the shipped name of a runbook that creates the file if no path is provided on the command line. The apply command runs that runbook first and passes the file as its `to` input.'
             type: [string, 'null']
           from_if:
             description: 'The name of a string input with an empty default. The runbook in `from` then runs only if that input is set, and derives a new file from the provided file.'

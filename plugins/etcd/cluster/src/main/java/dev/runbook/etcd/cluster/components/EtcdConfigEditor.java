@@ -10,6 +10,7 @@ import dev.runbook.api.action.SystemdUnitAction;
 import dev.runbook.api.facts.SystemdUnitFacts;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.PathAttributes;
+import dev.runbook.api.model.PathResolution;
 import dev.runbook.api.model.PathState;
 import dev.runbook.api.model.PredictedHostState;
 import dev.runbook.api.model.SecretText;
@@ -72,19 +73,25 @@ public final class EtcdConfigEditor {
 
     /** Edits a static pod manifest in the kubelet's directory, or in the run directory if a step moved it there. */
     public void editManifest(String pod, TextEdit edit) throws MemberConfigException {
+        var manifest = locateManifest(pod);
+        replaceFileContent(manifest.path(), manifest.retainedDirectory(), edit);
+    }
+
+    private record ManifestLocation(String path, String retainedDirectory) {}
+
+    private ManifestLocation locateManifest(String pod) {
         var directory = context.facts().manifests().orElseThrow();
         var mover = new StaticPodManifestMover(context, directory, Duration.ZERO);
         var live = mover.activeManifestPath(pod);
         var resolvedPath = context.facts().resolvePath(live);
         if (!resolvedPath.equals(live)) {
             // The manifest is a symbolic link, so edit its target, even if the link was moved out of the directory.
-            replaceFileContent(resolvedPath, resolveBackupDirectory(resolvedPath), edit);
-            return;
+            return new ManifestLocation(resolvedPath, resolveBackupDirectory(resolvedPath));
         }
         var path =
                 actions.predictedHostState().exists(mover.movedManifestPath(pod)) ? mover.movedManifestPath(pod) : live;
-        replaceFileContent(
-                path, context.run().resolveRunDirectoryIn(RunDirectories.getParentPath(directory.path())), edit);
+        return new ManifestLocation(
+                path, context.run().resolveRunDirectoryIn(RunDirectories.getParentPath(directory.path())));
     }
 
     /** Applies an edit that sets the given flags to etcd's manifest, and validates the result as etcd would. */
@@ -102,6 +109,24 @@ public final class EtcdConfigEditor {
             case SystemdUnitSource unit ->
                 editUnitFlags(unit, EtcdFlagChanges.forSettingFlags(flags), Optional.empty());
         }
+    }
+
+    /** Returns whether the member's configuration after the earlier steps keeps the data in a directory of the host. */
+    public static boolean usesDataDirectory(ControlPlaneContext context, MemberConfigSource source, String directory)
+            throws MemberConfigException {
+        var state = context.predictedHostState();
+        var editor = new EtcdConfigEditor(context, new ActionListBuilder(state));
+        if (source instanceof SystemdUnitSource) {
+            // The flag can be in several files. It has the value exactly if setting it would change none of them.
+            editor.editMemberFlags(source, Map.of("data-dir", directory));
+            return editor.diffs.isEmpty();
+        }
+        var text = editor.readTextFile(editor.locateManifest(ETCD).path());
+        var configured = MemberConfig.fromManifest(StaticPodManifest.parse(text, ANY_NODE))
+                .dataDir();
+        return configured.equals(directory)
+                || (PathResolution.resolve(state, configured, true) instanceof PathResolution.Resolved resolved
+                        && resolved.path().equals(directory));
     }
 
     public void setEtcdServers(String urls) throws MemberConfigException {
@@ -311,19 +336,23 @@ public final class EtcdConfigEditor {
         return RunDirectories.getParentPath(path) + "/.runbook-" + context.run().id();
     }
 
+    private String readTextFile(String path) throws MemberConfigException {
+        return actions.predictedHostState()
+                .findTextFile(path)
+                .orElseThrow(() -> new MemberConfigException(path + " does not exist or was not read as a text file"))
+                .text();
+    }
+
     private void replaceFileContent(String path, String retainedDirectory, TextEdit edit) throws MemberConfigException {
-        var before = actions.predictedHostState().findTextFile(path);
-        if (before.isEmpty()) {
-            throw new MemberConfigException(path + " does not exist or was not read as a text file");
-        }
-        var after = edit.apply(before.get().text());
-        if (after.equals(before.get().text())) {
+        var before = readTextFile(path);
+        var after = edit.apply(before);
+        if (after.equals(before)) {
             return;
         }
         actions.add(PathAction.write(path, SecretText.of(after))
-                .expecting(Sha256.hashText(before.get().text()))
+                .expecting(Sha256.hashText(before))
                 .retainingOriginalAt(actions.prepareWorkPath(retainedDirectory, path)));
-        diffs.add(new FileDiff(path, before.get().text(), after));
+        diffs.add(new FileDiff(path, before, after));
     }
 
     private Optional<EtcdVersion> findRunningEtcdVersion() {

@@ -9,10 +9,12 @@ import dev.runbook.api.step.RunIdentity;
 import dev.runbook.engine.transport.OnlyCopyMarker;
 import dev.runbook.etcd.cluster.facts.DataDirectoryFacts;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
+import dev.runbook.etcd.cluster.model.ControlPlaneFlag;
 import dev.runbook.etcd.cluster.model.MemberDataLocation;
 import dev.runbook.etcd.cluster.model.RestoredMemberSpec;
 import dev.runbook.etcd.cluster.planning.ActionListBuilder;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
+import dev.runbook.etcd.cluster.planning.RunDirectories;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -45,6 +47,12 @@ public record RestoreDirectoryLayout(
                 walWork,
                 member.walDir()
                         .map(_ -> walWork.map(directory -> directory + "/new").orElse(work + "/new-wal")));
+    }
+
+    /** Returns the layout that prepares the data on the file system of another data directory, without a separate WAL. */
+    public RestoreDirectoryLayout relocateTo(DataDirectoryFacts target, RunIdentity run) {
+        var work = workDirectory(target, run);
+        return new RestoreDirectoryLayout(member, work, work + "/new", Optional.empty(), Optional.empty());
     }
 
     private static String workDirectory(DataDirectoryFacts data, RunIdentity run) {
@@ -133,21 +141,10 @@ public record RestoreDirectoryLayout(
         if (!canRenameDataDirectories()) {
             throw new IllegalArgumentException("the WAL directory is a mount point and cannot be renamed");
         }
-        var renames = new ArrayList<Action>();
-        var data = member.data();
-        if (data.mountPoint()) {
-            if (data.memberPresent()) {
-                renames.add(new FileAction.CreateDirectory(oldDataDirectory(), data.attributes()));
-            }
-            addDirectorySwap(
-                    renames,
-                    data.memberPresent(),
-                    data.path() + "/member",
-                    oldDataDirectory() + "/member",
-                    newDataDirectory + "/member");
-        } else {
-            addDirectorySwap(renames, data.present(), data.path(), oldDataDirectory(), newDataDirectory);
-        }
+        var renames = new ArrayList<>(buildOldDataMoveActions());
+        var moved = member.data().mountPoint() ? "/member" : "";
+        renames.add(
+                new FileAction.MovePath(newDataDirectory + moved, member.data().path() + moved));
         if (findNestedWalPath().isEmpty()) {
             var old = walWorkDirectory.map(directory -> directory + "/old").orElse(workDirectory + "/old-wal");
             member.walDir()
@@ -155,6 +152,19 @@ public record RestoreDirectoryLayout(
                             addDirectorySwap(renames, wal.present(), wal.path(), old, newWalDirectory.orElseThrow()));
         }
         return renames;
+    }
+
+    /** Returns the actions that move the member's current data to {@link #oldDataDirectory}. */
+    public List<Action> buildOldDataMoveActions() {
+        var data = member.data();
+        if (!data.mountPoint()) {
+            return data.present() ? List.of(new FileAction.MovePath(data.path(), oldDataDirectory())) : List.of();
+        }
+        return data.memberPresent()
+                ? List.of(
+                        new FileAction.CreateDirectory(oldDataDirectory(), data.attributes()),
+                        new FileAction.MovePath(data.path() + "/member", oldDataDirectory() + "/member"))
+                : List.of();
     }
 
     private static void addDirectorySwap(List<Action> renames, boolean present, String path, String old, String fresh) {
@@ -203,9 +213,33 @@ public record RestoreDirectoryLayout(
         var prepared = of(member, context.run()).newDataDirectory();
         return findRestoredMemberAt(state, member.data().path() + "/member")
                 .or(() -> findRestoredMemberAt(state, member.data().path()))
+                .or(() -> findRelocatedData(context)
+                        .filter(_ -> context.isStateFlagSetByEarlierStep(ControlPlaneFlag.SWITCHED))
+                        .flatMap(path -> findRestoredMemberAt(state, path + "/member")))
                 .or(() -> isReferencedByPlannedFile(state, prepared)
                         ? findRestoredMemberAt(state, prepared)
                         : Optional.empty());
+    }
+
+    /**
+     * Returns the {@code data_dir} of an earlier restore step. Such a directory holds restored data, and is neither the
+     * member's current data directory nor a working directory of the run.
+     */
+    public static Optional<String> findRelocatedData(ControlPlaneContext context) {
+        var state = context.predictedHostState();
+        var current = context.facts()
+                .member()
+                .map(member -> member.data().path() + "/member")
+                .orElse("");
+        for (var path : state.paths().keySet()) {
+            if (path.endsWith("/member")
+                    && !path.equals(current)
+                    && !path.contains(context.run().id())
+                    && findRestoredMemberAt(state, path).isPresent()) {
+                return Optional.of(RunDirectories.getParentPath(path));
+            }
+        }
+        return Optional.empty();
     }
 
     /** Returns the member that a planned restore creates in a directory. */

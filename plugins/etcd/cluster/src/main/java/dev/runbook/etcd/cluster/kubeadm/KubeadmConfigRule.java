@@ -12,6 +12,9 @@ public final class KubeadmConfigRule implements PlanPreflight {
     /** The subject alternative names that the run adds to the API servers' certificates. */
     public record AddedSans(List<String> names) implements PluginFacts {}
 
+    /** The ClusterConfiguration in the snapshot that the run restores. */
+    public record RestoredConfiguration(String text) implements PluginFacts {}
+
     @Override
     public Plan completePlanFromHosts(Plan plan, NodeSet fleet) {
         var sans = plan.facts().find(AddedSans.class).map(AddedSans::names).orElse(List.of());

@@ -70,6 +70,10 @@ public final class KubeadmConfigUpdate {
         for (var step : plan.steps()) {
             for (var host : step.hosts().keySet()) {
                 for (var action : step.actionsOn(host)) {
+                    if (action instanceof MemberDataRestore) {
+                        // The update starts from the ConfigMap in the snapshot.
+                        return Optional.empty();
+                    }
                     if (action instanceof ReplaceKubeadmConfigAction replace
                             && runQuery(nodes, host, new KubeadmConfigQuery(replace.server()))
                                     instanceof HostQueryResult.TextResult(var text)
@@ -109,8 +113,7 @@ public final class KubeadmConfigUpdate {
         }
         warnAboutSettingsThatNeedPatches(changes.hostSpecificSettings());
         if (restores) {
-            warnAboutSettingsMissingFromConfigMap(
-                    describeSettings(settings), "the restore replaces the ConfigMap with the version in the snapshot");
+            recordSettingsInRestoredConfigMap(settings, hosts);
         } else if (!settings.isEmpty()) {
             recordSettingsInConfigMap(settings, hosts);
         }
@@ -150,6 +153,26 @@ public final class KubeadmConfigUpdate {
             return;
         }
         warnAboutSettingsMissingFromConfigMap(describeSettings(settings), reason);
+    }
+
+    /** Plans the update from the ConfigMap in the snapshot, which also works while the API is unavailable. */
+    private void recordSettingsInRestoredConfigMap(List<KubeadmSetting> settings, List<HostFacts> hosts) {
+        var restored = plan.facts().find(KubeadmConfigRule.RestoredConfiguration.class);
+        if (restored.isEmpty()) {
+            warnAboutSettingsMissingFromConfigMap(
+                    describeSettings(settings), "the restore replaces the ConfigMap with the version in the snapshot");
+            return;
+        }
+        var kubectl = new HostQuery.BinaryLookupQuery("kubectl", List.of("version", "--client"));
+        for (var host : hosts) {
+            var address = ApiServerAddress.of(host);
+            if (address.isPresent() && runQuery(nodes, host.host(), kubectl) instanceof HostQueryResult.ToolInfo) {
+                addConfigMapUpdateStep(
+                        host.host(), address.get().url(), restored.get().text(), settings);
+                return;
+            }
+        }
+        warnAboutSettingsMissingFromConfigMap(describeSettings(settings), "kubectl is not installed");
     }
 
     private void addConfigMapUpdateStep(String host, String server, String before, List<KubeadmSetting> settings) {

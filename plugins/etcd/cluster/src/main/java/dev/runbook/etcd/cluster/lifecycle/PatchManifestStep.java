@@ -14,8 +14,10 @@ import dev.runbook.api.step.StepPlan;
 import dev.runbook.api.step.StepPlan.PlannedActions;
 import dev.runbook.etcd.cluster.availability.RollingRestart;
 import dev.runbook.etcd.cluster.components.EtcdConfigEditor;
+import dev.runbook.etcd.cluster.datadir.RestoreDirectoryLayout;
 import dev.runbook.etcd.cluster.facts.ApiServerFacts;
 import dev.runbook.etcd.cluster.facts.HostFacts;
+import dev.runbook.etcd.cluster.model.ControlPlaneFlag;
 import dev.runbook.etcd.cluster.model.ControlPlaneParameter;
 import dev.runbook.etcd.cluster.planning.ActionListBuilder;
 import dev.runbook.etcd.cluster.planning.ControlPlaneComponent;
@@ -49,7 +51,8 @@ public final class PatchManifestStep extends ControlPlaneStep<PatchManifestStep.
             @Doc("Map of environment variables to set in the container. Applies only to static pods.")
             Map<String, String> env,
 
-            @Doc("New value for the etcd --data-dir flag and the mountPath of its volume. Applies only to static pods.")
+            @Doc(
+                    "New value for the etcd --data-dir flag and the mountPath of its volume. This is a path in the container. Use `host_paths` to change the directory on the host. Applies only to static pods.")
             Optional<String> dataDir,
 
             @Doc("Change only systemd units and leave static pods unchanged. Use this to avoid an immediate"
@@ -153,6 +156,15 @@ public final class PatchManifestStep extends ControlPlaneStep<PatchManifestStep.
         var member = context.facts().member();
         if (pod && parameters.unitsOnly()) {
             return PlannedActions.noOp("skipped: `units_only` is set, and this component runs as a static pod");
+        }
+        if (parameters.part().equals(ETCD)
+                && RestoreDirectoryLayout.findRelocatedData(context).isPresent()
+                && !context.isStateFlagSetByEarlierStep(ControlPlaneFlag.MEMBER_STOPPED)
+                && !context.isStateFlagSetByEarlierStep(ControlPlaneFlag.SWITCHED)) {
+            return context.createPlanningFailure(
+                    "unchecked-restart",
+                    "the patch could start a member on the restored data while old members are still running",
+                    "add a `restart-kubelet` step after this step, in the same list as the `restore` step and with no block or include between them. If the runbook has a `start-etcd` step, put a `stop-etcd` step before this step instead");
         }
         try {
             if (pod && parameters.part().equals(ETCD)) {

@@ -22,7 +22,7 @@ public final class RestartKubeletStep extends ControlPlaneStep<RestartKubeletSte
                 "restart-kubelet",
                 Parameters.class,
                 "Restarts the kubelet so that it discards the state it cached before the restore. The start-apiserver"
-                        + " step already does this.",
+                        + " step already does this. After a `restore` step that no `switch-data` or `start-etcd` step follows, this step starts the restored members instead, and the plan adds the other steps that a safe restore needs.",
                 ControlPlaneRoles.STARTS_KUBELET);
     }
 

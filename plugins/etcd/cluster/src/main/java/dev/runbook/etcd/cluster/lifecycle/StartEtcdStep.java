@@ -13,17 +13,20 @@ import dev.runbook.api.step.StepConditions.Precondition;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.etcd.cluster.components.ControlPlaneStepConditions;
+import dev.runbook.etcd.cluster.components.EtcdConfigEditor;
 import dev.runbook.etcd.cluster.components.StaticPodManifestMover;
 import dev.runbook.etcd.cluster.components.SystemdUnitManager;
 import dev.runbook.etcd.cluster.containers.ContainerRunningProbe;
 import dev.runbook.etcd.cluster.datadir.DataDiskChecks;
 import dev.runbook.etcd.cluster.datadir.RestoreDirectoryLayout;
 import dev.runbook.etcd.cluster.facts.MemberConfigSource;
+import dev.runbook.etcd.cluster.facts.MemberFacts;
 import dev.runbook.etcd.cluster.model.ControlPlaneFlag;
 import dev.runbook.etcd.cluster.planning.ActionListBuilder;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
 import dev.runbook.etcd.cluster.planning.ControlPlaneStep;
 import dev.runbook.etcd.cluster.probes.PeerPortOpenProbe;
+import dev.runbook.etcd.core.config.MemberConfigException;
 import dev.runbook.etcd.core.config.startup.EtcdFlags;
 import dev.runbook.etcd.core.identity.PeerUrl;
 import java.time.Duration;
@@ -74,7 +77,13 @@ public final class StartEtcdStep extends ControlPlaneStep<StartEtcdStep.Paramete
         var actions = new ActionListBuilder(context.predictedHostState());
         actions.waitForProbeDuringRollback(
                 new Probe.FileUnlockedProbe(member.get().databasePath()), deadline);
-        var prepared = RestoreDirectoryLayout.of(member.get(), context.run()).newDataDirectory();
+        var relocated = RestoreDirectoryLayout.findRelocatedData(context);
+        var unused = relocated.flatMap(path -> checkMemberUses(context, member.get(), path));
+        if (unused.isPresent()) {
+            return unused.get();
+        }
+        var prepared = relocated.orElse(
+                RestoreDirectoryLayout.of(member.get(), context.run()).newDataDirectory());
         if (actions.predictedHostState().exists(prepared)) {
             // The etcd member was reconfigured to use the restored data directory directly, so a rollback must also
             // wait until the database in that directory is unlocked.
@@ -90,6 +99,27 @@ public final class StartEtcdStep extends ControlPlaneStep<StartEtcdStep.Paramete
                         "not-stopped",
                         "no earlier step stops the etcd member on this host",
                         "add a `stop-etcd` step for the same hosts before the `start-etcd` step");
+    }
+
+    /** Returns a failure unless the earlier steps have pointed the member to the directory with the restored data. */
+    private static Optional<StepPlan> checkMemberUses(
+            ControlPlaneContext context, MemberFacts member, String directory) {
+        var summary = "the snapshot is restored into " + directory + ", but etcd would not start on that directory";
+        try {
+            if (EtcdConfigEditor.usesDataDirectory(context, member.source(), directory)) {
+                return Optional.empty();
+            }
+        } catch (MemberConfigException e) {
+            summary += ": " + e.getMessage();
+        }
+        var setting = switch (member.source()) {
+            case MemberConfigSource.StaticPodSource _ -> "`host_paths: {etcd-data: " + directory + "}`";
+            case MemberConfigSource.SystemdUnitSource _ -> "`flags: {data-dir: " + directory + "}`";
+        };
+        return Optional.of(context.createPlanningFailure(
+                "data-dir-not-used",
+                summary,
+                "set " + setting + " in a `patch-manifest` step for every member, before the members start"));
     }
 
     private static List<String> buildPlanNotes(ControlPlaneContext context, ActionListBuilder actions) {

@@ -37,6 +37,7 @@ record StepParameterLintRules(ControlPlaneLintScope scope, Inventory inventory, 
     private void check(LintTargetStep step, ControlPlaneParameter claim) {
         switch (claim) {
             case ControlPlaneParameter.DataDirectoryParameter directory -> checkDataDirectory(step, directory);
+            case ControlPlaneParameter.RestoreTargetParameter _ -> {}
             case ControlPlaneParameter.ClusterTokenParameter(var field, var fresh) -> {
                 if (!fresh) {
                     findings.accept(LintFinding.of(
@@ -68,8 +69,11 @@ record StepParameterLintRules(ControlPlaneLintScope scope, Inventory inventory, 
      * directory although the runbook restores the data elsewhere.
      */
     private void checkDataDirectory(LintTargetStep step, ControlPlaneParameter.DataDirectoryParameter directory) {
-        var restores =
-                scope.steps().stream().anyMatch(other -> other.effects().sets().contains(ControlPlaneFlag.NEW_DATA));
+        // If the restore names its directory, the planner checks the real paths. The default path may not be live.
+        var restores = scope.steps().stream()
+                .anyMatch(other -> other.effects().sets().contains(ControlPlaneFlag.NEW_DATA)
+                        && other.effects().claims().stream()
+                                .noneMatch(ControlPlaneParameter.RestoreTargetParameter.class::isInstance));
         findLiveDataDirectories(step).stream()
                 .filter(live -> (directory.created() || restores) && isWithin(directory.path(), live))
                 .findFirst()

@@ -11,6 +11,9 @@ public sealed interface ControlPlaneParameter extends LintableParameter {
      */
     record DataDirectoryParameter(List<String> field, String path, boolean created) implements ControlPlaneParameter {}
 
+    /** A step parameter that names the new data directory of a restore. */
+    record RestoreTargetParameter(List<String> field) implements ControlPlaneParameter {}
+
     /**
      * A step parameter that sets the cluster token of a new etcd cluster. {@code fresh} is true if the token is
      * unique to each run.

@@ -56,6 +56,9 @@ public final class ControlPlaneServices {
     private Optional<String> dataDirectory = Optional.empty();
     private Optional<String> walDirectory = Optional.empty();
 
+    /** The data directory of the last start, which a run may have changed in the configuration. */
+    private Optional<String> startedDataDirectory = Optional.empty();
+
     ControlPlaneServices(SimulatedNode node, SimulatedCluster cluster) {
         this.host = node.name();
         this.tree = node.fileSystem();
@@ -228,6 +231,7 @@ public final class ControlPlaneServices {
 
     private void startEtcd(MemberStartOutcome.StartupSuccess starts) {
         var data = starts.data();
+        startedDataDirectory = Optional.of(data);
         var found = tree.findContent(data + "/member")
                 .filter(text -> text.contains("@"))
                 .or(() -> joinCluster(data, starts));
@@ -273,7 +277,8 @@ public final class ControlPlaneServices {
     /** Returns whether moving or writing the path would affect the data of a running member. */
     public boolean affectsRunningMember(String path) {
         return isEtcdRunning()
-                && Stream.concat(dataDirectory.stream(), walDirectory.stream())
+                && Stream.of(dataDirectory, walDirectory, startedDataDirectory)
+                        .flatMap(Optional::stream)
                         .anyMatch(directory -> path.equals(directory)
                                 || path.equals(directory + "/member")
                                 || directory.startsWith(path + "/"));

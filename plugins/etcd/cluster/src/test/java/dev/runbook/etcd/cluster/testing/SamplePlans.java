@@ -84,6 +84,12 @@ public final class SamplePlans {
         return this;
     }
 
+    /** Replaces the facts with a version that also has the answers to the steps' requests. */
+    public SamplePlans withFacts(Facts gathered) {
+        allFacts = gathered;
+        return this;
+    }
+
     /** Adds a step type to the shipped step types. */
     public SamplePlans withStepType(StepType<?> type) {
         types.add(type);

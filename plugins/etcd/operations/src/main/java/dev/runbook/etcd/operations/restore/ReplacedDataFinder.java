@@ -3,8 +3,10 @@ package dev.runbook.etcd.operations.restore;
 import dev.runbook.api.action.FileAction;
 import dev.runbook.engine.runtime.journal.RunPlan;
 import dev.runbook.etcd.cluster.model.MemberDataLocation;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** Finds the old data directories after a restore, by applying the moves in its plan to their original paths. */
 public final class ReplacedDataFinder {
@@ -28,6 +30,23 @@ public final class ReplacedDataFinder {
             });
         }
         return locations;
+    }
+
+    /** Returns the distinct data directories that the members had before a restore with {@code data_dir}. */
+    static List<String> findFormerDataDirectories(RunPlan plan) {
+        var directories = new TreeSet<String>();
+        for (var step : plan.steps()) {
+            for (var actions : step.actions().values()) {
+                // Without data_dir, a later step moves the restored data.
+                boolean isRelocated = actions.stream().anyMatch(FileAction.MovePath.class::isInstance);
+                for (var action : actions) {
+                    if (isRelocated && action instanceof RestoreSnapshot restore) {
+                        restore.replaces().ifPresent(data -> directories.add(data.dataDirectory()));
+                    }
+                }
+            }
+        }
+        return List.copyOf(directories);
     }
 
     private static MemberDataLocation applyMove(FileAction.MovePath move, MemberDataLocation data) {

@@ -40,10 +40,11 @@ public final class RestoreCapability implements Capability {
                 replays.add(replay);
             }
         }
+        var facts = RestoreTargets.gather(gathered, requests, sources);
         if (replays.isEmpty()) {
-            return gathered;
+            return facts;
         }
-        return gathered.with(
+        return facts.with(
                 ReplayFactCollector.collect(replays, sources.fleet(), ClusterFacts.from(gathered), sources.files()));
     }
 }

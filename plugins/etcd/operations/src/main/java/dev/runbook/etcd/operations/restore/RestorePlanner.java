@@ -14,8 +14,10 @@ import dev.runbook.etcd.cluster.components.SystemdUnitManager;
 import dev.runbook.etcd.cluster.datadir.DataDiskChecks;
 import dev.runbook.etcd.cluster.datadir.RecoverySource;
 import dev.runbook.etcd.cluster.datadir.RestoreDirectoryLayout;
+import dev.runbook.etcd.cluster.facts.DataDirectoryFacts;
 import dev.runbook.etcd.cluster.facts.MemberConfigSource;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
+import dev.runbook.etcd.cluster.facts.NewControlPlaneFacts;
 import dev.runbook.etcd.cluster.model.ControlPlaneFlag;
 import dev.runbook.etcd.cluster.model.RestoredMemberSpec;
 import dev.runbook.etcd.cluster.planning.ActionListBuilder;
@@ -97,6 +99,7 @@ final class RestorePlanner {
         // fail while the Kubernetes API is down.
         EtcdAuthChecks.checkSnapshot(context, snapshot).ifPresent(problems::add);
         var cluster = buildInitialCluster();
+        var target = parameters.dataDir().flatMap(path -> checkTarget(member.get(), path));
         if (!problems.isEmpty()) {
             return new StepPlan.PlanningFailure(problems);
         }
@@ -114,7 +117,32 @@ final class RestorePlanner {
         if (remoteOnly && context.isFirstHost()) {
             reportNoDownloadLimitations();
         }
-        return problems.isEmpty() ? buildPlan(member.get(), tool.get(), spec) : new StepPlan.PlanningFailure(problems);
+        return problems.isEmpty()
+                ? buildPlan(member.get(), tool.get(), spec, target)
+                : new StepPlan.PlanningFailure(problems);
+    }
+
+    /** Reports the problems with {@code data_dir}, and returns the facts of that directory if they are known. */
+    private Optional<DataDirectoryFacts> checkTarget(MemberFacts member, String path) {
+        var target = RestoreTargets.find(
+                context.general().facts(), context.host(), new RestoreTargets.Request(path, parameters.snapshot()));
+        if (target.isEmpty()) {
+            addProblem(
+                    RestoreTarget.CODE,
+                    "cannot inspect " + path
+                            + ", because the step depends on the run ID or on the output of another step",
+                    "use only inputs and variables in a step that sets `data_dir`");
+            return Optional.empty();
+        }
+        target.get().findProblem(context, member, snapshot.size()).ifPresent(problems::add);
+        if (target.get().hasArchiver()) {
+            warnings.add(NewControlPlaneFacts.createFollowUpWarning(
+                    "the continuous backup stops working, because its settings name the old data directory",
+                    "after the run, repeat "
+                            + SuggestedCommand.apply("continuous-backup").inBackticks()
+                            + " with the inputs that you used before"));
+        }
+        return Optional.of(target.get().directory());
     }
 
     /** Reports the limitations of restoring a backup with --no-download. They are the same for all hosts. */
@@ -194,10 +222,18 @@ final class RestorePlanner {
                 Optional.of(snapshot.alarms()).filter(alarms -> !alarms.isEmpty()));
     }
 
-    private StepPlan buildPlan(MemberFacts member, SnapshotRestoreBinary tool, RestoredMemberSpec spec) {
+    private StepPlan buildPlan(
+            MemberFacts member,
+            SnapshotRestoreBinary tool,
+            RestoredMemberSpec spec,
+            Optional<DataDirectoryFacts> target) {
         var layout = RestoreDirectoryLayout.of(member, context.run());
         var actions = new ActionListBuilder(context.predictedHostState());
         layout.createWorkDirectories(actions);
+        if (target.isPresent()) {
+            layout = layout.relocateTo(target.get(), context.run());
+            actions.ensureDirectory(layout.workDirectory(), layout.workDirectoryAttributes());
+        }
         actions.add(new TransferAction.SendFile(
                 snapshot.path(),
                 layout.uploadedSnapshotPath(),
@@ -221,6 +257,12 @@ final class RestorePlanner {
                 context.timeoutOrDefault(Duration.ofMinutes(10), snapshot.size()),
                 layout.findCurrentData()));
         layout.copyDataDirectoryAttributes(actions);
+        if (target.isPresent()) {
+            // An existing directory may be a mount point, which cannot be replaced.
+            var moved = actions.predictedHostState().exists(target.get().path()) ? "/member" : "";
+            actions.add(new FileAction.MovePath(
+                    layout.newDataDirectory() + moved, target.get().path() + moved));
+        }
         if (snapshot.size() > MAX_RETAINED_UPLOAD_SIZE) {
             // Free the disk space and the page cache before the member has to read its new database.
             actions.add(new FileAction.RemoveUploadedFile(layout.uploadedSnapshotPath()));

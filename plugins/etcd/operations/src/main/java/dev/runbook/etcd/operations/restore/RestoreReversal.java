@@ -36,6 +36,7 @@ public final class RestoreReversal {
     private static final Set<String> SALVAGE_INPUTS = Set.of("survivor", "work_dir", "database_only");
 
     private static final String USUAL_SNAPSHOT_INPUT = "snapshot";
+    private static final String DATA_DIR_INPUT = "data_dir";
 
     private final RunStore store;
     private final PreviousRun earlier;
@@ -66,9 +67,32 @@ public final class RestoreReversal {
         if (inputs.isEmpty()) {
             return Optional.empty();
         }
-        var reversal = new RestoreReversal(store, repetition, inputs.get());
-        repetition.requireUnrecordedInputs(inputs.get(), reversal.findSnapshotInput());
+        var reversal = new RestoreReversal(store, repetition, inputs.get()).withFormerDataDirectory();
+        reversal.repetition.requireUnrecordedInputs(reversal.inputs, reversal.findSnapshotInput());
         return Optional.of(reversal);
+    }
+
+    /** A restore cannot use its {@code data_dir} a second time, so the revert returns to the former directory. */
+    private RestoreReversal withFormerDataDirectory() throws UsageException {
+        var former = ReplacedDataFinder.findFormerDataDirectories(earlier.plan());
+        if (former.isEmpty() || inputs.given().contains(DATA_DIR_INPUT)) {
+            return this;
+        }
+        if (!isDeclared(DATA_DIR_INPUT)) {
+            throw repetition.createRefusal(
+                    "the runbook restores into a directory that is now in use, and has no input named "
+                            + DATA_DIR_INPUT,
+                    "");
+        }
+        if (former.size() > 1) {
+            throw repetition.createRefusal(
+                    "the members had different data directories: " + String.join(", ", former),
+                    "Set the input " + DATA_DIR_INPUT + " to an empty or absent directory.");
+        }
+        var derived = new ArrayList<>(repetition.derivedInputs());
+        derived.add(DATA_DIR_INPUT + "=" + former.getFirst());
+        return new RestoreReversal(
+                store, new RunRepetition(earlier, repetition.given(), derived, repetition.alternative()), inputs);
     }
 
     /** Returns the name of the input that takes the snapshot: {@code snapshot}, or else the only path input. */

@@ -1,9 +1,11 @@
 package dev.runbook.etcd.operations.restore;
 
+import dev.runbook.api.model.PathResolution;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.ControllerFileAccess;
 import dev.runbook.api.step.Default;
 import dev.runbook.api.step.Doc;
+import dev.runbook.api.step.FactRequest;
 import dev.runbook.api.step.HostStateFlag;
 import dev.runbook.api.step.RawStepParameter;
 import dev.runbook.api.step.StepConditions;
@@ -15,6 +17,7 @@ import dev.runbook.api.step.StepPlan;
 import dev.runbook.api.step.ValueType;
 import dev.runbook.etcd.cluster.binaries.TargetEtcdVersion;
 import dev.runbook.etcd.cluster.model.ControlPlaneFlag;
+import dev.runbook.etcd.cluster.model.ControlPlaneParameter;
 import dev.runbook.etcd.cluster.model.ControlPlaneRoles;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
 import dev.runbook.etcd.cluster.planning.ControlPlaneStep;
@@ -29,6 +32,10 @@ public final class RestoreStep extends ControlPlaneStep<RestoreStep.Parameters> 
     public record Parameters(
             @Doc("Path to the snapshot file on the controller.")
             Path snapshot,
+
+            @Doc(
+                    "Absolute path of a new data directory on each host, which must be empty or absent. A later `patch-manifest` step must point the member to this directory. By default, the restored data takes the path of the current data.")
+            Optional<String> dataDir,
 
             @Doc("Amount by which to bump the revision so that no client misses an event: auto, none or a number."
                     + " Requires etcd 3.4.27, 3.5.10 or later. On earlier versions, auto does not bump the"
@@ -59,6 +66,7 @@ public final class RestoreStep extends ControlPlaneStep<RestoreStep.Parameters> 
             Optional<String> image) {
         public Parameters {
             RevisionBump.parse(bump);
+            dataDir = dataDir.map(path -> PathResolution.normalizeAbsolutePath("data_dir", path));
             version = version.filter(text -> !text.isEmpty());
             version.ifPresent(text -> TargetEtcdVersion.of(text, image));
         }
@@ -93,7 +101,22 @@ public final class RestoreStep extends ControlPlaneStep<RestoreStep.Parameters> 
     public StepConditions declarePreAndPostconditions(RawStepParameter parameters) {
         return StepConditions.of(StepCategory.CHANGES)
                 .withPreconditions(Precondition.requireFalse(HostStateFlag.COMMITTED))
-                .withStateFlagsToSet(ControlPlaneFlag.NEW_DATA);
+                .withStateFlagsToSet(ControlPlaneFlag.NEW_DATA)
+                .withLintableParameters(
+                        parameters.field("data_dir").text().isPresent()
+                                ? List.of(new ControlPlaneParameter.RestoreTargetParameter(List.of("data_dir")))
+                                : List.of());
+    }
+
+    @Override
+    public List<FactRequest> listFactRequests(Parameters parameters) {
+        if (parameters.dataDir().isEmpty()) {
+            return List.of();
+        }
+        var path = parameters.dataDir().get();
+        return List.of(
+                new RestoreTargets.Request(path, parameters.snapshot()),
+                new FactRequest.PathRequest(path + "/member", false));
     }
 
     @Override

@@ -50,7 +50,7 @@ public final class SwitchDataDirectoryStep extends ControlPlaneStep<SwitchDataDi
                 "switch-data",
                 Parameters.class,
                 "Makes the member use the data directory that the restore step created, either by renaming directories"
-                        + " or by changing the member configuration.");
+                        + " or by changing the member configuration. After a restore with `data_dir`, only moves the old data to a backup directory.");
     }
 
     @Override
@@ -74,19 +74,28 @@ public final class SwitchDataDirectoryStep extends ControlPlaneStep<SwitchDataDi
             return context.reportMissingComponent("no etcd member is configured on this host");
         }
         var layout = RestoreDirectoryLayout.of(member.get(), context.run());
-        if (!context.predictedHostState().exists(layout.newDataDirectory())) {
+        var relocated = RestoreDirectoryLayout.findRelocatedData(context);
+        var prepared = relocated.map(path -> path + "/member").orElse(layout.newDataDirectory());
+        if (!context.predictedHostState().exists(prepared)) {
             return context.createPlanningFailure(
                     "nothing-prepared",
                     "no earlier step restores a snapshot for the etcd member on this host",
                     "add a `restore` step for the same hosts before the `switch-data` step");
         }
         var actions = new ActionListBuilder(context.predictedHostState());
-        RestoreDirectoryLayout.findRestoredMemberAt(context.predictedHostState(), layout.newDataDirectory())
+        RestoreDirectoryLayout.findRestoredMemberAt(context.predictedHostState(), prepared)
                 .flatMap(restored -> LostQuorumGuard.createCheck(
                         context.cluster(),
                         context.host(),
                         restored.revision() - restored.bump().orElse(0)))
                 .ifPresent(actions::add);
+        if (relocated.isPresent()) {
+            // At its original path, the old data would start again as soon as a tool regenerates the configuration.
+            layout.buildOldDataMoveActions().forEach(actions::add);
+            return actions.isEmpty()
+                    ? PlannedActions.noOp("the member has no old data")
+                    : PlannedActions.of(actions.toList());
+        }
         try {
             if (parameters.strategy() == SwitchStrategy.RENAME && layout.canRenameDataDirectories()) {
                 return PlannedActions.of(

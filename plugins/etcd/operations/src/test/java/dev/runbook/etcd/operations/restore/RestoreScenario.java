@@ -14,6 +14,7 @@ enum RestoreScenario {
     STACKED_ON_A_MOUNT_POINT,
     STACKED_WITH_THE_KUBELET_KEPT,
     STACKED_REPOINTED,
+    TEXTBOOK,
     EXTERNAL,
     EXTERNAL_REPOINTED,
     EXTERNAL_WITH_WAL_APART,
@@ -34,7 +35,7 @@ enum RestoreScenario {
 
     ClusterFacts facts() {
         return switch (this) {
-            case STACKED, STACKED_WITH_THE_KUBELET_KEPT, STACKED_REPOINTED, FILES -> SampleFacts.stacked();
+            case STACKED, STACKED_WITH_THE_KUBELET_KEPT, STACKED_REPOINTED, TEXTBOOK, FILES -> SampleFacts.stacked();
             case STACKED_ON_A_MOUNT_POINT ->
                 FactEdits.editAllHosts(SampleFacts.stacked(), FactEdits.editData(FactEdits::asMountPoint));
             case EXTERNAL, EXTERNAL_REPOINTED -> SampleFacts.external();
@@ -58,6 +59,7 @@ enum RestoreScenario {
                     case EXTERNAL_REPOINTED ->
                         plans.planBundledWithEdit(
                                 "restore.yml", "    switch-data:\n", "    switch-data: {strategy: repoint}\n");
+                    case TEXTBOOK -> new TextbookPlans(directory, facts()).plan(TextbookPlans.readExample());
                     case FILES -> plans.planSteps(FILE_STEPS);
                     case EXTERNAL, EXTERNAL_WITH_WAL_APART -> plans.planBundled("restore.yml", plans.snapshotInput());
                 });

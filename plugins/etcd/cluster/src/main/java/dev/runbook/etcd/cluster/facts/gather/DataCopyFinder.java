@@ -114,11 +114,16 @@ public record DataCopyFinder(CachingHostQueryClient host, MemberFacts member) {
         var path = member.data().path();
         var parent = path.substring(0, path.lastIndexOf('/') + 1);
         var candidates = new ArrayList<Candidate>();
-        for (var name : host.listNames(new HostQuery.DirectoryListingQuery(parent))) {
+        var names = host.listNames(new HostQuery.DirectoryListingQuery(parent));
+        for (var name : names) {
             var sibling = parent + name;
-            if (sibling.startsWith(path + RUN_MARKER)) {
-                candidates.add(new Candidate(
-                        sibling + "/old", Optional.of(sibling.substring(path.length() + RUN_MARKER.length()))));
+            int marker = name.lastIndexOf(RUN_MARKER);
+            // A restore into another directory retains the old data under the name of the former data directory.
+            boolean isOfFormerDirectory =
+                    marker > 0 && name.contains("etcd") && !names.contains(name.substring(0, marker));
+            if (sibling.startsWith(path + RUN_MARKER) || isOfFormerDirectory) {
+                candidates.add(
+                        new Candidate(sibling + "/old", Optional.of(name.substring(marker + RUN_MARKER.length()))));
             } else if (!sibling.equals(path) && (sibling.startsWith(path) || name.contains("etcd"))) {
                 candidates.add(new Candidate(sibling, Optional.empty()));
             }
