@@ -77,7 +77,7 @@ public record EstimatedApiDowntime(Map<ApiDowntimePhase, Duration> phases, Optio
         // Each phase takes at least as long as reading the current database. The durations from an earlier run may be
         // too short, because its database may have been smaller.
         var unadjusted = Map.copyOf(phases);
-        StepDurationEstimator.estimateDatabaseReadTimes(steps)
+        StepDurationEstimator.estimateDatabaseReadTimes(steps, outageSteps)
                 .forEach((phase, minimum) ->
                         phases.computeIfPresent(phase, (_, length) -> Collections.max(List.of(length, minimum))));
         if (measured.isEmpty() || !phases.equals(unadjusted)) {

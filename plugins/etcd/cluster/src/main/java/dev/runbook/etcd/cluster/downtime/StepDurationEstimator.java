@@ -75,10 +75,16 @@ final class StepDurationEstimator {
 
     private static final long HASH_BYTES_PER_SECOND = 250_000_000;
 
+    /** Rough rates on a fast network, derived from the backup and the restore of 2 GB in docs/benchmarks.md. */
+    private static final long SAVE_BYTES_PER_SECOND = 150_000_000;
+
+    private static final long RESTORE_BYTES_PER_SECOND = 50_000_000;
+
     private StepDurationEstimator() {}
 
     /** Returns the estimated duration of the phases in which members read the entire restored database. */
-    static Map<ApiDowntimePhase, Duration> estimateDatabaseReadTimes(List<DowntimeStepSummary> steps) {
+    static Map<ApiDowntimePhase, Duration> estimateDatabaseReadTimes(
+            List<DowntimeStepSummary> steps, List<DowntimeStepSummary> outageSteps) {
         var restored = steps.stream()
                 .filter(step -> step.roles().contains(ControlPlaneRoles.RESTORES_DATA))
                 .flatMap(step -> step.actions().values().stream().flatMap(List::stream))
@@ -90,7 +96,18 @@ final class StepDurationEstimator {
         // If the plan has no predicted HashKV, the etcd members are queried for their hashes one at a time.
         long sequentialHashes =
                 restored.stream().filter(send -> !send.needsLocalSourceFile()).count();
+        var transfers = Duration.ZERO;
+        for (var step : outageSteps) {
+            if (step.roles().contains(ControlPlaneRoles.RESTORES_DATA)) {
+                transfers = transfers.plusSeconds(Math.ceilDiv(bytes, RESTORE_BYTES_PER_SECOND));
+            } else if (step.roles().contains(ControlPlaneRoles.SAVES_SNAPSHOT)) {
+                // The current database is assumed to be as large as the restored one.
+                transfers = transfers.plusSeconds(Math.ceilDiv(bytes, SAVE_BYTES_PER_SECOND));
+            }
+        }
         return Map.of(
+                ApiDowntimePhase.SWITCH,
+                transfers,
                 ApiDowntimePhase.START_MEMBERS,
                 Duration.ofSeconds(bytes / START_BYTES_PER_SECOND),
                 ApiDowntimePhase.VERIFY,

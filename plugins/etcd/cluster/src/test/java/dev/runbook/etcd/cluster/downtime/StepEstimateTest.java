@@ -39,7 +39,11 @@ class StepEstimateTest {
                 PathAttributes.PRIVATE_FILE,
                 Optional.of(new BackupStoreFile("s3://backups", "a.db.zst", Optional.of(downloaded))),
                 Optional.empty()));
-        return StepDurationEstimator.estimateDatabaseReadTimes(List.of(new DowntimeStepSummary(
-                "restore", Set.of(ControlPlaneRoles.RESTORES_DATA), Map.of("cp1", send, "cp2", send, "cp3", send))));
+        return StepDurationEstimator.estimateDatabaseReadTimes(
+                List.of(new DowntimeStepSummary(
+                        "restore",
+                        Set.of(ControlPlaneRoles.RESTORES_DATA),
+                        Map.of("cp1", send, "cp2", send, "cp3", send))),
+                List.of());
     }
 }

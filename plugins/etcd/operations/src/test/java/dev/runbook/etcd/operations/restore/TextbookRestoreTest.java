@@ -10,11 +10,15 @@ import dev.runbook.engine.runtime.plan.PlannedStep;
 import dev.runbook.engine.runtime.plan.Planner;
 import dev.runbook.engine.runtime.simulator.prove.ScenarioResult;
 import dev.runbook.engine.runtime.simulator.prove.ScenarioRunner;
+import dev.runbook.etcd.cluster.downtime.ApiDowntimePhase;
+import dev.runbook.etcd.cluster.downtime.EstimatedApiDowntime;
 import dev.runbook.etcd.cluster.facts.FactEdits;
 import dev.runbook.etcd.cluster.facts.SampleFacts;
 import dev.runbook.etcd.cluster.testing.SamplePlans;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -100,6 +104,14 @@ class TextbookRestoreTest {
                 createStackedPlans().plan(readExample().replaceFirst(PATCH, "  - " + patch + "\n")),
                 "data-dir-not-used",
                 "would not start");
+    }
+
+    @Test
+    void countsBothTransfersAsDowntime() throws IOException {
+        var plan = SamplePlans.requirePlan(createStackedPlans().plan(readExample()));
+
+        assertThat(EstimatedApiDowntime.of(plan, Optional.empty()).orElseThrow().phases())
+                .containsEntry(ApiDowntimePhase.SWITCH, Duration.ofSeconds(2));
     }
 
     @Test
