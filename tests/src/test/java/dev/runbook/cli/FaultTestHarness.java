@@ -116,7 +116,7 @@ public record FaultTestHarness(ControlPlane controlPlane, Path snapshot, String 
                         .fleet()
                         .runKubectl("-n", "kube-system", "get", "configmap", "kubeadm-config", "-o", "yaml")
                         .requireSuccess("read kubeadm-config"))
-                .contains("dataDir: " + path + "\n");
+                .containsPattern("dataDir: \"?" + path + "\"?\n");
     }
 
     public CliResult runWithInterference(
