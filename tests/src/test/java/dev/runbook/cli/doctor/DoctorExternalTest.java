@@ -122,6 +122,36 @@ class DoctorExternalTest {
     }
 
     @Test
+    void movesMemberToNewAddressOfItsHost() throws IOException {
+        var first = etcd3.address();
+        var second = first.replaceFirst("\\d+$", "53");
+        var caKey = cluster.fleet().directory().resolve("etcd-ca.key");
+        var members = cluster.fleet().runEtcdctl(etcd1, "member", "list").requireSuccess("list the members");
+        var cause = "etcd3: the address of the host has changed from %s to %s";
+
+        run(etcd3, "systemctl stop etcd");
+        awaitSuccess(etcd1, ETCDCTL + " endpoint health");
+        operator.changeAddress(etcd3, first, second);
+        breakStart(etcd3, "");
+        var report = operator.expectCause(cause.formatted(first, second));
+        assertThat(report.text()).contains("set the shell variable ETCD_CA_KEY");
+        operator.paste("ETCD_CA_KEY=" + caKey + "\n" + report.listScripts().getFirst());
+        awaitSuccess(etcd1, ETCDCTL + " endpoint health --cluster");
+
+        // On the way back, the host has the CA's key, and somebody has already corrected the settings.
+        run(etcd3, "systemctl stop etcd\necho '" + Files.readString(caKey) + "' >/etc/etcd/pki/ca.key");
+        awaitSuccess(etcd1, ETCDCTL + " endpoint health");
+        operator.changeAddress(etcd3, second, first);
+        run(etcd3, "sed -i s/%s/%s/g /etc/default/etcd".formatted(second, first));
+
+        operator.followFirstStep(operator.expectCause(cause.formatted(second, first)));
+
+        run(etcd3, "rm /etc/etcd/pki/ca.key /etc/etcd/pki/*~ /etc/etcd/pki/*.csr");
+        assertThat(cluster.fleet().runEtcdctl(etcd3, "member", "list").stdout()).isEqualTo(members);
+        expectDataAndReuseCluster();
+    }
+
+    @Test
     @Tag("thorough")
     void rejoinsMemberWithEmptyDataDirectory() throws IOException {
         run(etcd3, ERASE_DATA);

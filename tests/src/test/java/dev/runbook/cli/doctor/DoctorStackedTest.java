@@ -43,6 +43,77 @@ class DoctorStackedTest {
         }
     }
 
+    @Test
+    void repairsForeignKeysNewAddressAndNewHostname(@TempDir Path directory) throws IOException {
+        var cluster = ControlPlane.stacked(TestCluster.startWithStackedEtcd(3));
+        try (var fleet = cluster.fleet()) {
+            var operator = new Operator(cluster, LoginAccount.OPS, directory);
+            assertCopiesServiceAccountKeys(operator, fleet.node("cp2"), fleet.node("cp1"));
+            assertKeepsNodeName(operator, fleet.node("cp2"));
+            assertMovesToNewAddress(operator, fleet.node("cp3"));
+        }
+    }
+
+    private static String formatKubectl(String address) {
+        return "kubectl --kubeconfig /etc/kubernetes/admin.conf --request-timeout 10s --server https://" + address
+                + ":6443";
+    }
+
+    /** Returns a command that succeeds if one API server answers a token of another with the given HTTP status. */
+    private static String formatTokenCheck(TestClusterNode signer, TestClusterNode verifier, int status) {
+        return "sleep 2 && token=$(%s create token default) && curl -ksi -H \"Authorization: Bearer $token\" https://%s:6443/api | grep -q '^HTTP.* %d'"
+                .formatted(formatKubectl(signer.address()), verifier.address(), status);
+    }
+
+    private static void assertCopiesServiceAccountKeys(Operator operator, TestClusterNode node, TestClusterNode other)
+            throws IOException {
+        BreakableCluster.run(node, """
+                rm /etc/kubernetes/pki/sa.*
+                kubeadm init phase certs sa
+                kill_pods kube-apiserver kube-controller-manager
+                """);
+        awaitSuccess(other, formatTokenCheck(node, other, 401));
+
+        followFirstCause(operator, "cp2: the service account key pair differs from the other hosts");
+
+        awaitSuccess(other, formatTokenCheck(node, other, 200));
+        awaitSuccess(other, formatTokenCheck(other, node, 200));
+        operator.expectHealthy();
+    }
+
+    private static void assertKeepsNodeName(Operator operator, TestClusterNode node) throws IOException {
+        node.exec("hostname renamed && systemctl restart kubelet").requireSuccess("rename the host");
+        awaitSuccess(node, "ls -d /var/log/pods/kube-system_etcd-renamed_*");
+
+        followFirstCause(operator, "cp2: the host was renamed from cp2 to renamed, but a node cannot change its name");
+
+        awaitSuccess(node, "! ls -d /var/log/pods/kube-system_etcd-renamed_*");
+        operator.expectHealthy();
+    }
+
+    private static void assertMovesToNewAddress(Operator operator, TestClusterNode node) throws IOException {
+        var address = node.address().replaceFirst("\\d+$", "53");
+        operator.changeAddress(node, node.address(), address);
+        BreakableCluster.run(node, "kill_pods etcd kube-apiserver; systemctl restart kubelet");
+        awaitSuccess(node, "grep -rqs 'cannot assign requested address' /var/log/pods");
+
+        followFirstCause(
+                operator, "cp3: the address of the host has changed from " + node.address() + " to " + address);
+
+        awaitSuccess(
+                node,
+                "sleep 2 && " + formatKubectl(address) + " get node cp3 -o wide | grep -q ' Ready .*" + address + "'");
+        operator.awaitHealthyDiagnosis();
+    }
+
+    /** Other hosts may have symptoms too, because the endpoint sends some of their requests to the broken host. */
+    private static void followFirstCause(Operator operator, String title) throws IOException {
+        var report = new Operator.Report(operator.runDoctor().stdout());
+        assertThat(report.listCauses()).as(report.text()).startsWith(title);
+        assertThat(report.text()).doesNotContain("remove-member", " agree with ");
+        operator.paste(report.listScripts().getFirst());
+    }
+
     private static void assertMovesStrayManifest(Operator operator, TestClusterNode node) throws IOException {
         node.exec("cp -p " + MANIFESTS + "/etcd.yaml " + MANIFESTS + "/etcd.yaml.bak")
                 .requireSuccess("copy the manifest");

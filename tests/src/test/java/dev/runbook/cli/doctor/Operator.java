@@ -11,6 +11,7 @@ import dev.runbook.cli.testing.ControlPlane;
 import dev.runbook.fleet.LoginAccount;
 import dev.runbook.fleet.TestClusterNode;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -94,12 +95,35 @@ record Operator(ControlPlane cluster, LoginAccount login, Path directory) {
     /** Asserts a healthy diagnosis. After a repair, Kubernetes needs time to elect leaders and to report ready pods. */
     void expectHealthy() {
         cluster.awaitHealthy();
+        awaitHealthyDiagnosis();
+    }
+
+    void awaitHealthyDiagnosis() {
         var deadline = Instant.now().plusSeconds(cluster.isStacked() ? 180 : 0);
         var result = runDoctor();
         while (result.exitCode() != 0 && Instant.now().isBefore(deadline)) {
             result = runDoctor();
         }
         assertThat(result.expect(ExitCode.DONE).stdout()).startsWith("Healthy: ");
+    }
+
+    /** Gives a host another address, as a new DHCP lease does, and updates /etc/hosts, the inventory and the known hosts. */
+    void changeAddress(TestClusterNode node, String from, String to) throws IOException {
+        node.exec("ip address del %s/24 dev eth0 && ip address add %s/24 dev eth0".formatted(from, to))
+                .requireSuccess("change the address");
+        if (cluster.isStacked()) {
+            // The kubelet needs the default route, which the kernel removes with the last address.
+            node.exec("ip route replace default dev eth0").requireSuccess("restore the default route");
+        }
+        var old = "\\b" + from.replace(".", "[.]") + "\\b";
+        for (var host : cluster.fleet().nodes()) {
+            host.exec("hosts=$(sed 's/%s/%s/' /etc/hosts) && echo \"$hosts\" >/etc/hosts".formatted(old, to))
+                    .requireSuccess("update /etc/hosts");
+        }
+        for (var file : List.of(
+                cluster.fleet().inventory(login), cluster.fleet().directory().resolve("known_hosts"))) {
+            Files.writeString(file, Files.readString(file).replaceAll(old, to));
+        }
     }
 
     /** Waits until a shell command succeeds on a host. */

@@ -142,6 +142,16 @@ final class ClusterView {
         return evidence.of(host);
     }
 
+    HostConfiguration configurationOf(HostFacts host) {
+        return evidenceOf(host).configuration();
+    }
+
+    List<HostFacts> listOtherHosts(HostFacts host) {
+        return reachableHosts().stream()
+                .filter(other -> !other.host().equals(host.host()))
+                .toList();
+    }
+
     MemberStorage storageOf(HostFacts host) {
         return evidence.storage().getOrDefault(host.host(), MemberStorage.EMPTY);
     }
@@ -331,8 +341,27 @@ final class ClusterView {
         return countVoters() / 2 + 1;
     }
 
+    /** Finds a host's entry in the member list. If the peer URL has changed, the member ID in the data identifies it. */
     Optional<ClusterMember> findEntry(HostFacts host) {
+        return findConfiguredEntry(host).or(() -> findEntryOfData(host));
+    }
+
+    private Optional<ClusterMember> findConfiguredEntry(HostFacts host) {
         return host.member().flatMap(member -> member.findInMemberList(members()));
+    }
+
+    private Optional<ClusterMember> findEntryOfData(HostFacts host) {
+        var data = findRecoverableData(host);
+        if (data.isEmpty() || belongsToOtherCluster(host)) {
+            return Optional.empty();
+        }
+        // The data may be a copy of a member that still exists on another host.
+        var unclaimed = new ArrayList<>(members());
+        unclaimed.removeIf(this::respondsToPeers);
+        reachableHosts().forEach(other -> findConfiguredEntry(other).ifPresent(unclaimed::remove));
+        return unclaimed.stream()
+                .filter(entry -> entry.id().equals(data.get().memberId()))
+                .findFirst();
     }
 
     /** Returns the entries of the etcd member list that do not match the configuration of any reachable host. */

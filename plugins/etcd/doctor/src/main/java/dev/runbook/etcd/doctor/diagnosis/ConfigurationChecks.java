@@ -54,6 +54,23 @@ record ConfigurationChecks(ClusterView cluster, ShellCommandBuilder commands, Ho
             CauseKind.PORT_IN_USE,
             CauseKind.PERMISSION_DENIED);
 
+    /** The kinds of causes with which a restart of etcd can lose data. */
+    private static final Set<CauseKind> DATA_KINDS = EnumSet.of(
+            CauseKind.DATA_FILES_DELETED,
+            CauseKind.UNFINISHED_RUN,
+            CauseKind.FORCE_NEW_CLUSTER,
+            CauseKind.DATA_DIRECTORY_CHANGED,
+            CauseKind.SPLIT_CLUSTER,
+            CauseKind.CLUSTER_LACKS_WRITES);
+
+    private static final Set<CauseKind> ADDRESS_CONSEQUENCES = EnumSet.of(
+            CauseKind.COMPONENT_STOPPED,
+            CauseKind.NETWORK_PARTITION,
+            CauseKind.CERTIFICATE_REJECTED,
+            CauseKind.MEMBER_NOT_RESPONDING,
+            CauseKind.ENDPOINT_DOWN,
+            CauseKind.INVENTORY_MISMATCH);
+
     /** If these settings differ, every host is ready, but rejects the tokens or cannot read the objects of the others. */
     private static final Pattern SHARED = Pattern.compile(
             "--(etcd-prefix|service-cluster-ip-range)|the content of --"
@@ -67,13 +84,65 @@ record ConfigurationChecks(ClusterView cluster, ShellCommandBuilder commands, Ho
     /** Returns the causes with better explanations where there are any, and with the faults that have no symptom yet. */
     static List<Cause> explain(ClusterView cluster, ShellCommandBuilder commands, List<Cause> causes) {
         var explained = causes;
+        // A host whose identity has changed must be known as faulty before it could serve as a reference.
+        for (var host : cluster.reachableHosts()) {
+            explained = new ConfigurationChecks(cluster, commands, host, explained).explainByIdentity();
+        }
         for (var host : cluster.reachableHosts()) {
             explained = new ConfigurationChecks(cluster, commands, host, explained).explain();
         }
         return explained;
     }
 
+    /** Replaces the failures that follow from a new address, a new name or foreign keys with that cause. */
+    private List<Cause> explainByIdentity() {
+        // A run may be halfway through a change, and a restart must wait until the right data is known.
+        if (cluster.evidenceOf(host).lock().isPresent() || causes.stream().anyMatch(this::forbidsRestart)) {
+            return causes;
+        }
+        var found = new ArrayList<Cause>();
+        new AddressChecks(cluster, commands, host).findCause().ifPresent(found::add);
+        new NodeNameChecks(cluster, commands, host).findCause().ifPresent(found::add);
+        new ServiceAccountKeyChecks(cluster, commands, host).findCause().ifPresent(found::add);
+        var result = new ArrayList<>(causes);
+        for (var origin : found) {
+            result.removeIf(
+                    cause -> origin.isError() && cause.hosts().equals(origin.hosts()) && followsFrom(cause, origin));
+        }
+        result.addAll(found);
+        return result;
+    }
+
+    private boolean forbidsRestart(Cause cause) {
+        return cause.isError()
+                && DATA_KINDS.contains(cause.kind())
+                && (cause.hosts().isEmpty() || cause.hosts().contains(host.host()));
+    }
+
+    private boolean followsFrom(Cause cause, Cause origin) {
+        if (origin.kind() == CauseKind.ADDRESS_CHANGED) {
+            return cause.kind() == CauseKind.UNKNOWN || ADDRESS_CONSEQUENCES.contains(cause.kind());
+        }
+        if (origin.kind() == CauseKind.NODE_NAME) {
+            // The kubelet starts the static pods again under the new name, while the old pods still hold the ports.
+            return cause.kind() == CauseKind.UNKNOWN
+                    || cause.kind() == CauseKind.PORT_IN_USE
+                    || (cause.kind() == CauseKind.KUBELET_DOWN
+                            && ComponentState.of(host, KUBELET).hasProcess());
+        }
+        return isSymptom(cause) && ServiceAccountKeyChecks.READERS.contains(cause.component());
+    }
+
+    private boolean hasCause(CauseKind kind) {
+        return causes.stream()
+                .anyMatch(cause -> cause.kind() == kind && cause.hosts().contains(host.host()));
+    }
+
     private List<Cause> explain() {
+        // Until the address is corrected, most settings of the host are faults.
+        if (hasCause(CauseKind.ADDRESS_CHANGED)) {
+            return causes;
+        }
         var result = new ArrayList<Cause>();
         // One wrong file often stops several components.
         var groups = causes.stream().filter(this::isExplainable).collect(Collectors.groupingBy(this::identifyFault));
@@ -88,9 +157,7 @@ record ConfigurationChecks(ClusterView cluster, ShellCommandBuilder commands, Ho
             }
         }
         // That cause already names the setting, and knows where the data is.
-        boolean hasChangedDataDirectory = causes.stream()
-                .anyMatch(cause -> cause.kind() == CauseKind.DATA_DIRECTORY_CHANGED
-                        && cause.hosts().contains(host.host()));
+        boolean hasChangedDataDirectory = hasCause(CauseKind.DATA_DIRECTORY_CHANGED);
         // A run that holds the lock may be halfway through a change.
         if (!hasChangedDataDirectory && cluster.evidenceOf(host).lock().isEmpty()) {
             var explained = groups.values().stream().flatMap(List::stream).toList();
@@ -264,7 +331,7 @@ record ConfigurationChecks(ClusterView cluster, ShellCommandBuilder commands, Ho
         var kind = Collections.min(List.of(cause.kind(), CauseKind.CONFIGURATION_DIFFERS));
         return cause.withExplanation(kind, summary, concat(evidence, cause.evidence()))
                 .withComponent(component)
-                .withRepair(repair.or(() -> Optional.of(buildAlignmentStep(first))));
+                .withRepair(repair.or(() -> Optional.of(buildAlignmentStep(List.of(first)))));
     }
 
     /** Repairs a difference if it is the only one that an error names, or the only one at all. */
@@ -326,13 +393,14 @@ record ConfigurationChecks(ClusterView cluster, ShellCommandBuilder commands, Ho
     }
 
     private Optional<Cause> checkSharedSettings() {
-        var others = new ArrayList<>(cluster.reachableHosts());
-        others.remove(host);
+        var others = cluster.listOtherHosts(host);
         var differences = ControlPlaneComponent.KUBERNETES_COMPONENTS.stream()
                 .filter(component -> !listWorkingPeers(component).isEmpty())
                 .flatMap(component -> new PeerComparison(cluster, component, host, others)
                         .findDifferences(SHARED.asMatchPredicate()).stream())
                 .filter(Difference::isMajority)
+                .filter(difference ->
+                        !hasCause(CauseKind.SERVICE_ACCOUNT_KEYS) || !ServiceAccountKeyChecks.isKey(difference.name()))
                 // The other components use a client CA only for their metrics.
                 .filter(difference -> difference.component().equals(API_SERVER)
                         || !difference.name().endsWith("--client-ca-file"))
@@ -341,7 +409,8 @@ record ConfigurationChecks(ClusterView cluster, ShellCommandBuilder commands, Ho
             var summary = first.name() + " of " + first.component()
                     + " differs from the other hosts, but must be the same on all hosts";
             var evidence = describeDifferences(differences, first.file());
-            return Cause.onHost(CauseKind.CONFIGURATION_DIFFERS, host, summary, evidence, buildAlignmentStep(first))
+            return Cause.onHost(
+                            CauseKind.CONFIGURATION_DIFFERS, host, summary, evidence, buildAlignmentStep(differences))
                     .asWarning();
         });
     }
@@ -400,10 +469,16 @@ record ConfigurationChecks(ClusterView cluster, ShellCommandBuilder commands, Ho
         return lines;
     }
 
-    private NextStep buildAlignmentStep(Difference difference) {
-        var instruction = "Unless the difference is intended, make " + difference.file() + " agree with "
+    private NextStep buildAlignmentStep(List<Difference> differences) {
+        var difference = differences.getFirst();
+        var files = differences.stream().map(Difference::file).distinct().toList();
+        var readers = differences.stream().map(Difference::component).distinct().toList();
+        var instruction = "Unless the difference is intended, make " + String.join(", ", files) + " agree with "
                 + difference.peers().getFirst()
                 + ". Keep the host's own names and addresses, and a copy of any key that you replace.";
+        if (files.size() > 1 || readers.size() > 1) {
+            return NextStep.createManualStep(instruction + " Then restart " + String.join(", ", readers) + ".");
+        }
         return buildStep(instruction, difference.component(), difference.file());
     }
 

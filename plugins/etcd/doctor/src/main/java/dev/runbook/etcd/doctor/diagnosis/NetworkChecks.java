@@ -84,7 +84,8 @@ record NetworkChecks(ClusterView cluster, ShellCommandBuilder commands) {
                     .asWarning();
         }
         var check = NextStep.createInspectionStep(
-                "Check the power, the network and the SSH settings of the host.",
+                "Check the power, the network and the SSH settings of the host. If the host has a new address,"
+                        + " correct ansible_host in the inventory, and run doctor again.",
                 commands.formatAsLoginUser(host, "uptime"));
         var cause = Cause.onHosts(CauseKind.HOST_UNREACHABLE, hosts, "the host is unreachable", evidence, check);
         if (entry.isEmpty() || !cluster.hasQuorum()) {

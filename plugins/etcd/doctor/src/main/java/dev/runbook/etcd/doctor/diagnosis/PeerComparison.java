@@ -3,6 +3,7 @@ package dev.runbook.etcd.doctor.diagnosis;
 import dev.runbook.etcd.cluster.configcheck.ComponentSetting;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -17,6 +18,10 @@ record PeerComparison(ClusterView cluster, String component, HostFacts host, Lis
     private static final Pattern HISTORICAL =
             Pattern.compile("--(initial-cluster.*|provider-id|node-labels)|providerID");
 
+    /** The settings that identify a host. Two hosts must not have the same value. */
+    private static final Pattern IDENTIFYING =
+            Pattern.compile("--(name|hostname-override|node-ip|.*advertise-(address|.*urls))");
+
     private static final Pattern ADDRESS = Pattern.compile("\\d+(?:\\.\\d+){3}|[0-9a-fA-F]*(?::[0-9a-fA-F]*){2,7}");
 
     /**
@@ -24,6 +29,7 @@ record PeerComparison(ClusterView cluster, String component, HostFacts host, Lis
      *
      * @param isMajority whether at least half of the hosts agree with the peers. Only then may their setting be copied.
      * @param wanted the value of the peers with this host's address, or empty if there is no such value
+     * @param template the value of the peers with placeholders, if that value contains their own names or addresses
      */
     record Difference(
             String component,
@@ -31,7 +37,8 @@ record PeerComparison(ClusterView cluster, String component, HostFacts host, Lis
             Optional<ComponentSetting> theirs,
             List<String> peers,
             boolean isMajority,
-            Optional<String> wanted) {
+            Optional<String> wanted,
+            Optional<String> template) {
         ComponentSetting setting() {
             return own.or(() -> theirs).orElseThrow();
         }
@@ -46,7 +53,8 @@ record PeerComparison(ClusterView cluster, String component, HostFacts host, Lis
 
         String describe() {
             var here = own.map(ComponentSetting::formatValue).orElse("not set");
-            var there = theirs.map(ComponentSetting::formatValue).orElse("not set");
+            var there =
+                    template.or(() -> theirs.map(ComponentSetting::formatValue)).orElse("not set");
             return "In " + component + ", " + setting().name()
                     + (here.equals(there) ? " is not the same as on " : " is " + here + ", but is " + there + " on ")
                     + String.join(", ", peers) + ".";
@@ -105,7 +113,7 @@ record PeerComparison(ClusterView cluster, String component, HostFacts host, Lis
             return Optional.empty();
         }
         var theirs = findValue(first, name);
-        var identical = peers.stream().filter(peer -> findValue(peer, name).equals(theirs));
+        var identical = peers.stream().filter(peer -> isEquivalent(name, first, peer));
         var voters = new ArrayList<>(cluster.reachableHosts());
         voters.removeIf(other -> listSettings(cluster, other, component).isEmpty());
         boolean isMissing = find(host, name).isEmpty();
@@ -115,9 +123,15 @@ record PeerComparison(ClusterView cluster, String component, HostFacts host, Lis
         var wanted = find(first, name)
                 .map(setting -> setting.formatValue().replace(addressOf(first), addressOf(host)))
                 .filter(value -> normalize(host, value).equals(normalize(first, theirs.orElseThrow())));
+        // The identity of a peer says something about this host only if it can be translated to this host's address.
+        if (IDENTIFYING.matcher(name).matches() && (wanted.isEmpty() || wanted.equals(theirs))) {
+            return Optional.empty();
+        }
+        var template =
+                theirs.map(value -> replaceIdentity(first, value)).filter(value -> !theirs.equals(Optional.of(value)));
         var names = identical.map(HostFacts::host).toList();
         return Optional.of(new Difference(
-                component, find(host, name), find(first, name), names, 2 * votes >= voters.size(), wanted));
+                component, find(host, name), find(first, name), names, 2 * votes >= voters.size(), wanted, template));
     }
 
     private String addressOf(HostFacts on) {
@@ -139,17 +153,26 @@ record PeerComparison(ClusterView cluster, String component, HostFacts host, Lis
                         .equals(findValue(second, name).map(value -> normalize(second, value)));
     }
 
-    /** Replaces a host's own names and addresses with placeholders, and ignores the order of a list. */
+    /** Ignores a host's own names and addresses, and the order of a list. */
     private List<String> normalize(HostFacts on, String value) {
+        return Stream.of(replaceIdentity(on, value).split(",", -1)).sorted().toList();
+    }
+
+    /** Replaces a host's names and addresses with placeholders. A member and a node keep their names if a host is renamed. */
+    private String replaceIdentity(HostFacts on, String value) {
         var configuration = cluster.evidenceOf(on).configuration();
         var hostname = on.identity().hostname();
-        var names = Stream.of(hostname, on.host(), hostname.replaceFirst("\\..*", ""))
+        var own = new ArrayList<>(List.of(hostname, on.host(), hostname.replaceFirst("\\..*", "")));
+        on.member().ifPresent(member -> own.add(member.name()));
+        NodeNameChecks.findCertifiedName(configuration).ifPresent(own::add);
+        var names = own.stream()
+                .filter(name -> !name.isEmpty())
+                .sorted(Comparator.comparingInt(String::length).reversed())
                 .map(Pattern::quote)
                 .collect(Collectors.joining("|"));
         Predicate<String> isOwn = word -> configuration.hasAddress(word) || word.equals(addressOf(on));
-        var text = ADDRESS.matcher(value)
+        return ADDRESS.matcher(value)
                 .replaceAll(found -> isOwn.test(found.group()) ? "<address>" : found.group())
                 .replaceAll("(?i)(?<![a-z0-9])(?:" + names + ")(?![a-z0-9])", "<host>");
-        return Stream.of(text.split(",", -1)).sorted().toList();
     }
 }

@@ -2,10 +2,15 @@ package dev.runbook.etcd.doctor.diagnosis;
 
 import static dev.runbook.etcd.cluster.planning.ControlPlaneComponent.ETCD;
 
+import dev.runbook.api.facts.SystemdUnitFacts;
 import dev.runbook.etcd.cluster.configcheck.ComponentSetting;
 import dev.runbook.etcd.cluster.configcheck.ConfigurationFault;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.planning.ControlPlaneComponent;
+import dev.runbook.etcd.doctor.evidence.ComponentState;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -20,12 +25,55 @@ record RepairBuilder(ClusterView cluster, ShellCommandBuilder commands, HostFact
     private static final Pattern DATA_SETTING = Pattern.compile(
             ".* (image|--root-dir|root|--etcd-prefix|.*encryption.*)|etcd .*(dir|name|volume|cluster).*");
 
-    /** Edits a copy outside the manifest directory, because the kubelet would load the temporary file of sed. */
+    /** Edits a manifest, and makes the kubelet read the manifest at once. */
     static List<List<String>> buildManifestEdit(String file, String expression) {
+        var sequence = new ArrayList<>(buildEditOfCopy(file, expression));
+        sequence.add(ComponentChecks.RESTART_KUBELET);
+        return sequence;
+    }
+
+    /** Edits a copy outside the manifest directory, because the kubelet would load the temporary file of sed. */
+    static List<List<String>> buildEditOfCopy(String file, String expression) {
         var copy = file.replaceFirst("[^/]+/([^/]+)$", "$1.new");
         var edit = List.of("sed", "-E", "-i", expression, copy);
-        return List.of(
-                List.of("cp", "-p", file, copy), edit, List.of("mv", copy, file), ComponentChecks.RESTART_KUBELET);
+        return List.of(List.of("cp", "-p", file, copy), edit, List.of("mv", copy, file));
+    }
+
+    /** Returns the commands that make components read their files again. */
+    List<String> formatRestart(Collection<String> components) {
+        var pods = new ArrayList<String>();
+        var units = new LinkedHashSet<String>();
+        for (var component : components) {
+            if (host.manifest(component).isPresent()) {
+                pods.add(component);
+                units.add(ControlPlaneComponent.KUBELET_UNIT);
+            } else {
+                units.add(ComponentState.findUnit(host, component)
+                        .map(SystemdUnitFacts::unit)
+                        .orElse(ControlPlaneComponent.unitName(component)));
+            }
+        }
+        var lines = new ArrayList<String>();
+        if (!pods.isEmpty()) {
+            // A failing container soon has another ID, or no process. Processes outside the host's network are
+            // workloads.
+            lines.add(commands.formatAttempt(
+                    host,
+                    "pkill",
+                    "--ns",
+                    "1",
+                    "--nslist",
+                    "net",
+                    "-f",
+                    "^(/[^ ]*/)?(" + String.join("|", pods) + ") "));
+        }
+        var restart = new ArrayList<>(List.of("systemctl", "restart"));
+        if (!cluster.hasQuorum()) {
+            restart.add("--no-block");
+        }
+        restart.addAll(units);
+        lines.add(commands.formatSequence(host.host(), List.of(List.of("systemctl", "daemon-reload"), restart)));
+        return lines;
     }
 
     Optional<NextStep> unmask(ConfigurationFault fault) {

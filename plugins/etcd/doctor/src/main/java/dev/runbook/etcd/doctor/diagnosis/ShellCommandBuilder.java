@@ -31,6 +31,9 @@ public record ShellCommandBuilder(
         boolean sudoNeedsPassword,
         Map<String, HostConnectionConfig> connections,
         List<String> unreachable) {
+    /** The file in the login user's home directory through which data passes if sudo needs the terminal. */
+    private static final String TRANSFER_FILE = ".runbook-transfer";
+
     public ShellCommandBuilder(
             Invocation invocation,
             List<String> sshOptions,
@@ -71,11 +74,58 @@ public record ShellCommandBuilder(
 
     /** Returns the command that runs several commands as root on a host, and stops at the first failure. */
     String formatSequence(String host, List<List<String>> sequence) {
-        return formatAsRoot(
-                host,
-                sudo -> sequence.stream()
-                        .map(words -> sudo + CommandText.formatCommandLine(words))
-                        .collect(Collectors.joining(" && ")));
+        return formatAsRoot(host, sudo -> joinCommands(sudo, sequence));
+    }
+
+    private static String joinCommands(String sudo, List<List<String>> sequence) {
+        return sequence.stream()
+                .map(words -> sudo + CommandText.formatCommandLine(words))
+                .collect(Collectors.joining(" && "));
+    }
+
+    /** Returns the command that runs a command as root on a host, and succeeds even if that command exits with an error. */
+    String formatAttempt(HostFacts host, String... arguments) {
+        return formatAsRoot(host.host(), sudo -> sudo + CommandText.formatCommandLine(List.of(arguments)) + " || true");
+    }
+
+    /** Returns the command that prints a file of a host, for use in a pipeline. */
+    String formatReadFile(HostFacts host, String file) {
+        if (!needsTerminal(host.host())) {
+            return formatOnHost(host, "cat", file);
+        }
+        return "(" + formatSaveOutput(host, List.of("cat", file), TRANSFER_FILE) + " >&2 && "
+                + wrapInSsh(host.host(), false, "cat " + TRANSFER_FILE + " && rm " + TRANSFER_FILE) + ")";
+    }
+
+    /** Returns the command that replaces a file of a host with its standard input, unless that input is empty. */
+    String formatWriteFile(HostFacts host, String file) {
+        var write = new ArrayList<>(List.of("dd", "status=none", "of=" + file + ".new"));
+        if (!needsTerminal(host.host())) {
+            return formatReplaceFile(host, file, "", write);
+        }
+        write.add("if=" + TRANSFER_FILE);
+        var install =
+                formatAsRoot(host.host(), sudo -> buildReplacement(sudo, file, "", write) + " && rm " + TRANSFER_FILE);
+        return "(" + wrapInSsh(host.host(), false, "umask 077 && cat >" + TRANSFER_FILE) + " && " + install
+                + " </dev/tty)";
+    }
+
+    /**
+     * Returns the command that replaces a file of a host. The file keeps its owner and mode, and the old content stays in a
+     * numbered backup.
+     *
+     * @param input a command line whose output the writer reads, or an empty string
+     * @param writer the command that writes the new content to the path of the file with the suffix {@code .new}
+     */
+    String formatReplaceFile(HostFacts host, String file, String input, List<String> writer) {
+        return formatAsRoot(host.host(), sudo -> buildReplacement(sudo, file, input, writer));
+    }
+
+    private static String buildReplacement(String sudo, String file, String input, List<String> writer) {
+        var copy = file + ".new";
+        var rest = List.of(writer, List.of("test", "-s", copy), List.of("mv", "--backup=numbered", copy, file));
+        return joinCommands(sudo, List.of(List.of("cp", "-p", file, copy))) + " && "
+                + (input.isEmpty() ? "" : input + " | ") + joinCommands(sudo, rest);
     }
 
     /** Returns the command that runs a command as root on a host, and passes its output through a fixed filter. */
@@ -101,9 +151,12 @@ public record ShellCommandBuilder(
             return wrapInSsh(host, false, buildScript.apply(""));
         }
         return wrapInSsh(
-                host,
-                sudoNeedsPassword || sudo.password().isPresent(),
-                buildScript.apply(CommandText.formatCommandLine(sudo.command()) + " "));
+                host, needsTerminal(host), buildScript.apply(CommandText.formatCommandLine(sudo.command()) + " "));
+    }
+
+    private boolean needsTerminal(String host) {
+        return findPrivilegeEscalation(host) instanceof HostConnectionConfig.PrivilegeEscalation.SudoEscalation sudo
+                && (sudoNeedsPassword || sudo.password().isPresent());
     }
 
     private HostConnectionConfig.PrivilegeEscalation findPrivilegeEscalation(String host) {
@@ -128,8 +181,9 @@ public record ShellCommandBuilder(
             words.add(host);
         }
         // Double quotes are easier to read than escaped single quotes, but safe only if the shell expands nothing in
-        // them.
-        boolean usesDoubleQuotes = script.contains("'") && script.matches("[^\"$`\\\\!]*");
+        // them. The shell leaves the word boundary of a regular expression alone.
+        boolean usesDoubleQuotes =
+                script.contains("'") && script.replace("\\b", "").matches("[^\"$`\\\\!]*");
         return CommandText.formatCommandLine(words) + " "
                 + (usesDoubleQuotes ? '"' + script + '"' : CommandText.formatCommandLine(List.of(script)));
     }

@@ -23,6 +23,8 @@ import java.util.Optional;
  * @param peerProbes the result of connecting from this host to each peer URL, including the host's own URL
  * @param movedManifests the path of each missing manifest that was found in another directory, by component name
  * @param wal how far back the write-ahead log of the host's member reaches
+ * @param caKeys the path of the private key of each CA whose key is on the host, by the path of the CA's certificate.
+ *     The keys are searched for only if the configuration has a fault.
  */
 public record HostEvidence(
         HostConfiguration configuration,
@@ -35,13 +37,15 @@ public record HostEvidence(
         List<StrayManifest> strayManifests,
         Map<String, String> movedManifests,
         Optional<HeldLock> lock,
-        Optional<WalReach> wal) {
+        Optional<WalReach> wal,
+        Map<String, String> caKeys) {
     public HostEvidence {
         fileSystems = List.copyOf(fileSystems);
         logs = Map.copyOf(logs);
         peerProbes = Map.copyOf(peerProbes);
         strayManifests = List.copyOf(strayManifests);
         movedManifests = Map.copyOf(movedManifests);
+        caKeys = Map.copyOf(caKeys);
     }
 
     /** The error of a container runtime that does not respond, and the runtime's systemd unit if one was found. */

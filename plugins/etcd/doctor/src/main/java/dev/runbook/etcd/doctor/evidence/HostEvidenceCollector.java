@@ -13,6 +13,7 @@ import dev.runbook.engine.runtime.execute.RunOwnershipTransfer;
 import dev.runbook.engine.transport.Node;
 import dev.runbook.engine.transport.NodeSet;
 import dev.runbook.etcd.cluster.components.ApiServerAddress;
+import dev.runbook.etcd.cluster.configcheck.ComponentSetting;
 import dev.runbook.etcd.cluster.configcheck.HostConfiguration;
 import dev.runbook.etcd.cluster.containers.ContainerLogQuery;
 import dev.runbook.etcd.cluster.containers.RunningContainersQuery;
@@ -78,7 +79,31 @@ record HostEvidenceCollector(NodeSet nodes, HostFacts host, Clock clock) {
                 host.identity().uid() == 0 ? readLock(localRuns) : Optional.empty(),
                 host.member().isPresent() && !nodes.isSimulated()
                         ? new RemoteWal(node(), host.member().get().walPath()).readReach()
-                        : Optional.empty());
+                        : Optional.empty(),
+                findCaKeys(configuration));
+    }
+
+    /** Looks for ca.key next to ca.crt (kubeadm), and for ca-key.pem next to ca.pem (cfssl). No key is read. */
+    private Map<String, String> findCaKeys(HostConfiguration configuration) throws NodeUnreachableException {
+        var keys = new HashMap<String, String>();
+        // Only the repair of a fault needs a key.
+        if (configuration.faults().isEmpty()) {
+            return keys;
+        }
+        var authorities = configuration.settings().values().stream()
+                .flatMap(List::stream)
+                .filter(setting -> setting.name().matches("the content of --.*ca-file"))
+                .map(ComponentSetting::file)
+                .distinct()
+                .toList();
+        for (var authority : authorities) {
+            var key = authority.replaceFirst("\\.[^./]*$", "") + (authority.endsWith(".pem") ? "-key.pem" : ".key");
+            if (queryHost(new HostQuery.FileStatQuery(key), HostQueryResult.PathInfo.class)
+                    .isPresent()) {
+                keys.put(authority, key);
+            }
+        }
+        return keys;
     }
 
     private Node node() {

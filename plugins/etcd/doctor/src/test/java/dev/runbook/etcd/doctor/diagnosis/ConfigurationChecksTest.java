@@ -90,6 +90,22 @@ class ConfigurationChecksTest {
                         MANIFEST + " was changed at 2026-01-02T03:04:05Z.");
     }
 
+    @ParameterizedTest
+    @CsvSource({"--name, infra#", "--hostname-override, node-#", "--advertise-address, 203.0.113.#"})
+    void neverComparesIdentityWithThatOfOnlyWorkingHost(String flag, String value) {
+        List.of(1, 2, 3).forEach(number -> configure(number, Map.of(flag, value.replace("#", number.toString()))));
+        cluster.setDisk("cp1", "freeBytes", 0L).setEvidence("cp2", "apiServerFailure", Optional.of("500"));
+
+        assertThat(cluster.diagnose().causes()).hasSize(2).asString().doesNotContain(flag);
+    }
+
+    @Test
+    void showsPlaceholderInsteadOfNameOfOtherHost() {
+        configure(2, Map.of("--audit-log-path", "/missing/audit.log"));
+
+        assertThat(diagnoseFailureOfCp2().evidence().getFirst()).endsWith("but is /var/log/<host>.log on cp1, cp3.");
+    }
+
     @Test
     void prefersBrokenReferenceToDifference() {
         configure(2, Map.of("--v", "4"), Certainty.POSSIBLE);
@@ -126,7 +142,7 @@ class ConfigurationChecksTest {
         assertThat(cluster.diagnose().causes())
                 .singleElement()
                 .asString()
-                .contains("[cp3]", KEY + " is not the same as on cp1, cp2")
+                .contains("[cp3]", "a service account key differs", MANIFEST + " is not the same as on cp1, cp2")
                 .doesNotContain("hash");
     }
 

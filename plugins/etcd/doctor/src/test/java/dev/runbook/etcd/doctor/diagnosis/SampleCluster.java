@@ -88,7 +88,8 @@ final class SampleCluster {
                             List.of(),
                             Map.of(),
                             Optional.empty(),
-                            Optional.empty()));
+                            Optional.empty(),
+                            Map.of()));
         }
     }
 
@@ -468,7 +469,8 @@ final class SampleCluster {
                         old.strayManifests(),
                         old.movedManifests(),
                         old.lock(),
-                        Optional.of(new WalReach(1, 0xc1, true, SampleFacts.NOW.minus(age)))));
+                        Optional.of(new WalReach(1, 0xc1, true, SampleFacts.NOW.minus(age))),
+                        old.caKeys()));
         return this;
     }
 
