@@ -49,6 +49,9 @@ final class NodeContainer extends GenericContainer<NodeContainer> {
         super(DockerImageName.parse(image));
         withImagePullPolicy(name -> false);
         withLabels(labels);
+        var goSettings = GoSettings.inherit();
+        withEnv(goSettings.variables());
+        goSettings.renderFiles(privileges).forEach((path, file) -> withCopyToContainer(file.content(), path));
         plan.files().forEach((path, file) -> withCopyToContainer(file.content(), path));
         withCopyToContainer(
                 Transferable.of(("set -eu\n" + plan.firstBoot()).getBytes(StandardCharsets.UTF_8), 0700),
