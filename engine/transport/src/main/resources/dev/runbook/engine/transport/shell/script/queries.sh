@@ -263,7 +263,14 @@ rb_find_mount_configuration() { # directory
     if findmnt --fstab --mountpoint "$1" >/dev/null 2>&1; then return 0; fi
     # systemd ships tmp.mount even for hosts that do not use it.
     if [ "$1" = /tmp ] || ! rb_has_systemd; then return 1; fi
-    rb_unit=$(systemd-escape --path --suffix=mount -- "$1") || return 1
+    # systemd-escape loads dozens of libraries, and most paths need no escaping.
+    case $1 in
+        *[!A-Za-z0-9_/]*) rb_unit=$(systemd-escape --path --suffix=mount -- "$1") || return 1 ;;
+        *)
+            rb_unit=${1#/}.mount
+            while [ "${rb_unit#*/}" != "$rb_unit" ]; do rb_unit=${rb_unit%%/*}-${rb_unit#*/}; done
+            ;;
+    esac
     # Look for the file, because systemd may not respond, and keeps reporting a unit after its file was removed.
     for rb_file in /etc /run /usr/local/lib /usr/lib /lib; do
         rb_file=$rb_file/systemd/system/$rb_unit
