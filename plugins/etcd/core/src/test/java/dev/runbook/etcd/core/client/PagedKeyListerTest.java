@@ -8,6 +8,8 @@ import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
 import io.etcd.jetcd.api.ResponseHeader;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.NavigableSet;
 import java.util.Random;
 import java.util.TreeSet;
@@ -17,15 +19,17 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class PagedKeyListerTest {
     private final NavigableSet<ByteString> keys = new TreeSet<>(ByteString.unsignedLexicographicalComparator());
+    /** The same keys in a list, in which counting a range takes no time. */
+    private List<ByteString> sortedKeys = List.of();
+
     private long counted;
     private int pages;
 
     /** Serves a range request like a real member, which counts all keys in the range regardless of the limit. */
     private RangeResponse read(RangeRequest request) {
         var end = request.getRangeEnd();
-        var range = end.equals(KeyRanges.FIRST)
-                ? keys.tailSet(request.getKey(), true)
-                : keys.subSet(request.getKey(), true, end, false);
+        var range = sortedKeys.subList(
+                countKeysBefore(request.getKey()), end.equals(KeyRanges.FIRST) ? keys.size() : countKeysBefore(end));
         var page = range.stream()
                 .limit(request.getLimit())
                 .map(key -> KeyValue.newBuilder().setKey(key).build())
@@ -41,7 +45,13 @@ class PagedKeyListerTest {
                 .build();
     }
 
+    private int countKeysBefore(ByteString key) {
+        int index = Collections.binarySearch(sortedKeys, key, ByteString.unsignedLexicographicalComparator());
+        return index >= 0 ? index : -index - 1;
+    }
+
     private void assertListsAllKeys(String prefix) throws EtcdClientException {
+        sortedKeys = List.copyOf(keys);
         var found = new ArrayList<ByteString>();
         var prefixBytes = ByteString.copyFromUtf8(prefix);
         assertThat(new PagedKeyLister(this::read, 0, prefixBytes, true).visitKeys(entry -> found.add(entry.key())))
