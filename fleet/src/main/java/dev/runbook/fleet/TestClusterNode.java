@@ -14,6 +14,7 @@ import java.util.concurrent.locks.ReentrantLock;
 /** A host in a test cluster, which runs as a container. */
 public final class TestClusterNode {
     private static final Duration EXEC_TIMEOUT = Duration.ofMinutes(1);
+    private static final Duration SSH_TIMEOUT = Duration.ofMinutes(2);
     private static final int PAUSE_ATTEMPTS = 5;
     private static final System.Logger LOG = System.getLogger(TestClusterNode.class.getName());
 
@@ -154,7 +155,7 @@ public final class TestClusterNode {
     /** Starts the stopped test host and waits until sshd accepts connections. */
     public void start() {
         DockerEngineClient.getClient().startContainerCmd(containerId).exec();
-        awaitSsh(Duration.ofSeconds(30));
+        awaitSsh(SSH_TIMEOUT);
     }
 
     /** Disconnects the test host from the network, so that it is unreachable from other hosts and over SSH. */
@@ -174,7 +175,7 @@ public final class TestClusterNode {
                 .withNetworkId(network.id())
                 .withContainerNetwork(new ContainerNetwork().withIpamConfig(new Ipam().withIpv4Address(plan.address())))
                 .exec();
-        awaitSsh(Duration.ofSeconds(10));
+        awaitSsh(SSH_TIMEOUT);
     }
 
     /** Simulates a network partition by dropping packets to the given hosts. SSH continues to work. */

@@ -55,14 +55,20 @@ public final class FleetGuard implements InvocationInterceptor, BeforeAllCallbac
     @Override
     public void beforeAll(ExtensionContext context) throws InterruptedException {
         PERMITS.acquire();
+        // Packaging takes minutes on a busy machine. A cluster that waited for it would only slow it down.
+        var _ = PackagedCli.command();
     }
 
     @Override
     public void afterAll(ExtensionContext context) {
-        lockedControlPlanes(context).stream()
-                .filter(controlPlane -> findBrokenReason(controlPlane).isEmpty() && PAUSED.add(controlPlane.fleet()))
-                .forEach(controlPlane -> controlPlane.fleet().pause());
-        PERMITS.release();
+        try {
+            lockedControlPlanes(context).stream()
+                    .filter(controlPlane ->
+                            findBrokenReason(controlPlane).isEmpty() && PAUSED.add(controlPlane.fleet()))
+                    .forEach(controlPlane -> controlPlane.fleet().pause());
+        } finally {
+            PERMITS.release();
+        }
     }
 
     @Override

@@ -90,7 +90,7 @@ public final class LocalEtcd implements AutoCloseable {
     }
 
     public LocalEtcd awaitReady() throws EtcdClientException, InterruptedException {
-        Instant end = Instant.now().plusSeconds(15);
+        Instant end = Instant.now().plusSeconds(60);
         while (true) {
             try (ReadOnlyEtcdClient reader = reader()) {
                 if (reader.getStatus().leader().isPresent()) {
