@@ -26,7 +26,7 @@ class FileArgumentsTest {
     private Path directory;
 
     private CliResult run(String... arguments) {
-        return new CliRunner(directory.resolve("state")).run(directory, Map.of(), List.of(arguments));
+        return CliRunner.resident(directory.resolve("state")).run(directory, Map.of(), List.of(arguments));
     }
 
     @ParameterizedTest

@@ -5,11 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.runbook.cli.log.DiagnosticLog;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
-import java.lang.reflect.Field;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +18,7 @@ import tools.jackson.databind.json.JsonMapper;
  * only argument is the directory of the diagnostic log.
  */
 public final class ResidentMain {
-    public record Request(List<String> arguments, Map<String, String> environment) {}
+    public record Request(String directory, List<String> arguments, Map<String, String> environment) {}
 
     /**
      * The result of a command.
@@ -31,7 +29,7 @@ public final class ResidentMain {
 
     private ResidentMain() {}
 
-    public static void main(String[] arguments) throws IOException, ReflectiveOperationException, InterruptedException {
+    public static void main(String[] arguments) throws Throwable {
         DiagnosticLog.enable(Path.of(arguments[0]), /* printsToStandardError= */ false, "resident process");
         var requests = new BufferedReader(new InputStreamReader(System.in, UTF_8));
         var replies = new PrintStream(System.out, true, UTF_8);
@@ -43,8 +41,9 @@ public final class ResidentMain {
         System.exit(0);
     }
 
-    private static Reply execute(Request request) throws ReflectiveOperationException, InterruptedException {
-        replaceEnvironment(request.environment());
+    private static Reply execute(Request request) throws Throwable {
+        ProcessState.changeDirectory(request.directory());
+        ProcessState.replaceEnvironment(request.environment());
         var originalErr = System.err;
         var out = new ByteArrayOutputStream();
         var err = new ByteArrayOutputStream();
@@ -56,26 +55,6 @@ public final class ResidentMain {
         } finally {
             System.setErr(originalErr);
         }
-    }
-
-    /**
-     * Changes the map behind {@link System#getenv()}, for which the JDK has no API. Plain reflection would need
-     * {@code --add-opens}, with which the JVM rejects the startup cache.
-     */
-    @SuppressWarnings("unchecked") // the unmodifiable view has the type of its map
-    private static void replaceEnvironment(Map<String, String> variables) throws ReflectiveOperationException {
-        var unsafeClass = Class.forName("sun.misc.Unsafe");
-        var instance = unsafeClass.getDeclaredField("theUnsafe");
-        instance.setAccessible(true);
-        var unsafe = instance.get(null);
-        var view = System.getenv();
-        var offset = unsafeClass
-                .getMethod("objectFieldOffset", Field.class)
-                .invoke(unsafe, view.getClass().getDeclaredField("m"));
-        var environment = (Map<String, String>)
-                unsafeClass.getMethod("getObject", Object.class, long.class).invoke(unsafe, view, offset);
-        environment.clear();
-        environment.putAll(variables);
     }
 
     private static boolean awaitClosedConnections() throws InterruptedException {

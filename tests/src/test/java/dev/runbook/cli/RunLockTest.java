@@ -40,7 +40,7 @@ class RunLockTest {
     }
 
     private CliRunner program() {
-        return new CliRunner(directory);
+        return CliRunner.resident(directory);
     }
 
     @Test

@@ -85,7 +85,7 @@ class CreateCommandTest {
     private CliResult run(String... arguments) {
         var command = new ArrayList<>(List.of("backups"));
         command.addAll(List.of(arguments));
-        return new CliRunner(directory.resolve("state"))
+        return CliRunner.resident(directory.resolve("state"))
                 .run(directory, Map.of("RUNBOOK_AGE_IDENTITY", store.identity().toString()), command);
     }
 

@@ -32,7 +32,7 @@ class BackupHintsTest {
 
     @BeforeEach
     void createStore() throws Exception {
-        shell = new OperatorShell(directory);
+        shell = OperatorShell.resident(directory);
         store = SampleStore.create(directory);
         backup = store.add(Instant.now().minus(Duration.ofHours(2)), "namespace");
         shell.export("RUNBOOK_AGE_IDENTITY", store.identity());

@@ -29,7 +29,7 @@ class InvocationOptionsTest {
 
     @BeforeEach
     void createHost() throws IOException {
-        shell = new OperatorShell(directory);
+        shell = OperatorShell.resident(directory);
         Files.move(LocalHostInventory.create(directory), directory.resolve("my hosts.yml"));
         shell.writeFile("known.hosts", "");
         shell.writeFile("test.yml", """

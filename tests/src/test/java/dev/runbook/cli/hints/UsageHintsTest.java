@@ -30,7 +30,7 @@ class UsageHintsTest {
 
     @BeforeEach
     void createShell() throws IOException {
-        shell = new OperatorShell(directory);
+        shell = OperatorShell.resident(directory);
         shell.define("INVENTORY", "simulated");
         shell.define("RUNBOOK", "maintain");
     }

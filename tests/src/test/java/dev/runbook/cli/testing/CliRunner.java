@@ -33,7 +33,7 @@ public record CliRunner(Path state, boolean isResident) {
 
     /**
      * Returns a runner whose {@link #run(List)} reuses the process of an earlier command, which saves most of the CPU
-     * time. The methods that take a working directory, a wrapper or a crash point, or that return the process, still
+     * time. The methods that take a wrapper or a crash point, or that return the process, still
      * start a new one.
      *
      * <p>Do not use this runner to test plugins, the diagnostic log, leaks of secrets, the cleanup at the start and the
@@ -74,12 +74,7 @@ public record CliRunner(Path state, boolean isResident) {
 
     /** Runs a command and waits for its result. */
     public CliResult run(List<String> arguments) {
-        if (isResident) {
-            var environment = new HashMap<>(System.getenv());
-            prepareEnvironment(environment, arguments);
-            return ResidentCli.run(arguments, environment);
-        }
-        return start(arguments).awaitResult(TIMEOUT);
+        return run(Path.of("").toAbsolutePath(), Map.of(), arguments);
     }
 
     /** Returns the command that starts the CLI, for use in a shell script. */
@@ -133,6 +128,12 @@ public record CliRunner(Path state, boolean isResident) {
 
     /** Runs the CLI in the given working directory with additional environment variables. */
     public CliResult run(Path directory, Map<String, String> environment, List<String> arguments) {
+        if (isResident) {
+            var variables = new HashMap<>(System.getenv());
+            prepareEnvironment(variables, arguments);
+            variables.putAll(environment);
+            return ResidentCli.run(directory, arguments, variables);
+        }
         return start(directory, environment, arguments).awaitResult(TIMEOUT);
     }
 

@@ -23,13 +23,22 @@ public final class OperatorShell {
     private static final Pattern ASKS_FOR_CONFIRMATION =
             Pattern.compile("^runbook (apply|resume|rollback|revert|unlock|runs clean|undelete|history undo)\\b");
 
+    /** Matches one call of the CLI without redirections or command substitutions. */
+    private static final Pattern SIMPLE_COMMAND = Pattern.compile("runbook ([^;&|<>()`\n]+)");
+
     private final Path directory;
+    private final boolean isResident;
     private final Map<String, String> placeholders = new HashMap<>();
     private final Map<String, String> environment = new HashMap<>();
 
     /** Creates a shell that works in the given directory and stores its runs there. */
     public OperatorShell(Path directory) throws IOException {
+        this(directory, /* isResident= */ false);
+    }
+
+    private OperatorShell(Path directory, boolean isResident) throws IOException {
         this.directory = directory;
+        this.isResident = isResident;
         var launcher = Files.createDirectories(directory.resolve("bin")).resolve("runbook");
         var java = PackagedCli.command();
         Files.writeString(
@@ -41,6 +50,11 @@ public final class OperatorShell {
         export("RUNBOOK_HOME", CliRunner.home());
         export("RUNBOOK_STATE", directory.resolve("state"));
         export("RUNBOOK_CACHE", directory.resolve("cache"));
+    }
+
+    /** Returns a shell that runs simple commands like {@link CliRunner#resident}, and with the same limits. */
+    public static OperatorShell resident(Path directory) throws IOException {
+        return new OperatorShell(directory, /* isResident= */ true);
     }
 
     /** Sets the text that the operator types in place of a placeholder. */
@@ -62,7 +76,24 @@ public final class OperatorShell {
     }
 
     public CliProcess start(String commandLine) {
+        return startBash(replacePlaceholders(addConfirmation(commandLine)));
+    }
+
+    private CliResult execute(String commandLine) {
         var typed = replacePlaceholders(addConfirmation(commandLine));
+        var simple = SIMPLE_COMMAND.matcher(typed);
+        if (!isResident || !simple.matches()) {
+            return startBash(typed).awaitResult(CliRunner.TIMEOUT);
+        }
+        // A real shell still splits and expands the words, so that wrong quoting in a hint fails the test.
+        var words = startBash("printf '%s\\n' " + simple.group(1))
+                .awaitResult(CliRunner.TIMEOUT)
+                .expect(ExitCode.DONE);
+        return CliRunner.resident(directory.resolve("state"))
+                .run(directory, environment, words.stdout().lines().toList());
+    }
+
+    private CliProcess startBash(String typed) {
         var builder = new ProcessBuilder("env", "--default-signal=INT,TERM,HUP", "bash", "-ec", typed)
                 .directory(directory.toFile());
         builder.environment().keySet().removeIf(name -> name.startsWith("GITHUB_") || name.equals("SSH_AUTH_SOCK"));
@@ -91,7 +122,7 @@ public final class OperatorShell {
     }
 
     public CliResult run(String commandLine, ExitCode expected) {
-        var result = start(commandLine).awaitResult(CliRunner.TIMEOUT);
+        var result = execute(commandLine);
         assertThat(result.exitCode())
                 .as("exit code of %s%n%s", commandLine, result)
                 .isEqualTo(expected.number());
@@ -100,7 +131,7 @@ public final class OperatorShell {
 
     /** Runs a command line that must fail, with any exit code. */
     public CliResult runFailing(String commandLine) {
-        var result = start(commandLine).awaitResult(CliRunner.TIMEOUT);
+        var result = execute(commandLine);
         assertThat(result.exitCode())
                 .as("exit code of %s%n%s", commandLine, result)
                 .isNotIn(ExitCode.DONE.number(), ExitCode.INTERNAL.number());

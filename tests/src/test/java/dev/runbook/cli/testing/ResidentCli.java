@@ -46,7 +46,7 @@ final class ResidentCli {
     }
 
     /** Runs a command in an idle process, or in a new one if all are busy. */
-    static CliResult run(List<String> arguments, Map<String, String> environment) {
+    static CliResult run(Path directory, List<String> arguments, Map<String, String> environment) {
         try {
             if (!Collections.disjoint(arguments, NAMING_COMMANDS)) {
                 Thread.sleep(1000 - System.currentTimeMillis() % 1000);
@@ -54,7 +54,7 @@ final class ResidentCli {
             var idle = IDLE.pollFirst();
             var cli = idle == null ? new ResidentCli() : idle;
             var start = Instant.now();
-            var reply = cli.send(new ResidentMain.Request(arguments, environment));
+            var reply = cli.send(new ResidentMain.Request(directory.toRealPath().toString(), arguments, environment));
             var elapsed = Duration.between(start, Instant.now());
             if (reply.isReusable()) {
                 IDLE.addFirst(cli);
