@@ -4,13 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.services.SystemdHost.Ending;
 import dev.runbook.cli.services.SystemdHost.Recovery;
+import dev.runbook.cli.testing.ClusterShell;
 import dev.runbook.cli.testing.FleetGuard;
+import dev.runbook.fleet.DebianSuite;
 import dev.runbook.fleet.TestCluster;
+import dev.runbook.fleet.TestClusterImages;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -107,7 +111,6 @@ class SystemStepsTest {
         matchesAnsible(module, parameters, setup);
     }
 
-    @Tag("thorough")
     @Test
     void upgradesAllPackagesAndRemovesUnusedOnes() throws Exception {
         var upgrade = "- package: {upgrade: dist}\n";
@@ -118,6 +121,41 @@ class SystemStepsTest {
         apply("- apt: {autoremove: yes}\n", Ending.SUCCEEDED);
 
         assertThat(run("test -e /usr/bin/demo || echo removed")).isEqualTo("removed");
+    }
+
+    @Test
+    void prefersOlderVersionFromDefaultRelease() throws Exception {
+        run("reset; add_old_release");
+        try {
+            apply("- apt: {name: demo-lib, default_release: old}\n", Ending.SUCCEEDED);
+            assertThat(run("cat /usr/bin/demo-lib")).isEqualTo("0");
+        } finally {
+            run("rm /etc/apt/sources.list.d/old.list");
+        }
+    }
+
+    @Test
+    void downloadsFromUntrustedServerOnlyWithoutValidation() throws Exception {
+        var tasks = """
+    - uri: {url: 'https://localhost:8443/first.asc', validate_certs: false}
+    - get_url: {url: 'https://localhost:8443/first.asc', dest: '~ops/key', validate_certs: false}
+    - unarchive: {src: 'https://localhost:8443/keys.tar', dest: /mnt, remote_src: true, validate_certs: false}
+    - apt_key: {url: 'https://localhost:8443/first.asc', keyring: /mnt/ring.gpg, validate_certs: false}
+    """;
+        var key = run("reset_settings; serve_keys; list_keys /root/first.asc");
+        try {
+            for (var task : tasks.replace(", validate_certs: false", "").lines().toList()) {
+                var result = host.applyPlaybook(task);
+                assertThat(result.ending()).as(task).isIn(Ending.REFUSED, Ending.ROLLED_BACK);
+                assertThat(result.details()).as(task).contains("certificate");
+            }
+            applyTasks(tasks, Ending.SUCCEEDED);
+            assertThat(run("for file in /home/ops/key /mnt/first.asc /mnt/ring.gpg; do list_keys $file; done")
+                            .lines())
+                    .containsExactly(key, key, key);
+        } finally {
+            run("systemctl stop key-server; rm -f /home/ops/key");
+        }
     }
 
     @Test
@@ -317,6 +355,8 @@ class SystemStepsTest {
     /** The rollback stops after the work, and ends after the repair. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+        cron: {name: a, job: 'true', cron_file: /home/app/d/a} | useradd -m app; mkdir /home/app/d; touch /home/app/d/a | cd /home/app; mv d e; runuser -u app -- ln -s /etc/sysctl.d d | /home/app/d | cd /home/app; test ! -e d/a && rm d && mv e d
+        apt-source: {name: a, directory: /home/app, fields: {types: deb}} | useradd -m app; install -D /dev/null /home/app/sources.list.d/a.sources | cd /home/app; mv *.d e; runuser -u app -- ln -s /etc/sysctl.d sources.list.d | /home/app/sources.list.d | cd /home/app; test ! -e /etc/sysctl.d/a.sources && rm *.d && mv e sources.list.d
         user: {name: app, state: absent} | useradd -u 1500 app | useradd -u 1500 alice | now has alice with the ID 1500 | userdel alice
         sysctl: {name: vm.a, value: 1, reload: false, sysctl_file: /home/app/d/a.conf} | useradd -m app; mkdir /home/app/d; touch /home/app/d/a.conf | cd /home/app; mv d e; runuser -u app -- ln -s /etc/sysctl.d d | replaced with a link | cd /home/app; test ! -e d/a.conf && rm d && mv e d
         sysctl: {name: vm.a, value: 1, reload: false, sysctl_file: /home/app/d/a.conf} | useradd -m app; mkdir /home/app/d /home/app/f; touch /home/app/d/a.conf /home/app/f/a.conf | cd /home/app; mv d e; mv f d | replaced with a link | cd /home/app; mv d f; mv e d
@@ -336,10 +376,13 @@ class SystemStepsTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
         user: {name: alice, home: /home/app/link/alice} | ROLLED_BACK
+        cron: {name: a, job: 'true', cron_file: /home/app/link/a} | ROLLED_BACK
+        apt-source: {name: a, directory: /home/app, fields: {types: deb}} | ROLLED_BACK
         sysctl: {name: vm.a, value: 1, reload: false, sysctl_file: /home/app/link/a.conf} | REFUSED
         """)
     void refusesLinkOfAnotherUser(String step, Ending ending) throws Exception {
-        run("reset; useradd -m app; runuser -u app -- ln -s /etc/sysctl.d /home/app/link");
+        run(
+                "reset; useradd -m app; for name in link sources.list.d; do runuser -u app -- ln -s /etc/sysctl.d /home/app/$name; done");
 
         assertThat(apply("- " + step + "\n", ending).details()).contains("is not followed");
         assertThat(run("ls -A /etc/sysctl.d")).isEmpty();
@@ -402,7 +445,8 @@ class SystemStepsTest {
 
     @Test
     void suppliesPathsAndFactsThatDependOnEarlierTasks() throws Exception {
-        run("reset_settings");
+        describeAfterAnsible(":", """
+    [{"tempfile": {"path": "/mnt", "state": "directory", "suffix": ".x"}}, {"tempfile": {"path": "/mnt", "suffix": ".x"}}]""");
         applyTasks("""
     - user: {name: app, group: mail}
     - ansible.posix.authorized_key: {user: app, key: ssh-rsa AAAA one}
@@ -421,9 +465,37 @@ class SystemStepsTest {
                         "f 644 root:root",
                         "ssh-rsa AAAA one",
                         "renamed");
+        var selectTemporaryPaths = " | sed -n 's,^/mnt/ansible[.][a-z0-9_]*[.]x ,,p' | sort";
+        assertThat(run("describe_settings" + selectTemporaryPaths))
+                .hasLineCount(2)
+                .isEqualTo(run("cat /root/expected" + selectTemporaryPaths));
     }
 
-    /** Ansible's module needs apt-key, which Debian 13 lacks, so gpg reads the result. */
+    /** Ansible's module needs the script apt-key, which Debian 12 still has. */
+    @Test
+    void editsKeyringLikeAnsible() throws Exception {
+        var image = TestClusterImages.ensureExternalEtcdImage(DebianSuite.BOOKWORM, _ -> {});
+        new ClusterShell(
+                        host.directory(),
+                        Map.of("image", image, "host", host.node().containerId()))
+                .run("""
+    source=$(docker create "$image")
+    trap 'docker rm "$source"' EXIT
+    docker cp "$source:/usr/bin/apt-key" - | docker exec -i "$host" tar -x -C /root
+    """);
+        var tasks = """
+    [{"apt_key": {"file": "/root/first.asc", "keyring": "/mnt/ring.gpg"}},
+     {"apt_key": {"file": "/root/second.asc", "keyring": "/mnt/ring.gpg"}},
+     {"apt_key": {"id": "%s", "keyring": "/mnt/ring.gpg", "state": "absent"}}]""".formatted(run("list_keys /root/first.asc"));
+        var describe = "stat -c '%a %U:%G' /mnt/ring.gpg; gpg --show-keys /mnt/ring.gpg";
+        run("cat >/root/tasks <<'END'\n" + tasks + "\nEND");
+        var expected = run("reset_settings; (use_apt_key; run_modules); " + describe + "; reset_settings");
+
+        applyTasks(tasks, Ending.SUCCEEDED);
+
+        assertThat(run(describe)).isEqualTo(expected).contains(run("list_keys /root/second.asc"));
+    }
+
     @Test
     void addsAndRemovesAptKeys() throws Exception {
         var first = run(
@@ -475,6 +547,33 @@ class SystemStepsTest {
         } finally {
             run("systemctl stop log-writer");
         }
+    }
+
+    @Test
+    void retainsLaterEditsOfSettings() throws Exception {
+        run("reset_settings; mkdir /mnt/sources.list.d; describe_settings >/root/original");
+        var files =
+                "/etc/hostname /etc/locale.gen /var/spool/cron/crontabs/ops /mnt/sources.list.d/a.sources /mnt/ring.asc /mnt/private";
+
+        var result = apply(
+                """
+    - hostname: {name: renamed}
+    - locale-gen: {name: en_GB}
+    - cron: {name: backup, job: 'true', user: ops}
+    - apt-source: {name: a, directory: /mnt, fields: {types: deb}}
+    - apt-key: {file: /root/first.asc, keyring: /mnt/ring.asc}
+    - private-path: {path: /mnt/private}
+    """ + RUN_STOPS,
+                Ending.ROLLED_BACK,
+                Recovery.rollBackAfter(
+                        "hostname other; for file in " + files + "; do echo \"# edit of $file\" >>$file; done"));
+
+        assertThat(result.details())
+                .contains("the host name was changed after the step")
+                .contains(files.split(" ", -1));
+        assertThat(run("uname -n; hostname -F /etc/hostname")).isEqualTo("other");
+        assertSettings("original");
+        run("for file in " + files + "; do retained \"# edit of $file\"; done");
     }
 
     @Test

@@ -86,6 +86,22 @@ for task in json.load(open("/root/tasks")):
 SCRIPT
 }
 
+# Serves /root on https://localhost:8443 with a self-signed certificate.
+serve_keys() {
+    cd /root || return
+    tar -cf keys.tar first.asc
+    openssl req -x509 -newkey ed25519 -nodes -subj /CN=localhost -keyout server.key -out server.pem
+    systemd-run -q --collect --unit=key-server --same-dir openssl s_server -WWW -accept 127.0.0.1:8443 -key server.key
+    until curl -sk -o /dev/null https://localhost:8443/first.asc; do sleep 0.1; done
+}
+
+# Puts /root/apt-key on the PATH. The host has no gpg-agent, which public keys do not need.
+use_apt_key() {
+    printf '#!/bin/sh\nexec /usr/bin/gpg --no-autostart "$@"\n' >/root/gpg
+    chmod 755 /root/gpg
+    PATH=/root:$PATH
+}
+
 list_keys() { # keyring
     gpg --show-keys --with-colons "$1" | grep '^pub' | cut -d : -f 5
 }

@@ -40,6 +40,8 @@ build() { # name version [deb-field rpm-field]
 
 prepare() {
     umask 022
+    # No package here asks a question, and this hook would start Perl for each installation.
+    rm /etc/apt/apt.conf.d/70debconf
     build demo 1
     build demo 2 'Depends: demo-lib' 'Requires: demo-lib'
     build demo-lib 0
@@ -64,6 +66,14 @@ prepare() {
     rpm -i --nodeps /srv/rpm/noarch/shell-*
     mkdir /root/initial
     cp -a /etc/passwd* /etc/group* /etc/shadow* /etc/gshadow* /etc/sub?id* /root/initial
+}
+
+# Adds the release "old", which has version 0 of demo-lib.
+add_old_release() {
+    install -D /root/old.deb /srv/old/old.deb
+    (cd /srv/old && apt-ftparchive packages . >Packages && apt-ftparchive -o APT::FTPArchive::Release::Suite=old release . >Release)
+    echo 'deb [trusted=yes] copy:/srv/old ./' >/etc/apt/sources.list.d/old.list
+    apt-get -qq update
 }
 
 deb() { apt-get -qq -y install "$@"; }
