@@ -53,7 +53,7 @@ class BrokenRunbooksTest {
     @Test
     void detectsMissingVerificationBeforeCommit() throws IOException {
         assertViolationFound(
-                VERIFY_STEP + "    verify:\n      etcd: true\n      version: '{{ inputs.version }}'\n",
+                VERIFY_STEP + "    verify:\n      etcd: true\n",
                 "",
                 "corrupted etcd data that no step has verified");
     }
