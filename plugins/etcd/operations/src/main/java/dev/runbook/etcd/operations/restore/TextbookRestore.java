@@ -154,7 +154,7 @@ final class TextbookRestore {
                                 "Write the full member list into every member's configuration",
                                 "patch-manifest",
                                 flags),
-                        createStep(restore, "Switch every member to the restored data", "switch-data")));
+                        createStep(restore, "Move the old data to a backup directory", "switch-data")));
     }
 
     /** Returns the index of the next step that has one of the keys, or the number of steps if there is none. */

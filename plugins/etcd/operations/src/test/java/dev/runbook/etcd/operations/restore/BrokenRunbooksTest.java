@@ -53,9 +53,7 @@ class BrokenRunbooksTest {
     @Test
     void detectsMissingVerificationBeforeCommit() throws IOException {
         assertViolationFound(
-                VERIFY_STEP + "    verify:\n      etcd: true\n",
-                "",
-                "corrupted etcd data that no step has verified");
+                VERIFY_STEP + "    verify:\n      etcd: true\n", "", "corrupted etcd data that no step has verified");
     }
 
     @Test
