@@ -61,14 +61,13 @@ class RealSizeTest {
                                             CliRunner.shippedRunbook("drill.yml"),
                                             LoginAccount.ROOT,
                                             "snapshot=" + store,
-                                            "--no-download",
-                                            "-v"),
+                                            "--no-download"),
                                     ExitCode.BAD_INPUT)
                             .stderr())
                     .contains("[not-downloaded]");
 
             var restored = run(
-                    members.applyArguments(RESTORE, LoginAccount.OPS, "snapshot=" + store, "--no-download"),
+                    members.applyArguments(RESTORE, LoginAccount.OPS, "snapshot=" + store, "--no-download", "-v"),
                     ExitCode.DONE);
 
             assertThat(restored.toString())
