@@ -120,6 +120,10 @@ final class EtcdPlanAssessment {
             }
             return lines;
         }
+        if (hasOtherInterruptions()) {
+            // The general answer names every interrupted service.
+            return List.of();
+        }
         if (hasType("defragment")) {
             return List.of("One member at a time pauses while it is defragmented, as shown below.");
         }
@@ -129,6 +133,17 @@ final class EtcdPlanAssessment {
                     "Requests to that host can fail until it is healthy again.");
         }
         return List.of();
+    }
+
+    /** Returns whether a step that is not an etcd step interrupts a service, possibly on all hosts at once. */
+    private boolean hasOtherInterruptions() {
+        var condenser = new EtcdStepCondenser();
+        return steps.stream()
+                .filter(step -> !condenser.canCondense(step.type()))
+                .flatMap(PlannedStep::streamForwardActions)
+                .anyMatch(action -> action.hasEffect(Effect.StopsService.class)
+                        || action.hasEffect(Effect.RestartsService.class)
+                        || action.hasEffect(Effect.RebootsHost.class));
     }
 
     private List<String> describeAnnouncedDowntime() {

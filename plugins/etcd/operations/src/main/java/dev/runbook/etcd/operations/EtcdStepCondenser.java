@@ -31,7 +31,7 @@ final class EtcdStepCondenser implements StepCondenser {
             "(runs|checked) once, on ",
             "the (snapshot is taken|log is replayed|restore drill runs) on ",
             "the members are compared with each other only once",
-            "members stop one at a time",
+            "members (start|stop) one at a time",
             "the restore creates member ",
             "no controller manager or scheduler",
             "the component's configuration already has",

@@ -10,6 +10,7 @@ import dev.runbook.etcd.cluster.testing.SamplePlans;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -32,5 +33,14 @@ class PlanOverviewTest {
         GoldenFiles.assertMatches(
                 "plan/overview/" + layout + "-" + members + ".txt",
                 String.join("\n", lines).replace(directory.toString(), "FOLDER") + "\n");
+    }
+
+    @Test
+    void namesOtherInterruptedServiceNextToRollingRestart() throws IOException {
+        var plan = new SamplePlans(directory, SampleFacts.stacked())
+                .requirePlan("- restart-etcd:\n- service: {name: containerd, state: restarted}");
+
+        assertThat(new PlanOverview(plan, OutputStyle.PLAIN, false).render(List.of(), List.of()))
+                .anyMatch(line -> line.startsWith("Downtime: ") && line.contains("containerd"));
     }
 }
