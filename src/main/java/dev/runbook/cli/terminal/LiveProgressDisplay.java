@@ -64,7 +64,7 @@ public final class LiveProgressDisplay implements AutoCloseable {
             var due = live.pollDueProgressMessages();
             printNotices(terminal, due, log);
             if (!due.isEmpty()) {
-                live.describeDowntime().ifPresent(text -> log.accept("        " + text));
+                live.pollDowntime().ifPresent(text -> log.accept("        " + text));
             }
         }
     }

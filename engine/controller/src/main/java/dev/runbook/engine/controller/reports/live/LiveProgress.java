@@ -26,8 +26,8 @@ public interface LiveProgress {
      */
     List<ProgressMessage> pollDeadlineWarnings();
 
-    /** Describes the downtime so far, compared with the estimate. Returns empty while the service is available. */
-    default Optional<String> describeDowntime() {
+    /** Describes the downtime so far. Returns empty if the service is available, or the last report is recent. */
+    default Optional<String> pollDowntime() {
         return Optional.empty();
     }
 }

@@ -37,11 +37,15 @@ public final class LiveRunTracker implements RunObserver, LiveProgress {
      */
     static final Duration MIN_DISPLAY_DURATION = Duration.ofMillis(700);
 
+    /** The minimum interval between log messages about the downtime, which is the same for all waiting hosts. */
+    private static final Duration DOWNTIME_LOG_INTERVAL = Duration.ofSeconds(30);
+
     private static final int MAX_MESSAGE_LENGTH = 500;
 
     private final Clock clock;
     private final Optional<DowntimeTracker> outage = DowntimeTracker.replay(List.of());
     private Optional<? extends DowntimeForecast> outageForecast = Optional.empty();
+    private Instant nextDowntimeReport = Instant.MIN;
 
     /** The current operation of each host in the current step, or empty for an idle host. */
     private final Map<String, Optional<ActiveOperation>> hosts = new LinkedHashMap<>();
@@ -233,8 +237,14 @@ public final class LiveRunTracker implements RunObserver, LiveProgress {
     }
 
     @Override
-    public synchronized Optional<String> describeDowntime() {
-        return computeDowntime(clock.instant()).map(this::formatDowntime);
+    public synchronized Optional<String> pollDowntime() {
+        var now = clock.instant();
+        var downtime = computeDowntime(now);
+        if (downtime.isEmpty() || now.isBefore(nextDowntimeReport)) {
+            return Optional.empty();
+        }
+        nextDowntimeReport = now.plus(DOWNTIME_LOG_INTERVAL);
+        return downtime.map(this::formatDowntime);
     }
 
     private String formatDowntime(Duration downtime) {

@@ -150,7 +150,7 @@ public final class LiveTranscript extends Clock {
             var due = run.pollDueProgressMessages();
             due.forEach(notice -> recordLine("log:" + (notice.nearDeadline() ? " (yellow)" : "") + notice.toLogLine()));
             if (!due.isEmpty()) {
-                run.describeDowntime().ifPresent(downtime -> recordLine("log:        " + downtime));
+                run.pollDowntime().ifPresent(downtime -> recordLine("log:        " + downtime));
             }
         }
         return this;
