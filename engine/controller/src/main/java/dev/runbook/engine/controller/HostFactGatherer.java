@@ -133,6 +133,11 @@ final class HostFactGatherer {
                 userspace_bits=64
                 virtualization_type=kvm
                 memory=4194304
+                memfree_mb=2048
+                swaptotal_mb=0
+                swapfree_mb=0
+                user_uid=0
+                user_gid=0
                 nodename=%s
                 route4=dev eth0 src %s
                 addresses=%s
@@ -262,7 +267,15 @@ final class HostFactGatherer {
         if (facts.containsKey("virtualization_type")) {
             facts.put("virtualization_role", "guest");
         }
-        Stream.of("processor_cores", "processor_count", "processor_nproc")
+        Stream.of(
+                        "processor_cores",
+                        "processor_count",
+                        "processor_nproc",
+                        "memfree_mb",
+                        "swaptotal_mb",
+                        "swapfree_mb",
+                        "user_uid",
+                        "user_gid")
                 .forEach(name -> parseNumber(raw.getOrDefault(name, "")).ifPresent(count -> facts.put(name, count)));
         var python = Pattern.compile("(\\d{1,3})\\.(\\d{1,3})\\.\\d+").matcher(raw.getOrDefault("python_version", ""));
         if (python.matches()) {

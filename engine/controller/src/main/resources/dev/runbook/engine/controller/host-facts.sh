@@ -18,6 +18,7 @@ echo "uname=$(uname -srm)"
 [ ! -d /run/systemd/system ] || echo service_mgr=systemd
 echo "vcpus=$(grep -c '^processor' /proc/cpuinfo)"
 echo "memory=$(sed -n 's/^MemTotal: *\([0-9]*\).*/\1/p' /proc/meminfo)"
+awk '/^(MemFree|SwapTotal|SwapFree):/ { sub(/:/, ""); print tolower($1) "_mb=" int($2 / 1024) }' /proc/meminfo
 echo "processor_nproc=$(env -u OMP_NUM_THREADS -u OMP_THREAD_LIMIT nproc)"
 # Ansible counts in another way under Xen, and on processors that do not list their sockets.
 [ -e /proc/xen ] || awk -F ': *' '/^physical id/ && !seen[$2]++ { count++ } /^cpu cores/ && !cores { cores = $2 }
@@ -26,6 +27,8 @@ echo "processor_nproc=$(env -u OMP_NUM_THREADS -u OMP_THREAD_LIMIT nproc)"
 echo "fips=$(cat /proc/sys/crypto/fips_enabled 2>/dev/null)"
 date '+clock=%s %z %Z %N'
 echo "user_id=$(id -un)"
+echo "user_uid=$(id -u)"
+echo "user_gid=$(id -g)"
 echo "user_dir=$(getent passwd "$(id -u)" | cut -d : -f 6)"
 if [ -e /sys/fs/selinux/enforce ]; then echo selinux=enabled; else echo selinux=disabled; fi
 if command -v python3 >/dev/null; then

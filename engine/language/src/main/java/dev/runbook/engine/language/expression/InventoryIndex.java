@@ -26,8 +26,8 @@ public final class InventoryIndex {
     private static final Pattern FACT = Pattern.compile("\\bansible_(facts|architecture|machine|system|kernel|hostname"
             + "|nodename|fqdn|domain|os_family|distribution(_version|_major_version|_release)?|service_mgr|pkg_mgr"
             + "|default_ipv[46]|all_ipv[46]_addresses|interfaces|" + INTERFACE
-            + "|memtotal_mb|processor_(vcpus|cores|count|nproc)|userspace_bits|fips|date_time|virtualization_(type|role)"
-            + "|mounts|python_version|selinux|user_id|user_dir|env)\\b");
+            + "|(mem|swap)(total|free)_mb|processor_(vcpus|cores|count|nproc)|userspace_bits|fips|date_time|virtualization_(type|role)"
+            + "|mounts|python_version|selinux|user_[ug]?id|user_dir|env)\\b");
     private static final Pattern WORD = Pattern.compile("\\w+");
 
     private final Inventory inventory;
