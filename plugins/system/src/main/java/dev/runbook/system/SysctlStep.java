@@ -77,12 +77,10 @@ public final class SysctlStep extends SystemChangeStep<SysctlStep.Parameters> {
                 throw new IllegalArgumentException("`value` is required unless `state` is absent");
             }
             if (reload && !irreversible && value.isPresent()) {
-                var setting = toKey(name) + "=" + value.get().replaceFirst("^(-?)0[xX]?0*(?=\\d)", "$1");
-                for (var effect : LASTING_EFFECTS.entrySet()) {
-                    if (setting.matches(effect.getKey())) {
-                        throw new IllegalArgumentException("a rollback cannot undo " + name + "=" + value.get()
-                                + ", because " + effect.getValue() + "; set `irreversible: true`, or `reload: false`");
-                    }
+                var effect = findLastingEffect(name, value.get());
+                if (effect.isPresent()) {
+                    throw new IllegalArgumentException("a rollback cannot undo " + name + "=" + value.get()
+                            + ", because " + effect.get() + "; set `irreversible: true`, or `reload: false`");
                 }
             }
         }
@@ -94,6 +92,16 @@ public final class SysctlStep extends SystemChangeStep<SysctlStep.Parameters> {
                 Parameters.class,
                 "Sets a kernel parameter now and for the next boot. A rollback also restores the parameters that the"
                         + " kernel changed together with it.");
+    }
+
+    private static Optional<String> findLastingEffect(String name, String value) {
+        var setting = toKey(name) + "=" + value.replaceFirst("^(-?)0[xX]?0*(?=\\d)", "$1");
+        for (var effect : LASTING_EFFECTS.entrySet()) {
+            if (setting.matches(effect.getKey())) {
+                return Optional.of(effect.getValue());
+            }
+        }
+        return Optional.empty();
     }
 
     private static String normalize(String value) {
@@ -140,10 +148,17 @@ public final class SysctlStep extends SystemChangeStep<SysctlStep.Parameters> {
     public Map<String, Consumer<ModuleArguments>> ansibleModules() {
         return Map.of("sysctl", arguments -> {
             boolean loads = arguments.alias("name", "key").alias("value", "val").takeFlag("sysctl_set", false);
-            arguments
-                    .put("reload", arguments.takeFlag("reload", true) || loads)
-                    .values()
-                    .putIfAbsent("sysctl_file", "/etc/sysctl.conf");
+            boolean reloads = arguments.takeFlag("reload", true) || loads;
+            var values = arguments.put("reload", reloads).values();
+            values.putIfAbsent("sysctl_file", "/etc/sysctl.conf");
+            // Ansible has no such argument, so a playbook cannot declare it.
+            if (reloads
+                    && !"absent".equals(values.get("state"))
+                    && findLastingEffect(
+                                    String.valueOf(values.get("name")), normalize(String.valueOf(values.get("value"))))
+                            .isPresent()) {
+                values.putIfAbsent("irreversible", true);
+            }
         });
     }
 }

@@ -105,6 +105,10 @@ public final class UnarchiveStep extends AbstractStepType<UnarchiveStep.Paramete
                             .split(" "))
                     .filter(word -> !word.isEmpty())
                     .toList();
+            // For tar, a word that is not an option selects members.
+            include = Stream.concat(include.stream(), extraOpts.stream().filter(word -> !word.startsWith("-")))
+                    .toList();
+            extraOpts = extraOpts.stream().filter(word -> word.startsWith("-")).toList();
             new ExtractionOptions(include, exclude, extraOpts).validate();
             var _ = RequestedFileAttributes.parse(mode, owner, group);
         }
