@@ -81,6 +81,7 @@
     <aws.version>2.59.7</aws.version>
     <jagged.version>1.0.0</jagged.version>
     <aircompressor.version>3.16</aircompressor.version>
+    <commons-codec.version>1.23.0</commons-codec.version>
     <commons-compress.version>1.28.0</commons-compress.version>
     <junit.version>6.1.3</junit.version>
     <!-- Do not upgrade to 1.10, which prints a line in the build output that tells readers to ignore the test results. -->
@@ -233,6 +234,11 @@
         <groupId>com.samskivert</groupId>
         <artifactId>jmustache</artifactId>
         <version>${jmustache.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>commons-codec</groupId>
+        <artifactId>commons-codec</artifactId>
+        <version>${commons-codec.version}</version>
       </dependency>
       <dependency>
         <groupId>io.burt</groupId>

@@ -17,6 +17,33 @@ import java.util.regex.Pattern;
 final class AddressFilters {
     private static final Pattern COLLECTION = Pattern.compile("^ansible\\.(utils|netcommon)\\.");
 
+    private static final List<String> PRIVATE_RANGES = List.of(
+            "10.0.0.0/8",
+            "100.64.0.0/10",
+            "127.0.0.0/8",
+            "169.254.0.0/16",
+            "172.16.0.0/12",
+            "192.168.0.0/16",
+            "::1",
+            "fc00::/7",
+            "fe80::/10");
+
+    /** The ranges around IANA's other special addresses, which the versions of Python's netaddr classify differently. */
+    private static final List<String> SPECIAL_RANGES = List.of(
+            "0.0.0.0/8",
+            "192.0.0.0/22",
+            "192.88.99.0/24",
+            "198.18.0.0/15",
+            "198.51.100.0/24",
+            "203.0.113.0/24",
+            "224.0.0.0/3",
+            "::/3",
+            "2001::/23",
+            "2001:db8::/32",
+            "2002::/16",
+            "4000::/2",
+            "8000::/1");
+
     private AddressFilters() {}
 
     static Optional<Filters.Operation> find(String qualifiedName) {
@@ -77,11 +104,25 @@ final class AddressFilters {
                             .<Object>map(network::formatWithPrefix)
                             .orElse(false);
         }
+        if (query.equals("private")) {
+            return isPrivate(network) ? value : NONE;
+        }
         var range = IpNetwork.parse(query);
         if (range.isPresent()) {
             return range.get().contains(network) ? value : NONE;
         }
         return describe(network, query);
+    }
+
+    private static boolean isPrivate(IpNetwork network) {
+        var address = new IpNetwork(network.address(), network.bits(), network.bits(), false);
+        if (PRIVATE_RANGES.stream().anyMatch(range -> requireAddress(range).contains(address))) {
+            return true;
+        }
+        if (SPECIAL_RANGES.stream().anyMatch(range -> requireAddress(range).contains(address))) {
+            throw unsupported("ipaddr('private') for a reserved address");
+        }
+        return false;
     }
 
     private static Object describe(IpNetwork network, String query) {

@@ -19,6 +19,9 @@ public interface ControllerAccess {
     /** Returns the time in the controller's time zone. */
     ZonedDateTime readClock();
 
+    /** Returns 64 random hexadecimal digits, which differ at each call. */
+    String drawRandomSeed();
+
     Optional<String> readEnvironment(String name);
 
     boolean hasProperty(String path, PathProperty property);

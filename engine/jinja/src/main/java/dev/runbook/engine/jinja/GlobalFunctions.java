@@ -17,11 +17,12 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 
 /** The functions that every template can call. */
 final class GlobalFunctions {
-    static final Set<String> NAMES = Set.of("range", "dict", "namespace", "undef", "lookup", "now");
+    static final Set<String> NAMES = Set.of("range", "dict", "namespace", "undef", "lookup", "now", "joiner");
 
     /** The limit of Jinja's sandbox. */
     private static final int MAX_RANGE = 100_000;
@@ -39,8 +40,9 @@ final class GlobalFunctions {
                                 JinjaException.Kind.UNDEFINED,
                                 toText(arguments.take("hint", "a mandatory variable is not set")))));
                     case "lookup" -> new Callable(arguments -> lookUp(arguments, variables));
+                    case "joiner" -> new Callable(GlobalFunctions::createJoiner);
                     case "now" -> new Callable(Dates::now);
-                    case "query", "q", "lipsum", "cycler", "joiner", "omit", "self", "varargs", "kwargs" ->
+                    case "query", "q", "lipsum", "cycler", "omit", "self", "varargs", "kwargs" ->
                         throw unsupported("\"" + name + "\"");
                     default -> null;
                 });
@@ -70,6 +72,13 @@ final class GlobalFunctions {
         }
         map.putAll(arguments.takeAllKeywords());
         return map;
+    }
+
+    /** Creates a function that returns the separator at every call but the first. */
+    private static Object createJoiner(Arguments arguments) {
+        var separator = arguments.take("sep", ", ");
+        var isUsed = new AtomicBoolean();
+        return new Callable(_ -> isUsed.getAndSet(true) ? separator : "");
     }
 
     private static Object createRange(Arguments arguments) {

@@ -1,7 +1,6 @@
 package dev.runbook.engine.jinja;
 
 import static dev.runbook.engine.jinja.JinjaException.invalid;
-import static dev.runbook.engine.jinja.JinjaException.unsupported;
 import static dev.runbook.engine.jinja.Values.NONE;
 import static dev.runbook.engine.jinja.Values.asLong;
 import static dev.runbook.engine.jinja.Values.toList;
@@ -14,7 +13,7 @@ import java.util.HexFormat;
 import java.util.Map;
 
 /**
- * The filters {@code random} and {@code shuffle} with a seed. Playbooks use them to spread schedules over hosts, so the
+ * The filters {@code random} and {@code shuffle}. Playbooks use them with a seed to spread schedules over hosts, so the
  * numbers must be Python's. Its generator is MT19937 (Matsumoto and Nishimura, 1998), from which the constants come.
  */
 final class PythonRandom {
@@ -74,7 +73,8 @@ final class PythonRandom {
 
     private static BigInteger toKey(Object seed) {
         if (seed == NONE) {
-            throw unsupported("a random value without `seed`, which a resumed run could not repeat,");
+            return new BigInteger(
+                    Interpreter.getController("a random value without `seed`").drawRandomSeed(), 16);
         }
         return seed instanceof String text
                 ? new BigInteger(HexFormat.of().formatHex(text.getBytes(UTF_8)) + TextFilters.hash(text, "sha512"), 16)

@@ -57,6 +57,11 @@ final class SecretValues {
 
     /** Applies a filter to plain values. The result is a secret, unless it is a boolean or a length. */
     static Object applyFilter(String name, Object input, Arguments arguments) {
+        if (name.equals("random")
+                && arguments.map(value -> value).takeKeyword("seed").isEmpty()) {
+            // The name of the result would stand for another value each time.
+            throw createMisuseError();
+        }
         var result = hideFailure(
                 "the filter \"" + name + "\"",
                 () -> Filters.applyFilter(name, reveal(input), arguments.map(SecretValues::reveal)));

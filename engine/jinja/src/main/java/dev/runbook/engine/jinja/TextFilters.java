@@ -82,6 +82,7 @@ final class TextFilters {
                 (value, _) -> Base64.getEncoder().encodeToString(toText(value).getBytes(UTF_8));
             case "b64decode" -> (value, _) -> decodeBase64(asString(value));
             case "hash" -> (value, arguments) -> hash(value, asString(arguments.take("hashtype", "sha1")));
+            case "password_hash" -> PasswordHash::compute;
             case "md5" -> (value, _) -> hash(value, name);
             case "sha1", "checksum" -> (value, _) -> hash(value, "sha1");
             case "regex_replace" -> RegexFilters::replace;

@@ -7,8 +7,10 @@ import dev.runbook.engine.jinja.JinjaTemplate;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,6 +32,18 @@ record ControllerReads(TaskScope scope, Optional<Path> template) implements Cont
     public ZonedDateTime readClock() {
         scope.expansion.hasEstimates |= !scope.expansion.stages.isUpToDate();
         return ZonedDateTime.parse(readOnce("clock", () -> ZonedDateTime.now(ZoneId.systemDefault())));
+    }
+
+    @Override
+    public String drawRandomSeed() {
+        scope.expansion.randomDraws++;
+        scope.expansion.hasEstimates |= !scope.expansion.stages.isUpToDate();
+        var seed = new byte[32];
+        new SecureRandom().nextBytes(seed);
+        return scope.expansion
+                .reader
+                .readOnController("random seed", () -> List.of(HexFormat.of().formatHex(seed)))
+                .getFirst();
     }
 
     @Override

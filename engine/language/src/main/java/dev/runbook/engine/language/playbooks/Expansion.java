@@ -52,6 +52,9 @@ final class Expansion {
     /** Counts the reads of results whose output has a mask in place of a secret. */
     int maskedReads;
 
+    /** Counts the random values without a seed. */
+    int randomDraws;
+
     /** Whether a forecast has used a value that may be different in the run. It then cannot predict a failure. */
     boolean hasEstimates;
 
