@@ -72,6 +72,88 @@ class PlaybooksTest extends LocalShellsTestBase {
         assertThat(directory.resolve("other")).hasContent("ran");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"command: /sbin/reboot", "shell: (sleep 4 && shutdown -r now 'New kernel.' &)"})
+    void plansDetachedRebootCommandAsReboot(String call) throws Exception {
+        assertThat(plan(PLAY + "    - {" + call + ", async: 1, poll: 0}"))
+                .isNotInstanceOf(PlanResult.PreparedPlan.class);
+
+        assertThat(problems).extracting(Problem::code).contains("reboot-of-controller");
+    }
+
+    @Test
+    void limitsPolledTaskToItsAsyncTime() throws Exception {
+        assertThat(apply(PLAY + "    - {command: sleep 600, async: 1}").outcome())
+                .asString()
+                .contains("timed out");
+    }
+
+    @Test
+    void passesTextThroughFileOnImplicitLocalhost() throws Exception {
+        write("join", "old");
+        Files.setPosixFilePermissions(directory.resolve("join"), PosixFilePermissions.fromString("rw-r-----"));
+
+        succeed(PLAY + """
+                    - {command: echo token, register: join}
+                    - local_action: copy content="{{ join.stdout }}\\n" dest=./join
+                    - copy: src=join dest=DIR/copy
+                """);
+
+        assertThat(directory.resolve("copy")).content().isEqualTo("token\n");
+        assertThat(Files.getPosixFilePermissions(directory.resolve("join")))
+                .isEqualTo(PosixFilePermissions.fromString("rw-r-----"));
+    }
+
+    @Test
+    void joinsPrivateAddresses() throws Exception {
+        succeed(PLAY + """
+                    - copy:
+                        content: "{% set s = joiner() %}{% for a in all | ipaddr('private') %}{{ s() }}{{ a }}{% endfor %}"
+                        dest: DIR/private
+                      vars: {all: [172.32.0.1, 172.31.0.1/8, 'fd00::1', '2600::1']}
+                """);
+
+        assertThat(directory.resolve("private")).hasContent("172.31.0.1/8, fd00::1");
+    }
+
+    @Test
+    void extractsOnlyTheMembersInExtraOptions() throws Exception {
+        write("release/etcd", "binary");
+        write("release/README", "text");
+
+        succeed(PLAY + """
+                    - command: tar -cf DIR/release.tar -C DIR release
+                    - unarchive: {src: DIR/release.tar, dest: DIR, remote_src: true, extra_opts: [--strip=1, --wildcards, '*/etcd']}
+                """);
+
+        assertThat(directory.resolve("etcd")).hasContent("binary");
+        assertThat(directory.resolve("README")).doesNotExist();
+    }
+
+    @Test
+    void drawsAnotherRandomValueEachTime() throws Exception {
+        succeed(PLAY + """
+                    - assert: {that: "([1000] * 20) | map('random') | unique | length > 1"}
+                    - assert: {that: "range(50) | shuffle != range(50) | shuffle"}
+                """);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            'sha512', 'salt'              | $6$rounds=656000$salt$
+            'sha256', 'salt', rounds=5000 | $5$salt$
+            rounds=1000                   | $6$rounds=1000$
+            """)
+    void hashesPasswordAsTheSystemDoes(String arguments, String prefix) throws Exception {
+        succeed(PLAY + """
+                    - copy: {content: "{{ 'secret' | password_hash(%s) }}", dest: DIR/hash}
+                    - command: perl -ne 'exit(crypt("secret", $_) ne $_)' DIR/hash
+                      args: {expand_argument_vars: false}
+                """.formatted(arguments));
+
+        assertThat(directory.resolve("hash")).content().startsWith(prefix);
+    }
+
     @Test
     void readsRegisteredOutputOf40Kilobytes() throws Exception {
         succeed(PLAY + """
@@ -446,7 +528,9 @@ class PlaybooksTest extends LocalShellsTestBase {
             {add_host: {name: b, ansible_host: 192.0.2.1}}           | ansible_host
             {group_by: {key: ../other}}                              | name of a host or a group
             {pause: {}, register: r, failed_when: r.user_input == 1} | user_input
-            {command: 'true', async: 5}                              | async
+            {command: 'true', async: 5, poll: 0}                     | async
+            {shell: 'echo reboot', async: 5, poll: 0}                | async
+            "{ping: {}, delegate_to: '{{ groups.all | random }}'}"   | seed
             {copy: {content: x, dest: DIR/x, colour: red}}           | colour
             {debug: {msg: '{{ lookup(''pipe'', ''true'') }}'}}       | pipe
             {copy: {content: '{{ nobody_sets_this }}', dest: DIR/x}} | nobody_sets_this

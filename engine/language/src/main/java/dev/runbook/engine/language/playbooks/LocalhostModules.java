@@ -6,6 +6,7 @@ import dev.runbook.api.action.RunCommandAction.CommandSideEffect;
 import dev.runbook.api.action.ShellScript;
 import dev.runbook.api.model.SecretText;
 import dev.runbook.api.step.ModuleArguments;
+import dev.runbook.engine.jinja.JinjaValue;
 import dev.runbook.engine.jinja.Values;
 import dev.runbook.engine.language.inventory.InventoryHost;
 import java.time.Duration;
@@ -14,14 +15,24 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The tasks with which a role downloads and unpacks files on the controller, to copy them to hosts later. The implicit
  * localhost has no journal for file steps, so these tasks run as commands. Their files stay after a rollback, which is
- * why the role must have declared them harmless with {@code check_mode: false}.
+ * why the role must have declared them harmless with {@code check_mode: false}. A {@code copy} of a text needs no
+ * such declaration, and counts as a command without an undo.
  */
 record LocalhostModules(TaskScope scope, ModuleArguments arguments) {
     Optional<Outcome> find(String module) {
+        if (module.equals("copy")
+                && arguments.values().keySet().containsAll(Set.of("content", "dest"))
+                && Set.of("content", "dest", "mode")
+                        .containsAll(arguments.values().keySet())
+                && new TaskUser(scope).findHost().isImplicitLocalhost()
+                && new TaskUser(scope).findOtherUser().isEmpty()) {
+            return writeContent();
+        }
         if (scope.findFlag("check_mode").orElse(true)
                 || TaskEvaluator.findDelegate(scope)
                         .filter(InventoryHost::isImplicitLocalhost)
@@ -62,12 +73,43 @@ record LocalhostModules(TaskScope scope, ModuleArguments arguments) {
         return Optional.empty();
     }
 
+    /** Playbooks pass a text such as a join command to other hosts through a file. The plan shows that this has no undo. */
+    private Optional<Outcome> writeContent() {
+        SecretText content;
+        switch (arguments.values().get("content")) {
+            case JinjaValue.Secret secret -> content = secret.text();
+            case String text -> content = SecretText.of(text);
+            case null, default -> {
+                return Optional.empty();
+            }
+        }
+        var path = new HostPaths(scope).resolve(arguments.ignore("content").takeText("dest"));
+        var action = new RunCommandAction(
+                List.of(
+                        "sh",
+                        "-c",
+                        CommandModules.readScript("content"),
+                        "content",
+                        path,
+                        takeMode().orElse("")),
+                Optional.of(scope.play.directory.toString()),
+                Duration.ofMinutes(1),
+                new CommandSideEffect.PermanentSideEffect(),
+                Optional.of("write " + path + " without an undo"),
+                Optional.of(CommandOptions.of(Map.of("RUNBOOK_CONTENT", scope.protect(content)), List.of(0))));
+        return Optional.of(new Outcome.Command(action, Outcome.Purpose.PROGRAM, _ -> Map.of("dest", path)));
+    }
+
+    private Optional<String> takeMode() {
+        return arguments
+                .take("mode")
+                .map(mode -> mode instanceof Long bits ? Long.toOctalString(bits) : Values.toText(mode));
+    }
+
     private Optional<Outcome> create(
             String verb, String path, List<String> command, Optional<CommandOptions.HttpRequest> request) {
         var argv = new ArrayList<>(command);
-        arguments
-                .take("mode")
-                .map(mode -> mode instanceof Long bits ? Long.toOctalString(bits) : Values.toText(mode))
+        takeMode()
                 .ifPresent(mode -> argv.addAll(
                         0,
                         List.of(

@@ -30,7 +30,6 @@ import java.util.regex.Pattern;
 record TaskEvaluator(TaskScope scope) {
     /** The keywords whose effect a run cannot reproduce, with the values that have no effect. */
     private static final Map<String, String> REFUSED_KEYWORDS = Map.of(
-            "async", "0",
             "become_exe", "",
             "become_flags", "",
             "remote_user", "",
@@ -68,7 +67,8 @@ record TaskEvaluator(TaskScope scope) {
 
         try {
             checkKeywords();
-            var outcome = evaluateModule(task.getModule());
+            var async = new AsyncTask(scope);
+            var outcome = async.isDetached() ? async.evaluateDetached() : evaluateModule(task.getModule());
             if (scope.findFlag("check_mode").orElse(false)) {
                 outcome = applyCheckMode(outcome);
             }
@@ -359,8 +359,14 @@ record TaskEvaluator(TaskScope scope) {
     }
 
     private static Optional<InventoryHost> findNamedDelegate(TaskScope scope) {
-        return scope.findKeyword("delegate_to")
-                .map(Values::toText)
+        int randomDraws = scope.expansion.randomDraws;
+        var delegate = scope.findKeyword("delegate_to");
+        if (scope.expansion.randomDraws > randomDraws) {
+            // The keyword is evaluated several times, and the plan must name the host.
+            throw Refusals.unsupported(
+                    "a random value without `seed` in `delegate_to`", "use `random(seed=inventory_hostname)`");
+        }
+        return delegate.map(Values::toText)
                 .filter(name -> !name.equals(scope.state.name()) && !name.isEmpty())
                 .map(name -> findHostOrLocalhost(scope, name)
                         .filter(scope.expansion::checkConnection)
@@ -410,11 +416,12 @@ record TaskEvaluator(TaskScope scope) {
                         .orElse(module.equals("reboot") ? 600 : 300));
         return findNumber(scope, "timeout")
                 .or(() -> argument)
+                .or(new AsyncTask(scope)::findTimeLimit)
                 .filter(seconds -> seconds > 0)
                 .map(Duration::ofSeconds);
     }
 
-    private static Optional<Integer> findNumber(TaskScope scope, String keyword) {
+    static Optional<Integer> findNumber(TaskScope scope, String keyword) {
         return scope.task
                 .findInherited(keyword)
                 .flatMap(value -> evaluateNumber(scope, value, keyword))

@@ -1,0 +1,68 @@
+package dev.runbook.engine.language.playbooks;
+
+import dev.runbook.api.step.ModuleArguments;
+import dev.runbook.engine.jinja.Values;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/**
+ * The keywords {@code async} and {@code poll}. A task that Ansible polls is an ordinary task with a time limit. A task
+ * with {@code poll: 0} would continue during a rollback, so only a reboot is accepted, whose end the run can observe.
+ */
+record AsyncTask(TaskScope scope) {
+    private static final String SLEEP = "(sleep \\d+s? *(&&|;) *)?";
+    private static final String REBOOT =
+            "(sudo )?((/usr)?/s?bin/)?(reboot( now)?|systemctl reboot|shutdown -r( [\\w +.,!:'\"-]*)?)";
+
+    /** A line that only reboots, as playbooks did before Ansible had a module for that. */
+    private static final Pattern REBOOT_LINE = Pattern.compile("\\(? *" + SLEEP + REBOOT + "[ &)]*");
+
+    /** Returns the time limit in seconds of a task that Ansible would wait for. */
+    Optional<Integer> findTimeLimit() {
+        return isDetached() ? Optional.empty() : findSeconds();
+    }
+
+    boolean isDetached() {
+        return findSeconds().isPresent()
+                && TaskEvaluator.findNumber(scope, "poll").equals(Optional.of(0));
+    }
+
+    private Optional<Integer> findSeconds() {
+        return TaskEvaluator.findNumber(scope, "async").filter(seconds -> seconds > 0);
+    }
+
+    /** Returns the {@code reboot} step for a detached task, or refuses the task. */
+    Outcome evaluateDetached() {
+        var module = scope.task.getModule();
+        if (module.matches("command|shell")
+                && scope.expansion.typedSteps.find(scope.task).isEmpty()) {
+            var arguments =
+                    scope.evaluateArguments().alias("cmd", FreeForm.TEXT).ignore("warn");
+            if (isReboot(arguments) && !scope.hasReadPrivateValue()) {
+                arguments.put(
+                        "argv", List.of("sh", "-c", arguments.takeText("cmd").strip()));
+                var reboot = new StepModules(scope, arguments).find("reboot");
+                if (reboot.isPresent()) {
+                    return reboot.get();
+                }
+            }
+        }
+        throw Refusals.unsupported(
+                        "`async` with `poll: 0`",
+                        "remove `poll` to wait for the task, or use the module `reboot` or a systemd unit")
+                .at(scope.task.findInherited("poll").orElseThrow().position());
+    }
+
+    private boolean isReboot(ModuleArguments arguments) {
+        if (!arguments.values().keySet().equals(Set.of("cmd"))) {
+            return false;
+        }
+        var line = Values.toText(arguments.values().getOrDefault("cmd", "")).strip();
+        // The command module has no shell, so it would pass an operator to `sleep` as an argument.
+        return scope.task.getModule().equals("shell")
+                ? REBOOT_LINE.matcher(line).matches()
+                : line.matches(REBOOT);
+    }
+}
