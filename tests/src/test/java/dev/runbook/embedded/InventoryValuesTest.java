@@ -41,9 +41,9 @@ class InventoryValuesTest extends LocalShellsTestBase {
                 padded: " {{ base }} "
                 gaps: [one, null, three]
                 blanks: {key: }
-                filtered: "{{ base | random }}"
-                list: [one, "{{ base | random }}"]
-                map: {good: one, bad: "{{ base | random }}"}
+                filtered: "{{ base | password_hash('blowfish') }}"
+                list: [one, "{{ base | password_hash('blowfish') }}"]
+                map: {good: one, bad: "{{ base | password_hash('blowfish') }}"}
                 cycle: ["{{ cycle }}"]
             """);
     }
