@@ -266,11 +266,12 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
         if (outcome instanceof RunOutcome.SuccessOutcome) {
             showVerificationAndDowntime();
         }
-        if (!(isResultBrief
-                && outcome instanceof RunOutcome.SuccessOutcome
-                && EtcdRunSummary.hasOnlyEtcdSteps(next.plan()))) {
-            showRecap(outcome);
-        }
+        boolean needsRecap = !isResultBrief
+                || !(outcome instanceof RunOutcome.SuccessOutcome)
+                || !EtcdRunSummary.hasOnlyEtcdSteps(next.plan());
+        RunRecap.of(events(), outcome)
+                .filter(recap -> needsRecap || !recap.failed().isEmpty())
+                .ifPresent(recap -> terminal.println(recap.format()));
         var code = showOutcome(next, outcome, lockedHosts);
         var label = "  next: ";
         for (var step : next.suggestCommandsFor(outcome)) {

@@ -105,6 +105,7 @@ class RestoreExternalTest {
 
         assertThat(members.objectPresence(before)).isEqualTo(members.sameForAllNodes(true));
         assertThat(members.objectPresence(after)).isEqualTo(members.sameForAllNodes(false));
+        System.out.println(saved.stdout() + restored.stdout());
         assertThat(restored.listSteadyLines()).hasSizeLessThanOrEqualTo(60);
         ExpectedRestoreState.read(program, restored).assertMatches(members);
         // The leader must not transfer leadership to a member that is also stopping, because it would wait up to 7 s.

@@ -82,7 +82,7 @@ class SimulatedNodesTest {
                         "\nWay back: ",
                         "\nDone.",
                         "`runbook revert " + applied.runId())
-                .doesNotContain("runbook-<run-id>", "runbook-" + applied.runId(), "has ID ");
+                .doesNotContain("runbook-<run-id>", "runbook-" + applied.runId(), "has ID ", "Recap:");
         for (int step = 1; step <= 15; step++) {
             assertThat(applied.stdout())
                     .containsOnlyOnce("\n%2d. ".formatted(step))

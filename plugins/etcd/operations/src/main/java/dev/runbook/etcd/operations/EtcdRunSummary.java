@@ -18,20 +18,21 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Describes what is true after a successful run with etcd steps, and what the operator can do next. */
 public final class EtcdRunSummary {
+    private static final Set<String> SAVING_STEP_TYPES = Set.of("snapshot", "salvage", "replay");
+
     private EtcdRunSummary() {}
 
     /** Returns whether only etcd steps have acted, in which case a count of changed hosts tells the operator nothing. */
     public static boolean hasOnlyEtcdSteps(RunPlan plan) {
         var condenser = new EtcdStepCondenser();
         var acting = plan.steps().stream()
-                .filter(step -> !step.commits())
                 .filter(step -> step.actions().values().stream().anyMatch(actions -> !actions.isEmpty()))
                 .toList();
-        return !acting.isEmpty()
-                && acting.stream().allMatch(step -> condenser.canCondense(step.type()) && !step.toleratesFailure());
+        return !acting.isEmpty() && acting.stream().allMatch(step -> condenser.canCondense(step.type()));
     }
 
     /** Returns the lines that follow the outcome. This method reads the snapshots that the run has saved. */
@@ -50,7 +51,8 @@ public final class EtcdRunSummary {
                 if (event instanceof RunEvent.ActionEnded ended
                         && ended.result() instanceof ActionResult.SuccessResult
                         && !ended.result().isIgnoredFailure()
-                        && ended.step() < steps.size()) {
+                        && ended.step() < steps.size()
+                        && SAVING_STEP_TYPES.contains(steps.get(ended.step()).type())) {
                     var step = steps.get(ended.step());
                     // A snapshot in the run's own directory is a working file.
                     findSavedSnapshot(step, step.actionsOn(ended.host()).get(ended.index()))
