@@ -233,10 +233,19 @@ class GroupCommitTest extends LocalShellsTestBase {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void refusesToResumeOverEditOfFileThatKilledGroupHasNotReached(boolean isUpload) throws Exception {
+    @CsvSource(delimiter = '|', textBlock = """
+            content: new                    | false | was edited while the run was paused
+            src: DIR/source                 | false | was edited while the run was paused
+            content: "{{ inputs.token }}"   | false | was edited while the run was paused
+            content: new                    | true  | was changed by an action that was killed, or by somebody else
+            """)
+    void refusesToResumeOverEditOfFileThatKilledGroupHasNotReached(String source, boolean changesDirectory, String reason) throws Exception {
         intercept("mv", "case \"$*\" in */new/b*/app/sub/b) kill -KILL 0 ;; esac");
-        try (var plan = prepare("steps: [" + (isUpload ? toUploads(WRITES) : WRITES) + "]")) {
+        var values = Files.writeString(directory.resolve("values.yml"), "token: hidden-value");
+        extraVariables.add(new RunbookLoadRequest.InputArgument("@" + values, "-e"));
+        var steps = (changesDirectory ? "{file: {path: DIR/app, state: directory, mode: '0750'}}," : "")
+                + WRITES.replace("content: new", source);
+        try (var plan = prepare("inputs: {token: {type: secret}}\nsteps: [" + steps + "]")) {
             assertThatThrownBy(() -> engine.apply(plan, new CrashOnLostConnection()))
                     .hasStackTraceContaining("the controller crashes");
             var run = plan.plan().run().id();
@@ -245,13 +254,13 @@ class GroupCommitTest extends LocalShellsTestBase {
             var refused = engine.resume(engine.findRun(run), plan.fleet(), List.of(), listener);
 
             assertThat(directory.resolve("app/c")).hasContent("edited");
-            assertThat(refused.outcome().toString()).contains("/app/c was edited while the run was paused");
+            assertThat(refused.outcome().toString()).contains("/app/c " + reason).doesNotContain("/app/a");
 
             runShell("mv app/c saved");
             var resumed = engine.resume(engine.findRun(run), plan.fleet(), List.of(), listener);
 
             assertThat(resumed.outcome()).isInstanceOf(RunOutcome.SuccessOutcome.class);
-            assertThat(runShell("cat app/a app/sub/b app/c saved")).isEqualTo("newnewnewedited\n");
+            assertThat(runShell("cat app/a app/sub/b app/c saved")).isEqualTo((source.contains("token") ? "hidden-value" : "new").repeat(3) + "edited\n");
         }
     }
 

@@ -7,6 +7,8 @@ import dev.runbook.api.action.Probe;
 import dev.runbook.api.action.ProbeResult;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.CommandResult;
+import dev.runbook.api.model.SecretText;
+import dev.runbook.api.model.Sha256;
 import dev.runbook.engine.formats.text.Secrets;
 import java.time.Clock;
 import java.time.Duration;
@@ -42,6 +44,14 @@ public interface Node extends HostConnection, AutoCloseable {
      * simulated host ignores them.
      */
     default void setSecrets(Secrets secrets) {}
+
+    /**
+     * Returns the SHA-256, in hexadecimal, of a text as this host would write it, or empty if one of its secrets is not
+     * set. The hash can reveal a weak secret, so it must not be stored or printed.
+     */
+    default Optional<String> findSha256(SecretText text) {
+        return text.findPlainText().map(Sha256::hashText);
+    }
 
     /** Sets further secrets to mask in the output of commands. The controller masks them, and never sends them. */
     default void setMaskedSecrets(Secrets secrets) {}

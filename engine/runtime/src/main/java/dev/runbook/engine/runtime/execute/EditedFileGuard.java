@@ -6,7 +6,6 @@ import dev.runbook.api.action.HostQuery;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.OperationFailure;
-import dev.runbook.api.model.SecretText;
 import dev.runbook.api.model.Sha256;
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.engine.runtime.execute.EditedTreeFinder.RemainingAction;
@@ -15,6 +14,7 @@ import dev.runbook.engine.runtime.journal.RunPlan;
 import dev.runbook.engine.runtime.journal.RunState;
 import dev.runbook.engine.runtime.journal.RunState.ActionStatus;
 import dev.runbook.engine.transport.LockLostException;
+import dev.runbook.engine.transport.Node;
 import dev.runbook.engine.transport.NodeLockRequest;
 import dev.runbook.engine.transport.NodeSet;
 import java.net.URLDecoder;
@@ -176,8 +176,9 @@ record EditedFileGuard(NodeSet fleet, NodeLockRequest claim, RunEventRecorder lo
      * How far the run has come on a host.
      *
      * @param unrecorded the actions that have begun or were undone, and whose versions may not be recorded
+     * @param unfinished those of the unrecorded actions that may have been killed, or whose undo may have been killed
      */
-    private record Progress(List<RemainingAction> remaining, List<Action> unrecorded) {
+    private record Progress(List<RemainingAction> remaining, List<Action> unrecorded, List<Action> unfinished) {
         boolean mayHaveChanged(String path) {
             return unrecorded.stream().anyMatch(action -> mayChange(action, path));
         }
@@ -191,21 +192,16 @@ record EditedFileGuard(NodeSet fleet, NodeLockRequest claim, RunEventRecorder lo
             };
         }
 
-        /** Returns whether an action may have left a version. */
-        boolean mayHaveWritten(String path, String version) {
+        /** Returns whether an action may have left a version that is newer than the last record on the host. */
+        boolean mayHaveWritten(Node node, String path, String version) {
             for (var action : unrecorded) {
-                if (!mayChange(action, path)) {
-                    continue;
-                }
-                var sha256 = action.streamEffects(Effect.OverwritesPath.class)
-                        .filter(write -> write.path().equals(path))
-                        .findFirst()
-                        .flatMap(EditedFileGuard::findNewSha256);
-                if (sha256.isEmpty() || version.equals(formatVersion(path, sha256.get()))) {
+                var sha256 = findKnownWrite(action, path)
+                        .flatMap(write -> write.content().flatMap(node::findSha256).or(write::sha256));
+                if (sha256.isPresent() && version.equals(formatVersion(path, sha256.get()))) {
                     return true;
                 }
             }
-            return false;
+            return mayWriteUnknownContent(unfinished, path);
         }
 
         Edit toEdit(String path, String step, LastAction lastAction) {
@@ -280,9 +276,11 @@ record EditedFileGuard(NodeSet fleet, NodeLockRequest claim, RunEventRecorder lo
             if (changes.names().isEmpty()) {
                 continue;
             }
-            if (!progress.mayHaveWritten(path, version.getValue())) {
+            if (!progress.mayHaveWritten(fleet.node(host), path, version.getValue())) {
                 // All writes of a killed group have begun, including those that never reached their file.
-                edits.add(new Edit(path, step, false, true));
+                boolean isCertain = changes.lastAction() == LastAction.ENDED
+                        || !mayWriteUnknownContent(progress.unrecorded(), path);
+                edits.add(new Edit(path, step, false, isCertain));
             } else if (!progress.explainsRecentChange(path, changes.lastAction())) {
                 edits.add(progress.toEdit(path, step, changes.lastAction()));
             }
@@ -357,6 +355,7 @@ record EditedFileGuard(NodeSet fleet, NodeLockRequest claim, RunEventRecorder lo
         var state = log.state();
         var remaining = new ArrayList<RemainingAction>();
         var unrecorded = new ArrayList<Action>();
+        var unfinished = new ArrayList<Action>();
         for (var step : plan.steps()) {
             if (hasRecordedVersionsAfter(step)) {
                 continue;
@@ -368,6 +367,9 @@ record EditedFileGuard(NodeSet fleet, NodeLockRequest claim, RunEventRecorder lo
                 var status = started == null ? ActionStatus.NOT_STARTED : started.status(host, index);
                 if (status.hasEverBegun() && action.changesHostState()) {
                     unrecorded.add(action);
+                    if (status != ActionStatus.DONE || state.phase() == RunState.RunPhase.BACKWARD) {
+                        unfinished.add(action);
+                    }
                 }
                 // An action that failed or has no result runs again. A retry repeats all actions after the checkpoint.
                 if (!state.finished().contains(step.index())
@@ -376,7 +378,7 @@ record EditedFileGuard(NodeSet fleet, NodeLockRequest claim, RunEventRecorder lo
                 }
             }
         }
-        return new Progress(remaining, unrecorded);
+        return new Progress(remaining, unrecorded, unfinished);
     }
 
     /**
@@ -412,9 +414,16 @@ record EditedFileGuard(NodeSet fleet, NodeLockRequest claim, RunEventRecorder lo
         return versions;
     }
 
-    private static Optional<String> findNewSha256(Effect.OverwritesPath write) {
-        var text = write.content().flatMap(SecretText::findPlainText);
-        return text.isPresent() ? Optional.of(Sha256.hashText(text.get())) : write.sha256();
+    private static boolean mayWriteUnknownContent(List<Action> actions, String path) {
+        return actions.stream().anyMatch(action -> mayChange(action, path) && findKnownWrite(action, path).isEmpty());
+    }
+
+    /** Returns the effect with which an action writes a path, if that effect declares the content or its hash. */
+    private static Optional<Effect.OverwritesPath> findKnownWrite(Action action, String path) {
+        return action.streamEffects(Effect.OverwritesPath.class)
+                .filter(write -> write.path().equals(path))
+                .filter(write -> write.content().isPresent() || write.sha256().isPresent())
+                .findFirst();
     }
 
     private static String formatVersion(String path, String contentSha256) {

@@ -9,6 +9,8 @@ import dev.runbook.api.action.ShellCall;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.CommandResult;
 import dev.runbook.api.model.HostQueryResult;
+import dev.runbook.api.model.SecretText;
+import dev.runbook.api.model.Sha256;
 import dev.runbook.engine.formats.ssh.HostConnectionConfig.PrivilegeEscalation;
 import dev.runbook.engine.formats.text.Secrets;
 import dev.runbook.engine.transport.ActionBatch;
@@ -113,6 +115,14 @@ public final class RemoteShellNode implements Node {
     @Override
     public void setSecrets(Secrets values) {
         secrets = values;
+    }
+
+    @Override
+    public Optional<String> findSha256(SecretText text) {
+        var known = secrets;
+        return text.parts().stream().allMatch(part -> !part.secret() || known.values().containsKey(part.value()))
+                ? Optional.of(Sha256.hashText(known.substituteSecretValues(text)))
+                : Optional.empty();
     }
 
     @Override
