@@ -64,6 +64,13 @@ public record WriteGroup(ActionBatch batch, int from, int to) {
                     new ArrayList<>(List.of(Long.toString(batch.numbers().get(index)), write.kind()));
             var call = new PathScriptRenderer(write, batch.records().get(index), secrets).render();
             arguments.addAll(call.subList(call.indexOf("rb_write_file") + 1, call.size()));
+            // The host selects a write many times, but needs its content only once. The size and the hash follow it.
+            var content = arguments.remove(arguments.size() - 3);
+            functions.add("rb_content_" + index);
+            script.append(functions.getLast())
+                    .append("() { rb_write_content=")
+                    .append(ShellQuoter.quote(content))
+                    .append("; }\n");
             functions.add("rb_write_" + index);
             script.append(functions.getLast())
                     .append("() { ")

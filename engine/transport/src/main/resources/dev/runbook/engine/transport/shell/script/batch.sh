@@ -134,7 +134,7 @@ rb_must_stop() {
 # Prevents changes by a controller that no longer holds the lock.
 rb_require_current_session() {
     rb_require_lock
-    read -r rb_entry <"$rb_run/session"
+    read -r rb_entry <"$rb_run/session" || exit
     [ "$rb_entry" = "$rb_session" ] || rb_reject "this connection was replaced by a newer connection"
 }
 

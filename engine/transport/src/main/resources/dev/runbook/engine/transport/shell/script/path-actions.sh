@@ -24,8 +24,9 @@ rb_touch_path() { # record path mode uid gid
     [ ! -L "$2" ] || rb_refuse "$2 is a symbolic link whose target does not exist"
     rb_require_parent "$2"
     rb_create_holding
-    rb_stage_new_file default "$3"
-    rb_apply_attributes_to_new_path "$rb_held/new" "$rb_staged_mode" "$4" "$5"
+    rb_write_source=public rb_write_content='' rb_write_size=0 rb_write_mode=$3 rb_write_owner=$4 rb_write_group=$5
+    rb_plan_new_file default
+    rb_stage_files entered
     rb_install_staged_path public
 }
 
@@ -43,10 +44,9 @@ rb_write_file() { # record path mode uid gid name-in-directory public|secret|bas
     fi
     rb_enter_destination "$rb_destination"
     rb_require_expected_version "${10}"
-    rb_replaces_file=
+    rb_write_mode=$3 rb_write_owner=$4 rb_write_group=$5 rb_write_source=$7 rb_write_content=$8 rb_write_size=$9
     if [ -e "$rb_leaf" ] && [ ! -L "$rb_leaf" ]; then
         [ -f "$rb_leaf" ] || rb_refuse "$rb_path is not a regular file"
-        rb_replaces_file=yes
         rb_open_entry || rb_refuse "cannot read $rb_path: permission denied"
         rb_require_edited_version "$rb_pinned"
         rb_read_attributes "$rb_pinned"
@@ -59,69 +59,22 @@ rb_write_file() { # record path mode uid gid name-in-directory public|secret|bas
             fi
         fi
         rb_is_same_mount "$rb_pinned" . || rb_refuse "$rb_path is a mount point"
+        rb_plan_replacement
+    elif [ -L "$rb_leaf" ]; then
+        rb_plan_new_file default
+    else
+        rb_plan_new_file private
     fi
     rb_create_holding
-    if [ -n "$rb_replaces_file" ]; then
-        : >"$rb_held/new"
-    elif [ -L "$rb_leaf" ]; then
-        rb_stage_new_file default "$3"
-    else
-        rb_stage_new_file private "$3"
-    fi
-    if [ "$7" = upload ]; then
-        cat -- "$rb_run/$8" >"$rb_held/new"
-    elif [ "$7" = file ]; then
-        cat -- "$8" >"$rb_held/new"
-    elif [ "$7" = base64 ]; then
-        printf '%s' "$8" | base64 -d >"$rb_held/new"
-    else
-        # The shell's built-in printf reports a full disk as an I/O error.
-        printf '%s' "$8" >"$rb_held/new" || rb_fail "cannot write $rb_path. Is its file system full?"
-    fi
-    if [ -n "$rb_replaces_file" ]; then
-        # The attributes follow the content, because a write clears the capabilities.
-        # A file that the step takes away from another user must not keep an ACL by which that user can still read it.
-        rb_kept=all
-        if [ "${4:-$rb_old_uid}" != "$rb_old_uid" ] && ! rb_is_trusted_user "$rb_old_uid" && rb_has_acl_for_old_owner; then
-            rb_kept=ownership
-        fi
-        rb_copy_attributes from "$rb_held/new" "$rb_kept"
-        [ "$rb_kept" = all ] || rb_take_mode_without_acl
-        [ "$9" = 0 ] || [ -s "$rb_held/new" ] || rb_fail "cp --attributes-only truncates files on this host"
-        touch -c -- "$rb_held/new"
-        rb_compare_attributes "$rb_pinned" "$3" "$4" "$5"
-        rb_apply_attributes "$rb_held/new"
-    else
-        rb_apply_attributes_to_new_path "$rb_held/new" "$rb_staged_mode" "$4" "$5"
-    fi
+    rb_stage_files entered
     [ -z "$rb_validator" ] || rb_validate_staged_file
     # Others may have created or restricted the file while the content was copied or validated.
-    if [ -z "$rb_replaces_file" ]; then
+    if [ "$rb_change" = created ]; then
         [ "$rb_if_exists" != keep ] || [ ! -f "$rb_leaf" ] || rb_fail "another program has created $rb_path during the step"
     elif [ -n "$rb_validator" ] && [ "$(rb_stat_entry '%a %u %g' "$rb_pinned")" != "$rb_seen_attributes" ]; then
         rb_fail "another program has changed the owner or mode of $rb_path during the step"
     fi
-    if [ "$7" = secret ]; then rb_install_staged_path secret; else rb_install_staged_path public; fi
-}
-
-# Succeeds if the ACL of the pinned file names its owner or one of that user's groups, or cannot be read.
-rb_has_acl_for_old_owner() {
-    rb_has_acl "$rb_pinned" || return 1
-    rb_text=$(getfacl -cnpE -- "$rb_pinned" 2>/dev/null) || return 0
-    case $rb_text in *"user:$rb_old_uid:"*) return 0 ;; esac
-    # id fails for a user ID without an account, which has no groups.
-    for rb_item in $(id -G "$rb_old_uid" 2>/dev/null); do
-        case $rb_text in *"group:$rb_item:"*) return 0 ;; esac
-    done
-    return 1
-}
-
-# The group bits of a file with an ACL are its mask, which the group must not inherit.
-rb_take_mode_without_acl() {
-    rb_old_mode=$(printf %o $((0$rb_old_mode & 0707)))
-    chmod -- "00$rb_old_mode" "$rb_held/new"
-    if [ -e /sys/fs/selinux/enforce ]; then chcon --reference="$rb_pinned" -- "$rb_held/new"; fi
-    rb_send_message note "The new $rb_path does not have the ACL that its previous owner, user ID $rb_old_uid, could set."
+    rb_install_staged_path "$7"
 }
 
 # Reads: rb_edited_sum, rb_is_tree_member, rb_keeps_used_directory, rb_other, rb_other_parent, rb_secrecy, rb_work_path

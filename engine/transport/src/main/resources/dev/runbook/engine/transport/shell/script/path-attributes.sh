@@ -32,11 +32,12 @@ rb_compare_attributes() { # path mode uid gid
     fi
 }
 
+# Several paths must be regular files, and need an octal mode.
 # Reads: rb_new_mode, rb_new_owner
 # Sets: nothing
-rb_apply_attributes() { # pinned-or-private-path
+rb_apply_attributes() { # pinned-or-private-path...
     if [ -n "$rb_new_owner" ]; then
-        if rb_is_link "$1"; then chown -h -- "$rb_new_owner" "$1"; else chown -- "$rb_new_owner" "$1"; fi
+        if rb_is_link "$1"; then chown -h -- "$rb_new_owner" "$1"; else chown -- "$rb_new_owner" "$@"; fi
     fi
     case $rb_new_mode in *[!0-7]*)
         rb_mode=$(rb_stat_entry %a "$1")
@@ -45,7 +46,7 @@ rb_apply_attributes() { # pinned-or-private-path
         ;;
     esac
     # Without the leading zeros, chmod would keep the setuid and setgid bits of a directory.
-    [ -z "$rb_new_mode" ] || chmod -- "00$rb_new_mode" "$1"
+    [ -z "$rb_new_mode" ] || chmod -- "00$rb_new_mode" "$@"
 }
 
 # Reads: nothing

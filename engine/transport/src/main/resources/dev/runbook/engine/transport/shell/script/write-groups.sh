@@ -1,17 +1,19 @@
-# Commits consecutive writes as a group, which shares its processes and its syncs. See docs/maintainers/hosts.md.
+# Decides which consecutive writes can share their processes and syncs, and journals them together. path-staging.sh
+# performs the writes. See docs/maintainers/hosts.md.
 #
 # A group never reports an error. It completes a prefix of its writes and discards the others. Those then run alone, so
 # a failure has its usual message, belongs to the right action, and stops the later actions.
 #
-# For the action at index I, WriteGroup.java defines the function rb_write_I, which calls rb_select_write. The paths have
-# no line breaks or backslashes, so a list has one path on each line.
+# For the action at index I, WriteGroup.java defines the functions rb_write_I, which calls rb_select_write, and
+# rb_content_I, which sets rb_write_content. The paths have no line breaks or backslashes, so a list has one path on each
+# line.
 
 rb_newline='
 '
 
-rb_select_write() { # number kind record path mode owner group name-in-directory public|secret content size sha256
+rb_select_write() { # number kind record path mode owner group name-in-directory public|secret size sha256
     rb_write_number=$1 rb_write_kind=$2 rb_write_record=$3 rb_path=$4 rb_write_mode=$5 rb_write_owner=$6 rb_write_group=$7
-    rb_write_name=$8 rb_write_secrecy=$9 rb_write_content=${10} rb_write_size=${11} rb_write_sum=${12}
+    rb_write_name=$8 rb_write_source=$9 rb_write_size=${10} rb_write_sum=${11} rb_leaf=$4 rb_pinned=$4
     rb_record=$rb_run/path-$3 rb_slot=/${4##*/} rb_parent=${4%/*}
     rb_parent=${rb_parent:-/}
 }
@@ -26,9 +28,10 @@ rb_run_writes() { # first last
             continue
         fi
         "rb_write_$rb_next_write"
+        "rb_content_$rb_next_write"
         rb_run_action "$rb_next_write" "$rb_write_number" "$rb_write_kind" mutating rb_with_account_ids rb_write_file \
             "$rb_write_record" "$rb_path" "$rb_write_mode" "$rb_write_owner" "$rb_write_group" "$rb_write_name" \
-            "$rb_write_secrecy" "$rb_write_content" "$rb_write_size" "$rb_write_sum"
+            "$rb_write_source" "$rb_write_content" "$rb_write_size" "$rb_write_sum"
         rb_next_write=$((rb_next_write + 1))
     done
 }
@@ -103,13 +106,22 @@ rb_commit_write_group() { # last
     rb_call_with_lines "$rb_entries" rb_append_entries
     # After a kill, a resume must not take the renamed files for the edits of somebody else (edits.sh).
     printf '%s\n' '- begun' 1<>"$rb_run/verdict"
-    if [ -n "$rb_group_members" ]; then
-        rb_stage_write_group
-        rb_record_write_group
+    rb_install_count=0
+    if [ -n "$rb_group_plan" ]; then
+        rb_create_shared_holding
+        rb_stage_files "$rb_group_plan"
+        rb_record_members "$rb_group_plan"
         # Another program may have changed or restricted a file during the syncs.
         [ "$(rb_print_versions "$rb_existing_paths")" = "$rb_seen_versions" ] || return 0
+        rb_install_members "$rb_group_plan"
     fi
-    rb_install_write_group
+    rb_results=
+    for rb_result in $rb_group_results; do
+        [ "$rb_result" = already ] || rb_install_count=$((rb_install_count - 1))
+        [ "$rb_install_count" -ge 0 ] || break
+        rb_results="$rb_results $rb_result"
+    done
+    printf '%s\n' "$rb_results"
 }
 
 # Calls a command with the lines of a list as further arguments, unless the list is empty.
@@ -174,8 +186,9 @@ rb_check_group_parent() {
     rb_group_parents="$rb_group_parents$rb_parent//${#rb_mount_point} $4$rb_newline"
 }
 
-# Sets rb_group_plan to one word for each member, "INDEX,already|created|replaced,CHOWN-ARGUMENT,MODE", and rb_entries
-# to their journal entries. Lowers rb_group_end to the first write that cannot join because of its file.
+# Sets rb_group_plan to the members that change a file (path-staging.sh). Sets rb_group_results and rb_entries to the
+# expected results and the journal entries of all writes. Lowers rb_group_end to the first write that cannot join because
+# of its file.
 rb_examine_group_candidates() {
     rb_seen_versions=$(rb_print_versions "$rb_existing_paths")
     rb_group_states=$(rb_call_with_lines "$rb_existing_paths" stat -c '%a %u %g %s %h %i' --)
@@ -183,6 +196,7 @@ rb_examine_group_candidates() {
     set -- $rb_group_states
     rb_hash_group_candidates "$@"
     rb_write_index=$rb_next_write rb_group_plan='' rb_group_members='' rb_entries='' rb_group_inodes=/ rb_group_accounts=
+    rb_group_results=
     while [ "$rb_write_index" -lt "$rb_group_end" ]; do
         "rb_write_$rb_write_index"
         rb_find_cached_account passwd "$rb_write_owner" || break
@@ -190,19 +204,21 @@ rb_examine_group_candidates() {
         rb_find_cached_account group "$rb_write_group" || break
         rb_write_group=$rb_account
         if rb_is_existing_candidate; then
-            rb_plan_replacement "$1" "$2" "$3" "$5" "$6" || break
+            rb_admit_existing_file "$1" "$2" "$3" "$5" "$6" || break
             shift 6
         else
-            rb_mode=$((0666 & ~0$rb_umask))
-            rb_mode=$((rb_mode / 64))$((rb_mode / 8 % 8))$((rb_mode % 8))
-            [ -z "$rb_write_mode" ] || rb_evaluate_mode "$rb_write_mode" "$rb_mode" "$rb_path"
-            rb_change=created rb_new_mode=$rb_mode rb_new_owner=${rb_write_owner:++$rb_write_owner}${rb_write_group:+:+$rb_write_group}
+            rb_plan_new_file private
         fi
         case $rb_change in
             created) rb_group_members="$rb_group_members$rb_write_record ${rb_parent%/}/$rb_newline" ;;
             replaced) rb_group_members=$rb_group_members$rb_write_record$rb_newline ;;
         esac
-        rb_group_plan="$rb_group_plan $rb_write_index,$rb_change,$rb_new_owner,$rb_new_mode"
+        if [ "$rb_change" = already ]; then
+            rb_group_results="$rb_group_results already"
+        else
+            rb_group_results="$rb_group_results done"
+            rb_group_plan="$rb_group_plan $rb_write_index,$rb_change,$rb_new_owner,$rb_new_mode"
+        fi
         rb_entries="${rb_entries}started $rb_write_number $rb_write_kind$rb_newline"
         rb_write_index=$((rb_write_index + 1))
     done
@@ -243,14 +259,14 @@ rb_find_cached_account() { # passwd|group name|id
 }
 
 # Sets rb_change, rb_new_owner and rb_new_mode. Fails for a file that needs the further checks of rb_write_file.
-rb_plan_replacement() { # mode uid gid links inode
+rb_admit_existing_file() { # mode uid gid links inode
     # Different names can mean one file if the file system ignores case.
     case $rb_group_inodes in *"/$5/"*) return 1 ;; esac
     rb_group_inodes=$rb_group_inodes$5/ rb_old_mode=$1 rb_old_uid=$2 rb_old_gid=$3
     [ "$4" = 1 ] && [ $((0$1 & 06000)) = 0 ] || return 1
-    [ "${rb_write_owner:-$2}" = "$2" ] || rb_is_trusted_user "$2" || return 1
-    rb_compare_attributes "$rb_path" "$rb_write_mode" "$rb_write_owner" "$rb_write_group"
-    rb_change=replaced rb_new_mode=${rb_new_mode:+$rb_mode}
+    ! rb_takes_file_from_other_user || return 1
+    rb_plan_replacement
+    rb_new_mode=${rb_new_mode:+$rb_mode}
     case $rb_group_sums in *"$rb_newline$rb_write_sum  $rb_path$rb_newline"*)
         rb_change=already
         [ -z "$rb_new_owner$rb_new_mode" ]
@@ -258,111 +274,43 @@ rb_plan_replacement() { # mode uid gid links inode
     esac
 }
 
-# Selects the write for a word of rb_group_plan. Fails if that write changes nothing.
-rb_select_planned_change() { # word
-    "rb_write_${1%%,*}"
-    set -- "${1#*,}"
-    rb_change=${1%%,*} rb_new_mode=${1##*,} rb_new_owner=${1#*,}
-    rb_new_owner=${rb_new_owner%,*}
-    [ "$rb_change" != already ]
-}
-
-# Fills the shared holding directory with the new files and with links to the originals.
-rb_stage_write_group() {
+rb_create_shared_holding() {
     "rb_write_$rb_next_write"
     rb_shared_record=$rb_record.shared rb_record=$rb_record.shared
     rb_create_holding
     printf '%s' "$rb_group_members" >"$rb_shared_record"
     mkdir -- "$rb_held/new" "$rb_held/original"
-    rb_staged_paths='' rb_replaced_paths='' rb_checked_parent=
-    for rb_planned in $rb_group_plan; do
-        rb_select_planned_change "$rb_planned" || continue
-        [ ! -e "$rb_held/new$rb_slot" ]
-        if [ "$rb_change" = replaced ]; then
-            rb_replaced_paths=$rb_replaced_paths$rb_path$rb_newline
-        else
-            cd -- "$rb_parent" || exit 1
-            [ "$rb_checked_parent" = "$rb_parent" ] || rb_require_removable_names
-            rb_checked_parent=$rb_parent
-            # As in rb_stage_new_file, the file inherits the group, default ACL and SELinux label of its directory.
-            rb_staged=$(exec mktemp -- "./${rb_staging_prefix##*/}.file.XXXXXX")
-            rb_rename "$rb_staged" "$rb_held/new$rb_slot"
-        fi
-        printf '%s' "$rb_write_content" >"$rb_held/new$rb_slot"
-        rb_staged_paths=$rb_staged_paths$rb_held/new$rb_slot$rb_newline
-    done
-    # The attributes follow the content, because a write clears the capabilities.
-    rb_call_with_lines "$rb_replaced_paths" cp -L --attributes-only --preserve=all -t "$rb_held/new" --
-    rb_call_with_lines "$rb_staged_paths" touch -c --
-    rb_set_staged_attribute chown
-    rb_set_staged_attribute chmod
-    rb_call_with_lines "$rb_replaced_paths" ln -P -t "$rb_held/original" --
 }
 
-# Starts one process for each series of files that get the same value.
-rb_set_staged_attribute() { # chown|chmod
-    rb_list='' rb_series_value=
-    for rb_planned in $rb_group_plan; do
-        case $rb_planned in *,,) continue ;; esac
-        rb_select_planned_change "$rb_planned"
-        if [ "$1" = chown ]; then rb_value=$rb_new_owner; else rb_value=$rb_new_mode; fi
-        [ -n "$rb_value" ] || continue
-        if [ "$rb_value" != "$rb_series_value" ]; then
-            rb_call_with_lines "$rb_list" "$1" -- "$rb_series_value"
-            rb_list='' rb_series_value=$rb_value
-        fi
-        rb_list=$rb_list$rb_held/new$rb_slot$rb_newline
-    done
-    rb_call_with_lines "$rb_list" "$1" -- "$rb_series_value"
-}
-
-# Makes the contents, the originals and the records durable. The text of the records is synced once, in the log. Their
+# Does for all members what rb_write_path_record does for one. The text of the records is synced once, in the log. Their
 # own files are created afterwards, and need only durable names (path-records.sh).
-rb_record_write_group() {
-    rb_staged_versions=$(rb_print_versions "$rb_staged_paths")
+rb_write_group_records() { # path-to-sync...
     # shellcheck disable=SC2086 # split into fields on purpose
-    set -- $rb_staged_versions
-    rb_list=
-    for rb_planned in $rb_group_plan; do
-        rb_select_planned_change "$rb_planned" || continue
-        # Some versions of `cp --attributes-only` truncate the file.
-        case $1 in *:*:*:"$rb_write_size":*) ;; *) exit 1 ;; esac
-        rb_text=${rb_group_parents#*"$rb_newline$rb_parent//"}
-        rb_text="${rb_text%%"$rb_newline"*} $rb_change $1"
-        [ "$rb_write_secrecy" = public ] || rb_text="$rb_text secret"
-        rb_list="$rb_list$rb_write_record ${rb_shared_record##*/}$rb_slot//$rb_text//$rb_path//-//$rb_newline"
-        shift
-    done
-    # The line break ends a line that an interrupted attempt has left incomplete.
-    printf '\n%s' "$rb_list" >>"$rb_run/path-log"
-    rb_call_with_lines "$rb_staged_paths" sync "$rb_run/path-log" "$rb_shared_record" "$rb_shared_record.holding" \
-        "$rb_held/new" "$rb_held/original" "$rb_held" "$rb_held/.."
+    rb_list=$(rb_print_log_lines $rb_staged_versions)
+    # The first line break ends a line that an interrupted attempt has left incomplete.
+    printf '\n%s\n' "$rb_list" >>"$rb_run/path-log"
+    sync "$rb_run/path-log" "$rb_shared_record" "$rb_shared_record.holding" "$rb_held/new" "$rb_held/original" "$rb_held/.." "$@"
     rb_call_with_lines "$rb_list" rb_write_member_records
 }
 
-# Renames the files in order, until the batch is cancelled, a rename fails, or another program has taken a name.
-rb_install_write_group() {
-    rb_results='' rb_installed_records='' rb_list=
+rb_print_log_lines() { # version...
+    rb_name=${rb_shared_record##*/} rb_checked_parent=
     for rb_planned in $rb_group_plan; do
-        if ! rb_select_planned_change "$rb_planned"; then
-            rb_results="$rb_results already"
-            continue
+        rb_select_member "$rb_planned"
+        if [ "$rb_parent" != "$rb_checked_parent" ]; then
+            rb_text=${rb_group_parents#*"$rb_newline$rb_parent//"}
+            rb_text=${rb_text%%"$rb_newline"*} rb_checked_parent=$rb_parent
         fi
-        rb_require_current_session
-        if rb_is_cancelled || [ -L "$rb_path" ]; then break; fi
-        # shellcheck disable=SC3013 # -ef is in dash, bash and busybox
-        if [ "$rb_change" = created ]; then [ ! -e "$rb_path" ]; else [ "$rb_path" -ef "$rb_held/original$rb_slot" ]; fi || break
-        rb_rename "$rb_held/new$rb_slot" "$rb_path" || break
-        rb_results="$rb_results done" rb_installed_records="$rb_installed_records $rb_write_record"
-        case $rb_newline$rb_list in *"$rb_newline$rb_parent$rb_newline"*) ;; *) rb_list=$rb_list$rb_parent$rb_newline ;; esac
-    done
-    rb_call_with_lines "$rb_list" sync
-    # shellcheck disable=SC2086 # split into fields on purpose
-    set -- ${rb_staged_versions:-}
-    for rb_each in $rb_installed_records; do
-        rb_record=$rb_run/path-$rb_each
-        rb_finish_path_change "$1"
+        rb_describe_installation "$1"
+        printf '%s\n' "$rb_write_record $rb_name$rb_slot//$rb_text $rb_details//$rb_path//-//"
         shift
     done
-    printf '%s\n' "$rb_results"
+}
+
+# Fails if the batch is cancelled, or if another program has taken the name of the selected member.
+rb_may_continue_group() {
+    rb_require_current_session
+    if rb_is_cancelled || [ -L "$rb_path" ]; then return 1; fi
+    # shellcheck disable=SC3013 # -ef is in dash, bash and busybox
+    if [ "$rb_change" = created ]; then [ ! -e "$rb_path" ]; else [ "$rb_path" -ef "$rb_held/original$rb_slot" ]; fi
 }
