@@ -232,6 +232,16 @@ record NodeLock(String host, RemoteShellSession shell) {
         for (int start = 0; start + 2 < fields.length; start += 2) {
             var value = fields[start + 1];
             switch (fields[start]) {
+                case "changed" -> {
+                    var path = value.substring(value.indexOf(' ') + 1);
+                    switch (value.split(" ", 2)[0]) {
+                        case "created", "directories", "tree" -> created.add(path);
+                        case "replaced", "attributes" -> modified.add(path);
+                        case "removed" -> removed.add(path);
+                        // The other records describe a group of changes, or the data of another program.
+                        case String _ -> {}
+                    }
+                }
                 case "created" -> created.add(value);
                 case "modified" -> modified.add(value);
                 case "removed" -> removed.add(value);

@@ -211,14 +211,7 @@ rb_keep_fence() { # run
 # name the run's directories.
 rb_print_retention_records() { # run series
     rb_require_own_root
-    for rb_record in "$rb_root/runs/$1"/path-*[0-9]; do
-        rb_read_path_record || continue
-        case ${rb_details%% *} in
-            created | directories | tree) printf '%s\000' created "$rb_path" ;;
-            replaced | attributes) printf '%s\000' modified "$rb_path" ;;
-            removed) printf '%s\000' removed "$rb_path" ;;
-        esac
-    done
+    rb_print_changed_paths "$rb_root/runs/$1"/path-*[0-9]
     if rb_holds_moved_data "$1"; then printf '%s\000' moved-data -; fi
     for rb_item in "$rb_root"/runs/*/series; do
         { read -r rb_line <"$rb_item"; } 2>/dev/null || continue

@@ -68,12 +68,17 @@ rb_create_run_files() { # run records
     # shellcheck disable=SC2059 # the format string contains the width
     printf "%$((($2 + 1024) * 256))s" '' >"$rb_run_directory/journal" &&
         rb_print_login_directory >"$rb_run_directory/directory" &&
-        printf '%-80s\n' '- - -' >"$rb_run_directory/running" &&
-        printf '%-80s\n' - >"$rb_run_directory/session" &&
-        printf '%-80s\n' '- -' >"$rb_run_directory/verdict" &&
-        printf '%-80s\n' - >"$rb_run_directory/cancel" &&
-        printf '%-80s\n' '- -' >"$rb_run_directory/result" &&
-        printf '%-80s\n' - >"$rb_run_directory/inflight"
+        rb_print_with_reserve '- - -' >"$rb_run_directory/running" &&
+        rb_print_with_reserve - >"$rb_run_directory/session" &&
+        rb_print_with_reserve '- -' >"$rb_run_directory/verdict" &&
+        rb_print_with_reserve - >"$rb_run_directory/cancel" &&
+        rb_print_with_reserve '- -' >"$rb_run_directory/result" &&
+        rb_print_with_reserve - >"$rb_run_directory/inflight"
+}
+
+# The reserve follows the line break, because `read` makes a system call for each byte of the first line.
+rb_print_with_reserve() { # line
+    printf '%s\n%80s\n' "$1" ''
 }
 
 # Acquires the lock on an unlocked node. Each step runs only if the previous step succeeded.

@@ -54,6 +54,29 @@ rb_read_path_record() {
     rb_left_version=${rb_text#* }
 }
 
+# Prints "changed" and "KIND PATH" for each complete record, both followed by a NUL byte.
+# Reads: nothing
+# Sets: nothing
+rb_print_changed_paths() { # record...
+    # `read` makes a system call for each byte, so a process is faster for more than a few records.
+    if [ $# -gt 4 ] &&
+        rb_text=$(exec sed -En 's|^[^ ]+ [^ ]+ ([a-z]+)[^/]*//((/[^/]+)+)//.*//.*|\1 \2|p' -- "$@" 2>/dev/null) &&
+        [ -n "$rb_text" ] && rb_call_with_lines "$rb_text" rb_print_changes_if_complete $#; then
+        return 0
+    fi
+    for rb_record; do
+        if rb_read_path_record; then printf 'changed\000%s\000' "${rb_details%% *} $rb_path"; fi
+    done
+}
+
+# sed leaves out a record that is incomplete or has a line break in its path.
+rb_print_changes_if_complete() { # number-of-records change...
+    set +f
+    [ $# = $(($1 + 1)) ] || return 1
+    shift
+    printf 'changed\000%s\000' "$@"
+}
+
 # Sets rb_text to "MEMBER//RECORD" from the newest line of the log for rb_record.
 # Reads: rb_record
 # Sets: rb_text

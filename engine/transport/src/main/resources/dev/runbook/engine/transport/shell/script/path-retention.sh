@@ -119,6 +119,11 @@ rb_delete_duplicate_original() {
     rm -f -- "$rb_copy"
 }
 
+# Succeeds if the change in rb_record is a member of the group that rb_read_holding_record has found last.
+rb_shares_last_holding() {
+    [ -e "$rb_record.member" ] && IFS=/ read -r rb_name _ <"$rb_record.member" && [ "$rb_run/$rb_name" = "$rb_holding_record" ]
+}
+
 # Tidies up after changes that will not be undone. The records are in the order of the changes.
 # Reads: nothing
 # Sets: nothing
@@ -127,9 +132,13 @@ rb_archive_retained_paths() { # record...
     find "$rb_run" -maxdepth 1 -name 'upload-*' -type f -delete
     rb_left=
     set --
-    rb_elsewhere=
+    rb_elsewhere='' rb_holding_record='' rb_secret_members=0
+    # grep exits with status 1 if it counts no line.
+    [ ! -e "$rb_run/path-log" ] || rb_secret_members=$(exec grep -acF ' secret//' "$rb_run/path-log") || [ $? = 1 ]
     for rb_each in $rb_numbers; do
         rb_record=$rb_run/path-$rb_each
+        # Without secrets, the first member of a group has done all the work.
+        if [ $# = 0 ] && [ "$rb_secret_members" = 0 ] && rb_shares_last_holding; then continue; fi
         rb_read_path_record || continue
         rb_read_holding_record
         # The members of a group share one holding directory and one mount.

@@ -65,11 +65,20 @@ rb_run_write_group() { # last
         printf '%s\n' "cannot record or discard the writes of a group of files" >&2
         exit 1
     fi
+    rb_report_group_results "$@"
+}
+
+# Prints what rb_print_end_marks would print for each result. Each write can become an SSH packet, so the marks are collected.
+rb_report_group_results() { # done|already...
+    rb_marks='' rb_error_marks=
     for rb_result; do
-        [ "$rb_result" != already ] || rb_print_mark already
-        rb_index=$rb_next_write rb_next_write=$((rb_next_write + 1))
-        rb_print_end_marks
+        [ "$rb_result" != already ] || rb_marks="$rb_marks$rb_newline$rb_nonce already$rb_newline"
+        rb_marks="$rb_marks$rb_newline$rb_nonce end $rb_next_write 0$rb_newline"
+        rb_error_marks="$rb_error_marks$rb_newline$rb_nonce end $rb_next_write$rb_newline"
+        rb_next_write=$((rb_next_write + 1))
     done
+    printf '%s' "$rb_error_marks" >&2
+    printf '%s' "$rb_marks" >&4 || :
 }
 
 # Undoes the members without a result, and journals the results. "refused" means that an action has changed nothing.
