@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.runbook.api.model.Problem;
 import dev.runbook.engine.controller.PlanResult;
+import dev.runbook.engine.controller.PreviousRun;
 import dev.runbook.engine.controller.RecoveryListener;
 import dev.runbook.engine.controller.RecoveryRequest;
 import dev.runbook.engine.controller.RunListener;
@@ -210,21 +211,7 @@ class GroupCommitTest extends LocalShellsTestBase {
                     false,
                     List.of());
 
-            var takeover = engine.takeOver(request, new RecoveryListener() {
-                @Override
-                public void onProblems(List<Problem> found) {
-                    problems.addAll(found);
-                }
-
-                @Override
-                public boolean confirm(String question) {
-                    return true;
-                }
-            });
-
-            assertThat(takeover).as("%s", problems).isInstanceOf(TakeoverResult.AvailableRun.class);
-            assertThat(engine.rollBack(
-                                    ((TakeoverResult.AvailableRun) takeover).run(), plan.fleet(), List.of(), listener)
+            assertThat(engine.rollBack(takeOver(request), plan.fleet(), List.of(), listener)
                             .outcome())
                     .isInstanceOf(RunOutcome.RolledBackOutcome.class);
         }
@@ -239,28 +226,42 @@ class GroupCommitTest extends LocalShellsTestBase {
             content: "{{ inputs.token }}"   | false | was edited while the run was paused
             content: new                    | true  | was changed by an action that was killed, or by somebody else
             """)
-    void refusesToResumeOverEditOfFileThatKilledGroupHasNotReached(String source, boolean changesDirectory, String reason) throws Exception {
+    void refusesToResumeOverEditOfFileThatKilledGroupHasNotReached(
+            String source, boolean changesDirectory, String reason) throws Exception {
         intercept("mv", "case \"$*\" in */new/b*/app/sub/b) kill -KILL 0 ;; esac");
         var values = Files.writeString(directory.resolve("values.yml"), "token: hidden-value");
         extraVariables.add(new RunbookLoadRequest.InputArgument("@" + values, "-e"));
         var steps = (changesDirectory ? "{file: {path: DIR/app, state: directory, mode: '0750'}}," : "")
-                + WRITES.replace("content: new", source);
+                + (write("a", "") + write("sub/b", "") + write("c", ""))
+                        .replace("content: new", source + ", mode: '0600'");
         try (var plan = prepare("inputs: {token: {type: secret}}\nsteps: [" + steps + "]")) {
             assertThatThrownBy(() -> engine.apply(plan, new CrashOnLostConnection()))
                     .hasStackTraceContaining("the controller crashes");
             var run = plan.plan().run().id();
+            var request = new RecoveryRequest(
+                    RecoveryRequest.Purpose.RESUME,
+                    run,
+                    createRequest(),
+                    plan.secrets(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    false,
+                    List.of());
             runShell("echo edited >app/c");
 
-            var refused = engine.resume(engine.findRun(run), plan.fleet(), List.of(), listener);
+            var refused = engine.resume(takeOver(request), plan.fleet(), List.of(), listener);
 
             assertThat(directory.resolve("app/c")).hasContent("edited");
-            assertThat(refused.outcome().toString()).contains("/app/c " + reason).doesNotContain("/app/a");
+            assertThat(refused.outcome().toString())
+                    .contains("/app/c " + reason)
+                    .doesNotContain("/app/a");
 
             runShell("mv app/c saved");
-            var resumed = engine.resume(engine.findRun(run), plan.fleet(), List.of(), listener);
+            var resumed = engine.resume(takeOver(request), plan.fleet(), List.of(), listener);
 
             assertThat(resumed.outcome()).isInstanceOf(RunOutcome.SuccessOutcome.class);
-            assertThat(runShell("cat app/a app/sub/b app/c saved")).isEqualTo((source.contains("token") ? "hidden-value" : "new").repeat(3) + "edited\n");
+            assertThat(runShell("cat app/a app/sub/b app/c saved"))
+                    .isEqualTo((source.contains("token") ? "hidden-value" : "new").repeat(3) + "edited\n");
         }
     }
 
@@ -439,6 +440,41 @@ class GroupCommitTest extends LocalShellsTestBase {
 
         assertThat(runShell("cat app/a app/c host-a/runs/*/*.files/original/b")).isEqualTo("oldoldprecious\n");
         assertThat(messages).anyMatch(message -> message.endsWith(".shared.files/original/b"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void listsChangedPathsForRetention(boolean hasLostRecord) throws Exception {
+        try (var plan =
+                prepare("steps: [" + WRITES + write("d * e", "") + "{file: {path: DIR/source, state: absent}}]")) {
+            var run = engine.apply(plan, listener).run();
+            if (hasLostRecord) {
+                runShell("truncate -s 0 host-a/runs/*/path-1.1");
+            }
+
+            var records = plan.fleet().node("a").readRetentionRecords(run, "series");
+
+            assertThat(records.created()).containsOnly(directory + "/app/sub/b", directory + "/app/d * e");
+            assertThat(records.modified()).containsOnly(directory + "/app/a", directory + "/app/c");
+            assertThat(records.removed()).containsOnly(directory + "/source");
+        }
+    }
+
+    private PreviousRun takeOver(RecoveryRequest request) throws Exception {
+        var takeover = engine.takeOver(request, new RecoveryListener() {
+            @Override
+            public void onProblems(List<Problem> found) {
+                problems.addAll(found);
+            }
+
+            @Override
+            public boolean confirm(String question) {
+                return true;
+            }
+        });
+
+        assertThat(takeover).as("%s", problems).isInstanceOf(TakeoverResult.AvailableRun.class);
+        return ((TakeoverResult.AvailableRun) takeover).run();
     }
 
     private void assertRollsBackFromStep(int step, String steps) throws Exception {
