@@ -1,10 +1,13 @@
 package dev.runbook.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.runbook.engine.controller.RunListener;
 import dev.runbook.engine.controller.testing.LocalShellsTestBase;
 import dev.runbook.engine.runtime.execute.RunOutcome;
 import dev.runbook.engine.runtime.execute.RunOwnershipTransfer;
+import dev.runbook.engine.runtime.journal.RunEvent;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,6 +72,45 @@ class FileStepBatchTest extends LocalShellsTestBase {
                             .getFirst()
                             .text())
                     .isEqualTo("step 1 attempt 1");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void announcesCommandOfBatchOnlyIfItMayChangeSomething(boolean mayChange) throws Exception {
+        try (var prepared = prepare("- {hosts: all, gather_facts: false, serial: 1, tasks: [" + copy("1", "x", "")
+                + "{command: 'true'" + (mayChange ? "" : ", changed_when: false") + "}]}")) {
+            var run = engine.apply(prepared, listener).run();
+
+            var journal = prepared.fleet().node("b").readJournal(run);
+            assertThat(journal.hasEntryWithText("step 0 attempt 1")).isTrue();
+            assertThat(journal.hasEntryWithText("step 1 attempt 1")).isEqualTo(mayChange);
+        }
+    }
+
+    /** A takeover that cannot reach the host of the command reconstructs such a journal. */
+    @Test
+    void refusesToResumeFromJournalThatLacksUnannouncedCommand() throws Exception {
+        try (var prepared = prepare("- {hosts: a, gather_facts: false, serial: 1, tasks: ["
+                + "{shell: 'cp -a DIR/state DIR/earlier', changed_when: false},"
+                + "{shell: 'echo ran >>DIR/log', changed_when: false}]}")) {
+            var crash = new RunListener() {
+                @Override
+                public void accept(RunEvent event) {
+                    if (event instanceof RunEvent.ActionEnded ended && ended.step() == 1) {
+                        throw new IllegalStateException("the controller crashes");
+                    }
+                }
+            };
+            assertThatThrownBy(() -> engine.apply(prepared, crash)).hasStackTraceContaining("the controller crashes");
+            Files.move(directory.resolve("state"), directory.resolve("lost"));
+            Files.move(directory.resolve("earlier"), directory.resolve("state"));
+
+            var result =
+                    engine.resume(engine.findRun(prepared.plan().run().id()), prepared.fleet(), List.of(), listener);
+
+            assertThat(result.outcome().toString()).contains("the local journal is out of date");
+            assertThat(directory.resolve("log")).hasContent("ran");
         }
     }
 

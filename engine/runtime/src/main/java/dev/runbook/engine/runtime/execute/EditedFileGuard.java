@@ -196,7 +196,8 @@ record EditedFileGuard(NodeSet fleet, NodeLockRequest claim, RunEventRecorder lo
         boolean mayHaveWritten(Node node, String path, String version) {
             for (var action : unrecorded) {
                 var sha256 = findKnownWrite(action, path)
-                        .flatMap(write -> write.content().flatMap(node::findSha256).or(write::sha256));
+                        .flatMap(write ->
+                                write.content().flatMap(node::findSha256).or(write::sha256));
                 if (sha256.isPresent() && version.equals(formatVersion(path, sha256.get()))) {
                     return true;
                 }
@@ -415,7 +416,9 @@ record EditedFileGuard(NodeSet fleet, NodeLockRequest claim, RunEventRecorder lo
     }
 
     private static boolean mayWriteUnknownContent(List<Action> actions, String path) {
-        return actions.stream().anyMatch(action -> mayChange(action, path) && findKnownWrite(action, path).isEmpty());
+        return actions.stream()
+                .anyMatch(action ->
+                        mayChange(action, path) && findKnownWrite(action, path).isEmpty());
     }
 
     /** Returns the effect with which an action writes a path, if that effect declares the content or its hash. */

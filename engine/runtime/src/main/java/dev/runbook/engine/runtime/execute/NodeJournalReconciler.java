@@ -61,9 +61,24 @@ final class NodeJournalReconciler {
                 .filter(each -> (!isRollback && ReconstructedJournal.containsRollbackStart(each.getValue()))
                         || hasExecutedUnknownStage(state, each.getValue())
                         || unknownSteps.stream()
-                                .anyMatch(step -> hasActionToUndo(step, each.getKey(), each.getValue())))
+                                .anyMatch(step -> hasActionToUndo(step, each.getKey(), each.getValue())
+                                        || (!isRollback
+                                                && hasBegunUnannouncedCommand(step, each.getKey(), each.getValue()))))
                 .map(Map.Entry::getKey)
                 .toList();
+    }
+
+    /** Only its own host may know of a command with {@code changed_when: false}, which a resume must not repeat. */
+    private static boolean hasBegunUnannouncedCommand(RunPlan.Step step, String host, NodeJournal journal) {
+        var actions = step.actionsOn(host);
+        for (int index = 0; index < actions.size(); index++) {
+            long number = ActionSequenceNumbers.computeActionSequenceNumber(step.index(), actions, index);
+            if (actions.get(index).isDeclaredUnchanged()
+                    && !findExecutionStatus(journal, number).equals(Optional.of(ActionStatus.NOT_STARTED))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** A takeover may leave out a cleanup stage, but no forward stage that has started. */

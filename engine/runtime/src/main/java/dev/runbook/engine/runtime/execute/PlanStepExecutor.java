@@ -340,7 +340,8 @@ final class PlanStepExecutor {
                 .flatMap(each -> each.actions().values().stream())
                 .flatMap(List::stream)
                 .anyMatch(Action::changesHostState);
-        boolean needsNote = RunProgressJournalEntries.shouldRecordStepStartOnAllHosts(step.roles())
+        boolean needsNote = (RunProgressJournalEntries.shouldRecordStepStartOnAllHosts(step.roles())
+                        && !canLeaveNoteToNextStep(steps))
                 || log.state().attempt() > 1
                 // A takeover that cannot reach a host must know that its command may have run.
                 || (step.canStopRollback() && fleet.nodes().size() > 1);
@@ -350,6 +351,24 @@ final class PlanStepExecutor {
                     RunProgressJournalEntries.formatStepStartEntry(
                             step.index(), log.state().attempt()));
         }
+    }
+
+    /**
+     * A command with {@code changed_when: false} leaves nothing for a rollback, so a takeover only has to learn of the steps
+     * that follow it. All hosts store the next stage, and a further step of the batch has its own note.
+     */
+    private boolean canLeaveNoteToNextStep(List<RunPlan.Step> steps) {
+        var planned = log.state().plan().orElseThrow().steps();
+        int next = steps.getLast().index() + 1;
+        if (next < planned.size()
+                && !RunProgressJournalEntries.shouldRecordStepStartOnAllHosts(
+                        planned.get(next).roles())) {
+            return false;
+        }
+        return steps.stream()
+                .flatMap(step -> step.actions().values().stream())
+                .flatMap(List::stream)
+                .allMatch(Action::isDeclaredUnchanged);
     }
 
     /** Executes the steps on each host without waiting for the other hosts. A failure on one host stops all hosts. */

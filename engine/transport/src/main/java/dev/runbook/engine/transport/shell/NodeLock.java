@@ -242,9 +242,7 @@ record NodeLock(String host, RemoteShellSession shell) {
                         case String _ -> {}
                     }
                 }
-                case "created" -> created.add(value);
                 case "modified" -> modified.add(value);
-                case "removed" -> removed.add(value);
                 case "moved-data" -> holdsMovedData = true;
                 case String other -> {
                     // A directory with another name, such as an operator's copy of a run, is not ours to remove.

@@ -120,7 +120,8 @@ public final class RemoteShellNode implements Node {
     @Override
     public Optional<String> findSha256(SecretText text) {
         var known = secrets;
-        return text.parts().stream().allMatch(part -> !part.secret() || known.values().containsKey(part.value()))
+        return text.parts().stream()
+                        .allMatch(part -> !part.secret() || known.values().containsKey(part.value()))
                 ? Optional.of(Sha256.hashText(known.substituteSecretValues(text)))
                 : Optional.empty();
     }
