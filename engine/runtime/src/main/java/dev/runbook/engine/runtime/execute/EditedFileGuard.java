@@ -188,12 +188,12 @@ record EditedFileGuard(NodeSet fleet, NodeLockRequest claim, RunEventRecorder lo
             return switch (lastAction) {
                 case ENDED -> false;
                 case RUNNING -> mayHaveChanged(path);
-                case UNKNOWN -> unrecorded.stream().anyMatch(action -> isAffectedBy(action, path));
+                case UNKNOWN, UNTIMED -> unrecorded.stream().anyMatch(action -> isAffectedBy(action, path));
             };
         }
 
         /** Returns whether an action may have left a version that is newer than the last record on the host. */
-        boolean mayHaveWritten(Node node, String path, String version) {
+        boolean mayHaveWritten(Node node, String path, String version, LastAction lastAction) {
             for (var action : unrecorded) {
                 var sha256 = findKnownWrite(action, path)
                         .flatMap(write ->
@@ -202,7 +202,7 @@ record EditedFileGuard(NodeSet fleet, NodeLockRequest claim, RunEventRecorder lo
                     return true;
                 }
             }
-            return mayWriteUnknownContent(unfinished, path);
+            return mayWriteUnknownContent(lastAction == LastAction.UNTIMED ? unrecorded : unfinished, path);
         }
 
         Edit toEdit(String path, String step, LastAction lastAction) {
@@ -277,7 +277,7 @@ record EditedFileGuard(NodeSet fleet, NodeLockRequest claim, RunEventRecorder lo
             if (changes.names().isEmpty()) {
                 continue;
             }
-            if (!progress.mayHaveWritten(fleet.node(host), path, version.getValue())) {
+            if (!progress.mayHaveWritten(fleet.node(host), path, version.getValue(), changes.lastAction())) {
                 // All writes of a killed group have begun, including those that never reached their file.
                 boolean isCertain = changes.lastAction() == LastAction.ENDED
                         || !mayWriteUnknownContent(progress.unrecorded(), path);

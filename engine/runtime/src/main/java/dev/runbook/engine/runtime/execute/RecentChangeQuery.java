@@ -33,7 +33,9 @@ record RecentChangeQuery(String run, String path, Scope scope, String source) im
         ENDED,
         RUNNING,
         /** The action was killed, so the time of its end is unknown. */
-        UNKNOWN
+        UNKNOWN,
+        /** The host has no timestamps, so a reported change may also precede that action. */
+        UNTIMED
     }
 
     /**
@@ -72,7 +74,7 @@ record RecentChangeQuery(String run, String path, Scope scope, String source) im
     /** Simulated files have no timestamps, so any file may have changed, and no change in a tree can be found. */
     @Override
     public HostQueryResult simulate(SimulatedHost host) {
-        var unknown = LastAction.UNKNOWN.name();
+        var unknown = LastAction.UNTIMED.name();
         return new HostQueryResult.NameList(scope == Scope.FILE ? List.of(unknown, "") : List.of(unknown));
     }
 
