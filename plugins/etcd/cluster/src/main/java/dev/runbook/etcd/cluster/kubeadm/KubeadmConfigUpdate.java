@@ -18,6 +18,7 @@ import dev.runbook.etcd.cluster.model.KubeadmFiles;
 import dev.runbook.etcd.cluster.model.MemberDataRestore;
 import dev.runbook.etcd.cluster.planning.ControlPlaneComponent;
 import dev.runbook.etcd.core.config.MemberConfigException;
+import dev.runbook.etcd.core.config.StaticPodManifest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -102,6 +103,11 @@ public final class KubeadmConfigUpdate {
             settings.add(new KubeadmSetting.ApiServerSans(sans));
         }
         boolean restores = streamPlannedActions().anyMatch(MemberDataRestore.class::isInstance);
+        if (restores
+                && settings.stream().noneMatch(KubeadmSetting.EtcdDataDirectory.class::isInstance)
+                && changes.hostSpecificSettings().isEmpty()) {
+            findDataDirectoryMissingFromSnapshot().ifPresent(settings::add);
+        }
         // If a restore also reverts the container images, the kubeadm-config ConfigMap needs no update, because the
         // snapshot already contains the matching version.
         if ((settings.isEmpty() && changes.hostSpecificSettings().isEmpty()) || (restores && changes.changesImage())) {
@@ -116,6 +122,51 @@ public final class KubeadmConfigUpdate {
             recordSettingsInRestoredConfigMap(settings, hosts);
         } else if (!settings.isEmpty()) {
             recordSettingsInConfigMap(settings, hosts);
+        }
+    }
+
+    /** Returns the host path of the data volume in kubeadm's etcd manifest, unless it is kubeadm's default. */
+    public static Optional<String> findCustomDataDirectory(HostFacts host) {
+        var manifest = host.manifest(ControlPlaneComponent.ETCD);
+        if (manifest.isEmpty()) {
+            return Optional.empty();
+        }
+        try {
+            var volumes = StaticPodManifest.parse(manifest.get().text()).hostPaths();
+            return Optional.ofNullable(volumes.get("etcd-data")).filter(path -> !path.equals("/var/lib/etcd"));
+        } catch (MemberConfigException e) {
+            // The steps that need the manifest report this problem.
+            return Optional.empty();
+        }
+    }
+
+    /**
+     * Returns the members' common data directory if the snapshot is from before the move to that directory. With the
+     * former path, {@code kubeadm upgrade} would start etcd without its data.
+     */
+    private Optional<KubeadmSetting> findDataDirectoryMissingFromSnapshot() {
+        var restored = plan.facts().find(KubeadmConfigRule.RestoredConfiguration.class);
+        if (restored.isEmpty()) {
+            return Optional.empty();
+        }
+        var directories = ClusterFacts.from(plan.facts()).hosts().values().stream()
+                .filter(host -> host.member().isPresent())
+                .map(KubeadmConfigUpdate::findCustomDataDirectory)
+                .distinct()
+                .toList();
+        if (directories.size() != 1 || directories.getFirst().isEmpty()) {
+            return Optional.empty();
+        }
+        var setting =
+                new KubeadmSetting.EtcdDataDirectory(directories.getFirst().orElseThrow());
+        try {
+            var configuration = ClusterConfigurationEditor.parse(restored.get().text());
+            return configuration.recordSetting(setting) && configuration.isChanged()
+                    ? Optional.of(setting)
+                    : Optional.empty();
+        } catch (MemberConfigException e) {
+            // The attempt to record the setting turns this problem into a warning.
+            return Optional.of(setting);
         }
     }
 

@@ -16,6 +16,8 @@ import dev.runbook.api.step.StepOutputDeclaration;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.api.step.ValueType;
 import dev.runbook.etcd.cluster.binaries.TargetEtcdVersion;
+import dev.runbook.etcd.cluster.facts.HostFacts;
+import dev.runbook.etcd.cluster.kubeadm.KubeadmConfigUpdate;
 import dev.runbook.etcd.cluster.model.ControlPlaneFlag;
 import dev.runbook.etcd.cluster.model.ControlPlaneParameter;
 import dev.runbook.etcd.cluster.model.ControlPlaneRoles;
@@ -106,6 +108,15 @@ public final class RestoreStep extends ControlPlaneStep<RestoreStep.Parameters> 
                         parameters.field("data_dir").text().isPresent()
                                 ? List.of(new ControlPlaneParameter.RestoreTargetParameter(List.of("data_dir")))
                                 : List.of());
+    }
+
+    @Override
+    public List<FactRequest> listFactRequests(Parameters parameters, HostFacts host) {
+        if (parameters.dataDir().isEmpty()
+                && KubeadmConfigUpdate.findCustomDataDirectory(host).isPresent()) {
+            return List.of(new RestoreTargets.ConfigurationRequest(parameters.snapshot()));
+        }
+        return listFactRequests(parameters);
     }
 
     @Override

@@ -26,6 +26,9 @@ record RestoreTargets(Map<HostFactRequest, RestoreTarget> targets) implements Pl
     /** Requests the facts that are needed to restore a snapshot into a directory of the step's host. */
     record Request(String directory, Path snapshot) implements FactRequest.PluginRequest {}
 
+    /** Requests only the ClusterConfiguration in a snapshot, which may name a former data directory. */
+    record ConfigurationRequest(Path snapshot) implements FactRequest.PluginRequest {}
+
     RestoreTargets {
         targets = Map.copyOf(targets);
     }
@@ -40,7 +43,11 @@ record RestoreTargets(Map<HostFactRequest, RestoreTarget> targets) implements Pl
         var facts = gathered;
         var targets = new HashMap<HostFactRequest, RestoreTarget>();
         for (var each : requests) {
-            if (each.request() instanceof Request(var directory, var snapshot)) {
+            if (each.request() instanceof ConfigurationRequest(var snapshot)) {
+                facts = readKubeadmConfiguration(snapshot, sources)
+                        .map(facts::with)
+                        .orElse(facts);
+            } else if (each.request() instanceof Request(var directory, var snapshot)) {
                 if (targets.isEmpty()) {
                     facts = readKubeadmConfiguration(snapshot, sources)
                             .map(facts::with)
