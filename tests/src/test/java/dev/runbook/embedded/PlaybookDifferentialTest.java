@@ -308,6 +308,22 @@ class PlaybookDifferentialTest extends LocalShellsTestBase {
                         .toList());
     }
 
+    @Test
+    void treatsCheckModeLinksAndSearchesTheSameWay() throws Exception {
+        var playbook = Files.readString(Repository.ROOT.resolve("tests/src/test/resources/playbook-files.yml"));
+
+        assertThat(apply(playbook.substring(playbook.indexOf("- hosts"))).outcome())
+                .isInstanceOf(RunOutcome.SuccessOutcome.class);
+
+        assertThat(messages.stream()
+                        .filter(message -> message.startsWith("a: a: "))
+                        .map(message -> message.substring(3)))
+                .hasSize(4)
+                .isEqualTo(runAnsible(playbook).stream()
+                        .filter(line -> line.startsWith("a: "))
+                        .toList());
+    }
+
     /** Groups the messages and the lines of the written files by keys such as "a: p7_", and deletes the files. */
     private Map<String, List<String>> groupByPlayAndHost(List<String> printed) throws IOException {
         var lines = new ArrayList<>(printed);

@@ -510,6 +510,36 @@ class PlaybooksTest extends LocalShellsTestBase {
     }
 
     @Test
+    void refusesToFollowLinkInDirectoryThatOthersCanWrite() throws Exception {
+        write("target", "old");
+        var shared = Files.createDirectory(directory.resolve("shared"));
+        Files.setAttribute(shared, "unix:mode", 0777);
+        Files.createSymbolicLink(shared.resolve("link"), directory.resolve("target"));
+
+        plan(PLAY + "    - copy: {content: new, dest: DIR/shared/link, follow: true}");
+
+        assertThat(problems)
+                .filteredOn(Problem::isError)
+                .singleElement()
+                .asString()
+                .contains("another user may control");
+    }
+
+    @Test
+    void refusesToCopyDirectoryWithEncryptedFile() throws Exception {
+        Files.createDirectory(directory.resolve("tree"));
+        write("tree/key", "$ANSIBLE_VAULT;1.1;AES256");
+
+        plan(PLAY + "    - copy: {src: tree, dest: DIR/copy}");
+
+        assertThat(problems)
+                .filteredOn(Problem::isError)
+                .singleElement()
+                .asString()
+                .contains("decrypting", "tree/key");
+    }
+
+    @Test
     void plansNoChangeForConvergedStepWhoseGuardHolds() throws Exception {
         write("x", "x");
 
@@ -524,7 +554,7 @@ class PlaybooksTest extends LocalShellsTestBase {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             {parted: {device: /dev/sdb}}                             | parted
-            {file: {path: DIR/x, state: touch}, check_mode: true}    | check_mode
+            {unarchive: {src: /a, dest: DIR, copy: no}, check_mode: true} | check_mode
             {add_host: {name: b, ansible_host: 192.0.2.1}}           | ansible_host
             {group_by: {key: ../other}}                              | name of a host or a group
             {pause: {}, register: r, failed_when: r.user_input == 1} | user_input

@@ -73,7 +73,11 @@ public final class CopyFileStep extends AbstractStepType<CopyFileStep.Parameters
 
             @Doc("Mode of the directories that are uploaded, and of a `dest` directory that the step creates.")
             @OctalMode
-            Optional<String> directoryMode) {
+            Optional<String> directoryMode,
+
+            @Doc(
+                    "Whether the symbolic links in a source directory are replaced with their targets. Defaults to true, and with `remote_src` to false.")
+            Optional<Boolean> localFollow) {
         public Parameters {
             PathSteps.validatePath("dest", dest);
             if (src.isPresent() == content.isPresent()) {
@@ -157,7 +161,8 @@ public final class CopyFileStep extends AbstractStepType<CopyFileStep.Parameters
                                     sourceName().orElse(""),
                                     preservesMode(),
                                     Optional.empty(),
-                                    /* isSecret= */ false));
+                                    /* isSecret= */ false,
+                                    localFollow.filter(follows -> follows)));
             return PathSteps.namesDirectory(dest)
                     ? List.of(destination().createDirectory(dest, false), copy)
                     : List.of(copy);
@@ -217,13 +222,20 @@ public final class CopyFileStep extends AbstractStepType<CopyFileStep.Parameters
         }
     }
 
+    private static SequencedMap<Path, Optional<String>> listTree(Parameters parameters, ControllerFileAccess files)
+            throws IOException {
+        return files.listTree(
+                parameters.localSource().orElseThrow(), parameters.localFollow().orElse(true));
+    }
+
     /** Returns the path on the host for each path in the source directory, parents first. */
     private static SequencedMap<Path, String> listTargets(Parameters parameters, ControllerFileAccess files)
             throws IOException {
         var source = parameters.localSource().orElseThrow();
         var top = parameters.dest() + "/" + parameters.sourceName().orElse("");
         var targets = new LinkedHashMap<Path, String>();
-        files.listTree(source)
+        listTree(parameters, files)
+                .keySet()
                 .forEach(path -> targets.put(path, PathResolution.tidy(top + "/" + source.relativize(path))));
         if (parameters.sourceName().isEmpty()) {
             targets.remove(source);
@@ -268,8 +280,14 @@ public final class CopyFileStep extends AbstractStepType<CopyFileStep.Parameters
         if (isTree || PathSteps.namesDirectory(parameters.dest())) {
             actions.add(destination.createDirectory(parameters.dest(), false));
         }
+        Map<Path, Optional<String>> links = isTree ? listTree(parameters, context.files()) : Map.of();
         for (var target : targets.entrySet()) {
             var local = target.getKey();
+            var link = links.getOrDefault(local, Optional.empty());
+            if (link.isPresent()) {
+                actions.add(new PathAction(target.getValue(), new PathAction.Link(link.get(), parameters.force())));
+                continue;
+            }
             if (context.files().isDirectory(local)) {
                 actions.add(destination.createDirectory(target.getValue(), true));
                 continue;
@@ -289,11 +307,6 @@ public final class CopyFileStep extends AbstractStepType<CopyFileStep.Parameters
 
     @Override
     public Map<String, Consumer<ModuleArguments>> ansibleModules() {
-        return Map.of(
-                "copy",
-                arguments -> PathSteps.adaptCommonArguments(arguments)
-                        .ignoreIf("follow", "false", "no")
-                        .ignoreIf("local_follow", "true", "yes")
-                        .ignoreIf("decrypt", "true", "yes"));
+        return Map.of("copy", PathSteps::adaptCommonArguments);
     }
 }

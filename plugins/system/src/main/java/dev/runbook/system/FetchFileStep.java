@@ -118,11 +118,7 @@ public final class FetchFileStep extends AbstractStepType<FetchFileStep.Paramete
                     && arguments.values().get("src") instanceof String src) {
                 arguments.put("dest", dest + src.substring(src.lastIndexOf('/') + 1));
             }
-            arguments
-                    .put("flat", isFlat)
-                    .put("force", true)
-                    .ignore("validate_checksum")
-                    .ignoreIf("fail_on_missing", "true", "yes");
+            arguments.put("flat", isFlat).put("force", true).ignore("validate_checksum");
         });
     }
 }

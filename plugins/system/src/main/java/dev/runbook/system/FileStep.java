@@ -2,18 +2,24 @@ package dev.runbook.system;
 
 import dev.runbook.api.action.PathAction;
 import dev.runbook.api.action.PathAction.ExpectedPath;
+import dev.runbook.api.facts.Facts;
 import dev.runbook.api.model.PathResolution;
+import dev.runbook.api.model.PathState;
+import dev.runbook.api.model.PredictedHostState;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.RequestedFileAttributes;
 import dev.runbook.api.model.SecretText;
 import dev.runbook.api.step.Default;
 import dev.runbook.api.step.Doc;
+import dev.runbook.api.step.FactRequest;
+import dev.runbook.api.step.FilePlanner;
 import dev.runbook.api.step.FileStepType;
 import dev.runbook.api.step.ModuleArguments;
 import dev.runbook.api.step.OctalMode;
 import dev.runbook.api.step.StepContext;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.api.step.StepPlan.PlannedActions;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -63,7 +69,10 @@ public final class FileStep extends FileStepType<FileStep.Parameters> {
             boolean force,
 
             @Doc("Whether `state: touch` leaves the timestamps of an existing file as they are.") @Default("false")
-            boolean keepTimes) {
+            boolean keepTimes,
+
+            @Doc("Whether `state: link` fails if the plan knows that the target does not exist.") @Default("false")
+            boolean requireTarget) {
         public Parameters {
             PathSteps.validatePath("path", path);
             var attributes = RequestedFileAttributes.parse(mode, owner, group);
@@ -121,7 +130,8 @@ public final class FileStep extends FileStepType<FileStep.Parameters> {
                     .keepingExisting(true);
             return List.of(
                     creation,
-                    new PathAction(path, new PathAction.Attributes(ExpectedPath.FILE)).withAttributes(attributes));
+                    new PathAction(path, new PathAction.Attributes(ExpectedPath.FILE_OR_DIRECTORY))
+                            .withAttributes(attributes));
         }
         var goal = switch (state) {
             case FILE ->
@@ -151,6 +161,19 @@ public final class FileStep extends FileStepType<FileStep.Parameters> {
 
     @Override
     public StepPlan plan(Parameters parameters, StepContext context) {
+        if (parameters.requireTarget() && isTargetMissing(parameters, context.predictedHostState())) {
+            return context.createPlanningFailure(
+                    "no-such-path",
+                    "cannot link " + parameters.path() + " to "
+                            + parameters.src().orElse("") + ", because the target does not exist",
+                    "create the target first. In a playbook, `force: true` accepts a missing target");
+        }
+        if (parameters.keepTimes()
+                && parameters.state().equals(Optional.of(DesiredState.TOUCH))
+                && PathResolution.isDirectory(context.predictedHostState(), parameters.path())) {
+            // There is no file to create, so only the attributes remain.
+            return FilePlanner.plan(List.of(listChanges(parameters).getLast()), context);
+        }
         var plan = super.plan(parameters, context);
         if (parameters.state().equals(Optional.of(DesiredState.ABSENT))
                 && parameters.path().contains("//")
@@ -172,11 +195,31 @@ public final class FileStep extends FileStepType<FileStep.Parameters> {
     }
 
     @Override
+    public List<FactRequest> listFactRequests(Parameters parameters, String host, Facts facts) {
+        var requests = new ArrayList<>(listFactRequests(parameters));
+        if (parameters.requireTarget() && !locateTarget(parameters).equals("/")) {
+            requests.add(new FactRequest.PathRequest(locateTarget(parameters), false));
+        }
+        return requests;
+    }
+
+    private static String locateTarget(Parameters parameters) {
+        var target = parameters.src().orElse("/");
+        var directory = parameters.path().substring(0, parameters.path().lastIndexOf('/') + 1);
+        return PathResolution.tidy(target.startsWith("/") ? target : directory + target);
+    }
+
+    private static boolean isTargetMissing(Parameters parameters, PredictedHostState host) {
+        var found = PathResolution.resolve(host, locateTarget(parameters), true);
+        return host.hasReliableFiles()
+                && (found instanceof PathResolution.MissingParent
+                        || found instanceof PathResolution.Resolved(var _, PathState.AbsentPath _));
+    }
+
+    @Override
     public Map<String, Consumer<ModuleArguments>> ansibleModules() {
         return Map.of("file", arguments -> {
-            PathSteps.adaptCommonArguments(arguments)
-                    .alias("path", "dest", "name")
-                    .ignoreIf("follow", "true", "yes");
+            PathSteps.adaptCommonArguments(arguments).alias("path", "dest", "name");
             if ("preserve".equals(arguments.values().get("access_time"))
                     && "preserve".equals(arguments.values().get("modification_time"))) {
                 arguments.ignore("access_time", "modification_time").put("keep_times", true);
@@ -184,11 +227,10 @@ public final class FileStep extends FileStepType<FileStep.Parameters> {
             var state = arguments.values().get("state");
             if ("absent".equals(state)) {
                 arguments.ignore("mode", "owner", "group", "src", "recurse", "follow");
-            } else if ("link".equals(state)
-                    && !arguments.values().containsKey("mode")
-                    && !arguments.values().containsKey("owner")) {
-                arguments.ignoreIf("follow", "false", "no");
-            } else if (!"link".equals(state)) {
+            } else if ("link".equals(state)) {
+                boolean isForced = arguments.takeFlag("force", false);
+                arguments.put("force", isForced).put("require_target", !isForced);
+            } else {
                 arguments.ignore("force");
             }
             if (state == null

@@ -69,11 +69,6 @@ public final class TemplateStep extends FileStepType<TemplateStep.Parameters> {
 
     @Override
     public Map<String, Consumer<ModuleArguments>> ansibleModules() {
-        return Map.of(
-                "template",
-                arguments -> PathSteps.adaptCommonArguments(arguments)
-                        .ignoreIf("follow", "false", "no")
-                        .ignoreIf("trim_blocks", "true", "yes")
-                        .ignoreIf("lstrip_blocks", "false", "no"));
+        return Map.of("template", PathSteps::adaptCommonArguments);
     }
 }

@@ -240,7 +240,6 @@ public final class UnarchiveStep extends AbstractStepType<UnarchiveStep.Paramete
         return Map.of("unarchive", arguments -> {
             PathSteps.adaptCommonArguments(arguments)
                     .ignore("list_files", "io_buffer_size")
-                    .ignoreIf("decrypt", "true", "yes")
                     .ignoreIf("keep_newer", "false", "no");
             if (!arguments.takeFlag("copy", true)) {
                 arguments.put("remote_src", true);

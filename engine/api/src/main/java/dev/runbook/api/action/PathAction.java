@@ -413,10 +413,21 @@ public record PathAction(String path, Goal goal, RequestedFileAttributes attribu
      * @param preservesMode whether the file gets the mode of the source
      * @param sha256 the hash that the source must have
      * @param isSecret whether retained copies of the new content must be deleted when the run ends
+     * @param followsLinks true to copy the files to which the links in a directory lead, and otherwise empty
      */
     @StoredName("path.copy")
-    public record Copy(String source, String fileName, boolean preservesMode, Optional<String> sha256, boolean isSecret)
-            implements Goal {}
+    public record Copy(
+            String source,
+            String fileName,
+            boolean preservesMode,
+            Optional<String> sha256,
+            boolean isSecret,
+            Optional<Boolean> followsLinks)
+            implements Goal {
+        public Copy(String source, String fileName, boolean preservesMode, Optional<String> sha256, boolean isSecret) {
+            this(source, fileName, preservesMode, sha256, isSecret, Optional.empty());
+        }
+    }
 
     /**
      * The edited content of the file. The controller reads the file and edits it in memory. The host installs the result

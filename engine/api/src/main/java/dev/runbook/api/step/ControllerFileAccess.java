@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.function.Supplier;
 
 /**
@@ -36,8 +37,11 @@ public interface ControllerFileAccess {
         return false;
     }
 
-    /** Returns a directory and all paths below it, parents first. Follows symbolic links, and fails on a loop. */
-    default List<Path> listTree(Path directory) throws IOException {
+    /**
+     * Returns a directory and all paths below it, parents first. The value is the target of a symbolic link that is not
+     * followed. A link without a target, and a link back to one of its parents, is never followed.
+     */
+    default SequencedMap<Path, Optional<String>> listTree(Path directory, boolean followsLinks) throws IOException {
         throw new IOException("cannot list " + directory + ", because this command has no access to local files");
     }
 

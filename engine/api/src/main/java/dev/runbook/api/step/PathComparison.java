@@ -86,7 +86,7 @@ final class PathComparison {
                 Optional.of(new TreeQuery(path, SCRIPT.call("compare_print_tree_attributes", path)));
             // This query covers only the copies of the paths in the source, and fails if one of them differs.
             case PathAction.Copy copy
-            when !PathAction.isStaged(copy.source()) -> {
+            when !PathAction.isStaged(copy.source()) && !copy.followsLinks().orElse(false) -> {
                 var top = PathResolution.tidy(path + "/" + copy.fileName());
                 var ifExists = change.options().keepsExisting() ? "keep" : "replace";
                 yield Optional.of(

@@ -279,17 +279,18 @@ final class HostFactGatherer {
                 .forEach(name -> parseNumber(raw.getOrDefault(name, "")).ifPresent(count -> facts.put(name, count)));
         var python = Pattern.compile("(\\d{1,3})\\.(\\d{1,3})\\.\\d+").matcher(raw.getOrDefault("python_version", ""));
         if (python.matches()) {
-            facts.put(
-                    "python",
+            var details = new TreeMap<String, Object>();
+            Optional.ofNullable(raw.get("python_executable")).ifPresent(path -> details.put("executable", path));
+            details.put(
+                    "version",
                     Map.of(
-                            "version",
-                            Map.of(
-                                    "major",
-                                    Long.valueOf(python.group(1)),
-                                    "minor",
-                                    Long.valueOf(python.group(2)),
-                                    LazyMap.UNAVAILABLE_KEYS,
-                                    List.of("*"))));
+                            "major",
+                            Long.valueOf(python.group(1)),
+                            "minor",
+                            Long.valueOf(python.group(2)),
+                            LazyMap.UNAVAILABLE_KEYS,
+                            List.of("*")));
+            facts.put("python", details);
         }
         facts.put("fips", "1".equals(raw.get("fips")));
         var clock = CLOCK.matcher(raw.getOrDefault("clock", ""));

@@ -32,6 +32,7 @@ echo "user_gid=$(id -g)"
 echo "user_dir=$(getent passwd "$(id -u)" | cut -d : -f 6)"
 if [ -e /sys/fs/selinux/enforce ]; then echo selinux=enabled; else echo selinux=disabled; fi
 if command -v python3 >/dev/null; then
+    echo "python_executable=$(command -v python3)"
     echo "python_version=$(python3 -V | sed 's/.* //')"
 elif command -v apt-cache >/dev/null; then
     # Ansible would need Python to be installed first, so roles expect the version that the distribution offers.

@@ -7,16 +7,18 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.security.DigestOutputStream;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
@@ -24,7 +26,7 @@ import java.util.function.Supplier;
 public final class LocalFileReader implements ControllerFileAccess {
     private final Map<Class<?>, Object> readers = new ConcurrentHashMap<>();
     private final Map<Path, Optional<LocalFile>> files = new ConcurrentHashMap<>();
-    private final Map<Path, List<Path>> trees = new ConcurrentHashMap<>();
+    private final Map<TreeKey, SequencedMap<Path, Optional<String>>> trees = new ConcurrentHashMap<>();
     private final RemoteFileResolver remote;
 
     public LocalFileReader() {
@@ -68,23 +70,49 @@ public final class LocalFileReader implements ControllerFileAccess {
     }
 
     @Override
-    public List<Path> listTree(Path directory) throws IOException {
-        var tree = trees.get(directory);
-        if (tree != null) {
-            return tree;
+    public SequencedMap<Path, Optional<String>> listTree(Path directory, boolean followsLinks) throws IOException {
+        var key = new TreeKey(directory, followsLinks);
+        var tree = trees.get(key);
+        if (tree == null) {
+            var found = new TreeMap<Path, Optional<String>>();
+            addDirectory(directory, followsLinks, found);
+            tree = Collections.unmodifiableSequencedMap(found);
+            trees.put(key, tree);
         }
-        try (var paths = Files.walk(directory, FileVisitOption.FOLLOW_LINKS)) {
-            tree = paths.sorted().toList();
+        return tree;
+    }
+
+    private record TreeKey(Path directory, boolean followsLinks) {}
+
+    private static void addDirectory(Path directory, boolean followsLinks, Map<Path, Optional<String>> tree)
+            throws IOException {
+        tree.put(directory, Optional.empty());
+        List<Path> entries;
+        try (var paths = Files.list(directory)) {
+            entries = paths.toList();
         } catch (UncheckedIOException e) {
             throw new IOException(e.getMessage(), e);
         }
-        for (var path : tree) {
-            if (!Files.isDirectory(path) && !Files.isRegularFile(path)) {
-                throw new IOException(path + " is a special file, or a symbolic link without a target");
+        for (var path : entries) {
+            if (Files.isSymbolicLink(path) && (!followsLinks || !Files.exists(path) || leadsToParent(path))) {
+                tree.put(path, Optional.of(Files.readSymbolicLink(path).toString()));
+            } else if (Files.isDirectory(path)) {
+                addDirectory(path, followsLinks, tree);
+            } else if (Files.isRegularFile(path)) {
+                tree.put(path, Optional.empty());
+            } else {
+                throw new IOException(path + " is a special file");
             }
         }
-        trees.put(directory, tree);
-        return tree;
+    }
+
+    private static boolean leadsToParent(Path link) throws IOException {
+        for (var parent = link.toAbsolutePath().normalize().getParent(); parent != null; parent = parent.getParent()) {
+            if (Files.isSameFile(parent, link)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     @Override

@@ -10,6 +10,7 @@ import dev.runbook.api.model.SecretMasker;
 import dev.runbook.api.model.SecretText;
 import dev.runbook.api.step.ModuleArguments;
 import dev.runbook.engine.formats.text.CommandWrappers;
+import dev.runbook.engine.formats.yaml.YamlValue;
 import dev.runbook.engine.jinja.JinjaException;
 import dev.runbook.engine.jinja.JinjaValue;
 import dev.runbook.engine.jinja.LazyMap;
@@ -77,11 +78,11 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
                     case "slurp" -> {
                         var path = arguments.alias("src", "path").takeText("src");
 
-                        yield createRead(
-                                "read " + path,
-                                text -> Map.of("content", text, "encoding", "base64", "source", path),
-                                "slurp",
-                                new HostPaths(scope).resolve(path));
+                        yield new Outcome.Command(
+                                createReadAction(
+                                        "read " + path, Optional.empty(), "slurp", new HostPaths(scope).resolve(path)),
+                                Outcome.Purpose.READ,
+                                output -> describeContent(path, output));
                     }
                     case "ping", "wait_for_connection" -> createPing();
                     case "find" -> createSearch();
@@ -103,6 +104,21 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
                     }
                     default -> null;
                 });
+    }
+
+    /** Returns the result of slurp. Playbooks search Ansible's messages to tell a missing file from other failures. */
+    private static Map<String, Object> describeContent(String path, CommandResult output) {
+        if (output.code() == 0) {
+            return Map.of("content", output.stdout(), "encoding", "base64", "source", path);
+        }
+        var cause = output.stderr().replaceFirst("(?s).*: ", "");
+        var summary = switch (cause) {
+            case "No such file or directory" -> "File not found";
+            case "Permission denied" -> "File is not readable";
+            case "Is a directory" -> "Source is a directory and must be a file";
+            default -> "Unable to slurp file";
+        };
+        return Map.of("msg", summary + ": " + path + ": " + cause);
     }
 
     private Outcome createSearch() {
@@ -174,6 +190,9 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
     private Outcome createPing() {
         var data = arguments.ignore("connect_timeout", "sleep", "timeout").takeText("data", "pong");
         var delay = arguments.takeText("delay", "0");
+        if (data.equals("crash")) {
+            return new Outcome.Failure("Task failed: Module failed: boom");
+        }
         var action = new RunCommandAction(
                 List.of("sleep", delay),
                 Optional.empty(),
@@ -231,7 +250,9 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
         if (argv.isEmpty()) {
             throw new IllegalArgumentException("the command must not be empty");
         }
-        Object written = usesShell ? line : argv;
+        boolean hadLineBreak = scope.task.getCall().value() instanceof YamlValue.Scalar text
+                && text.text().endsWith("\n");
+        Object written = usesShell ? line + (hadLineBreak ? "\n" : "") : argv;
         if (!usesShell && arguments.takeFlag("expand_argument_vars", true)) {
             argv = expandVariables(argv);
         }
@@ -257,6 +278,12 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
             directory = Optional.of(scope.play.directory.toString());
         }
 
+        // YAML reads a file name such as "yes" as a boolean.
+        for (var name : List.of("creates", "removes")) {
+            arguments
+                    .values()
+                    .computeIfPresent(name, (_, path) -> path instanceof Boolean ? Values.toText(path) : path);
+        }
         var creates = hostPaths.expand(arguments.takeText("creates", ""));
         var removes = hostPaths.expand(arguments.takeText("removes", ""));
         var action = new RunCommandAction(
@@ -296,6 +323,10 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
         fields.put("changed", false);
         if (scope.task.getModule().equals("script")) {
             fields.put("skipped", true);
+            var option = output.stdout().endsWith(" exists") ? "creates" : "removes";
+            fields.put(
+                    "msg", output.stdout().replaceFirst("^skipped, since ", "") + ", matching " + option + " option");
+            return fields;
         }
         fields.put(
                 "msg",

@@ -1,14 +1,17 @@
 package dev.runbook.engine.language.playbooks;
 
 import dev.runbook.api.action.PythonPattern;
+import dev.runbook.api.model.FileMode;
 import dev.runbook.api.step.ModuleArguments;
 import dev.runbook.engine.jinja.Values;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -30,6 +33,9 @@ final class FileSearch {
             "type", "mode", "pw_name", "gr_name", "uid", "gid", "size", "inode", "dev", "nlink", "atime", "mtime",
             "ctime", "path");
 
+    /** An escape, a character class, or an anchor at the end of a line. */
+    private static final Pattern REGEX_PART = Pattern.compile("(?s)\\\\.|\\[\\^?+]?+(?:\\\\.|[^]\\\\])*+]|\\$");
+
     private final List<String> paths;
     private final List<String> patterns;
     private final List<String> excludes;
@@ -40,6 +46,14 @@ final class FileSearch {
     private final String ageStamp;
     private final Optional<Long> age;
     private final Optional<Long> size;
+    private final boolean recurses;
+    private final boolean readsWholeFile;
+    private final String content;
+    private final String encoding;
+    private final String algorithm;
+    private final Optional<Integer> permissions;
+    private final boolean hasExactMode;
+    private final int maxMatches;
 
     FileSearch(ModuleArguments arguments, HostPaths hostPaths) {
         arguments
@@ -47,7 +61,7 @@ final class FileSearch {
                 .alias("patterns", "pattern")
                 .alias("excludes", "exclude")
                 .ignoreIf("follow", "false", "no")
-                .ignoreIf("get_checksum", "false", "no");
+                .alias("checksum_algorithm", "checksum", "checksum_algo");
         paths = takeList(arguments, "paths").stream().map(hostPaths::resolve).toList();
         patterns = takeList(arguments, "patterns");
         excludes = takeList(arguments, "excludes");
@@ -56,7 +70,20 @@ final class FileSearch {
         type = arguments.takeText("file_type", "file");
         var levels = arguments.takeText("depth", "0");
         var limit = levels.equals("0") ? "999" : levels;
-        depth = arguments.takeFlag("recurse", false) ? limit : "1";
+        recurses = arguments.takeFlag("recurse", false);
+        depth = recurses ? limit : "1";
+        readsWholeFile = arguments.takeFlag("read_whole_file", false);
+        content = arguments.takeText("contains", "");
+        encoding = arguments.takeText("encoding", "");
+        var hash = arguments.takeText("checksum_algorithm", "sha1");
+        algorithm = arguments.takeFlag("get_checksum", false) ? hash : "";
+        permissions = arguments.take("mode").map(FileSearch::parseMode);
+        hasExactMode = arguments.takeFlag("exact_mode", true);
+        maxMatches = Integer.parseInt(arguments.takeText("limit", Integer.toString(Integer.MAX_VALUE)));
+        if (maxMatches < 1 || !hash.matches("md5|sha(1|224|256|384|512)")) {
+            throw new IllegalArgumentException(
+                    "find needs a positive limit, and md5, sha1, sha224, sha256, sha384 or sha512 as its checksum algorithm");
+        }
         ageStamp = arguments.takeText("age_stamp", "mtime");
         age = takeQuantity(arguments, "age", AGE_UNITS);
         size = takeQuantity(arguments, "size", SIZE_UNITS);
@@ -72,6 +99,33 @@ final class FileSearch {
         if (usesRegex) {
             Stream.concat(patterns.stream(), excludes.stream()).forEach(FileSearch::compile);
         }
+    }
+
+    private static int parseMode(Object mode) {
+        if (!(mode instanceof String text)) {
+            throw new IllegalArgumentException("`mode` must be in quotation marks");
+        }
+        return Integer.parseInt(
+                text.matches("[0-7]{1,5}") ? text : FileMode.apply(text, "0000", /* isDirectory= */ false), 8);
+    }
+
+    /** Returns the pattern for the content in the syntax of grep, whose anchors differ from Python's. The content stays on the host. */
+    private String toGrepPattern() {
+        if (content.isEmpty() || !type.equals("file")) {
+            return "";
+        }
+        var end = compile(content).isMultiline() ? "(?=\\n|\\z)" : "(?=\\n?\\z)";
+        var pattern = REGEX_PART
+                .matcher(content)
+                .replaceAll(part -> Matcher.quoteReplacement(
+                        switch (part.group()) {
+                            case "$" -> end;
+                            case "\\Z" -> "\\z";
+                            default -> part.group();
+                        }));
+        // find would replace a pair of braces with the path.
+        return (readsWholeFile ? "" : "\\A") + "(?-m:"
+                + pattern.replace("\n", "\\n").replace("{}", "{\\}") + ")";
     }
 
     private static List<String> takeList(ModuleArguments arguments, String name) {
@@ -96,9 +150,19 @@ final class FileSearch {
     }
 
     List<String> listFindArguments() {
-        var words = new ArrayList<>(List.of("-H"));
+        // Ansible also counts the first level that is too deep.
+        var examinedDepth = Integer.toString(recurses ? Integer.parseInt(depth) + 1 : 1);
+        var words = new ArrayList<>(
+                List.of(examinedDepth, algorithm, toGrepPattern(), encoding, Boolean.toString(readsWholeFile)));
         words.addAll(paths);
         words.addAll(List.of("-mindepth", "1", "-maxdepth", depth));
+        if (recurses) {
+            words.addAll(List.of("-type", "d", "!", "-readable", "-printf", "unreadable:\"%p\\0", ","));
+        }
+        permissions.ifPresent(bits -> words.addAll(
+                bits == 0 && !hasExactMode
+                        ? List.of("-false")
+                        : List.of("-perm", (hasExactMode ? "" : "/") + FileMode.format(bits))));
         if (!type.equals("any")) {
             words.addAll(List.of("-type", type.substring(0, 1)));
         }
@@ -123,13 +187,45 @@ final class FileSearch {
     Map<String, Object> selectFiles(String output) {
         var lines = output.lines().toList();
         var files = new ArrayList<Object>();
-        for (int index = 1; index < lines.size(); index++) {
-            var file = parseFile(lines.get(index));
-            if (isSelected(file, Double.parseDouble(lines.getFirst()))) {
-                files.add(file);
+        var skipped = new TreeMap<String, Object>();
+        var checksum = new HashMap<String, Object>();
+        var message = "All paths examined";
+        for (int index = 2; index < lines.size() && files.size() < maxMatches; index++) {
+            var parts = lines.get(index).split(":", 2);
+            switch (parts[0]) {
+                case "checksum" -> checksum.put("checksum", Values.parseJson(parts[1]));
+                case "unreadable" -> {
+                    var path = Values.parseJson(parts[1]).toString();
+                    skipped.put(path, "[Errno 13] Permission denied: '" + path + "'");
+                }
+                case "missing" -> {
+                    var path = Values.parseJson(parts[1]).toString();
+                    skipped.put(path, "'" + path + "' is not a directory");
+                    message = "Not all paths examined, check warnings for details";
+                }
+                default -> {
+                    var file = parseFile(lines.get(index));
+                    file.putAll(checksum);
+                    checksum.clear();
+                    if (isSelected(file, Double.parseDouble(lines.getFirst()))) {
+                        files.add(file);
+                    }
+                }
             }
         }
-        return Map.of("files", files, "matched", (long) files.size());
+        // A simulated host prints nothing.
+        long examined = lines.size() < 2 ? 0 : Long.parseLong(lines.get(1).strip());
+        return Map.of(
+                "files",
+                files,
+                "matched",
+                (long) files.size(),
+                "examined",
+                examined,
+                "skipped_paths",
+                skipped,
+                "msg",
+                files.size() == maxMatches ? "Limit of matches reached" : message);
     }
 
     private boolean isSelected(Map<String, Object> file, double now) {

@@ -19,6 +19,7 @@ final class FreeForm {
             "(?s)(?:\\{\\{.*?}}|\\{%.*?%}|\\\\.|\"(?:\\{\\{.*?}}|\\\\.|[^\"\\\\])*+\"|'(?:\\{\\{.*?}}|[^'])*+'|\\S)++");
 
     private static final Pattern ASSIGNMENT = Pattern.compile("(?s)((?:[\\w.-]|\\{\\{.*?}})++)=(.*)");
+    private static final Pattern CONTINUATION = Pattern.compile("^(?:\\\\[ \n])++");
     private static final Pattern ESCAPE = Pattern.compile("\\\\([\\\\'\"abfnrtv]|[xuUN].)");
     private static final Set<String> COMMAND_OPTIONS = Set.of(
             "creates", "removes", "chdir", "executable", "warn", "stdin", "stdin_add_newline", "strip_empty_ends");
@@ -32,9 +33,11 @@ final class FreeForm {
         }
         var arguments = new LinkedHashMap<String, Object>();
         var rest = WORD.matcher(scalar.text()).replaceAll(word -> {
-            var assignment = ASSIGNMENT.matcher(word.group());
+            // Ansible drops a backslash that stands alone, even if YAML has folded the line break after it.
+            var written = CONTINUATION.matcher(word.group()).replaceFirst("");
+            var assignment = ASSIGNMENT.matcher(written);
             if (!assignment.matches() || (isCommand && !COMMAND_OPTIONS.contains(assignment.group(1)))) {
-                return Matcher.quoteReplacement(word.group());
+                return Matcher.quoteReplacement(written);
             }
             var text = assignment.group(2).replaceFirst("(?s)^([\"'])(.*)\\1$", "$2");
             arguments.put(assignment.group(1), createScalar(scalar, unescape(text)));

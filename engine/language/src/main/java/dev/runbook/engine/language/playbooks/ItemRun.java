@@ -346,6 +346,7 @@ final class ItemRun {
     /** Returns whether the interpreter must see the item's result before any later step runs. */
     private boolean isJudged(TaskEvaluator.Evaluation evaluated) {
         return evaluated.ignoresErrors()
+                || evaluated.isInCheckMode()
                 || findModuleResult(evaluated)
                         .filter(source -> !source.observed().isEmpty())
                         .isPresent()
@@ -366,13 +367,9 @@ final class ItemRun {
                 judge(evaluated, TaskResults.createPartial(Map.of()));
             case Outcome.Passed(var fields) -> judge(evaluated, TaskResults.create(fields));
             case Outcome.Failure(var _, var fields) -> judge(evaluated, TaskResults.createFailure(fields));
-            case Outcome.Variables(var values, var isFromFile) -> {
+            case Outcome.Variables(var values, var fields) -> {
                 values.forEach((name, value) -> variables.put(name, toVariable(value)));
-                judge(
-                        evaluated,
-                        isFromFile
-                                ? TaskResults.createPartial(Map.of())
-                                : TaskResults.create(Map.of("ansible_facts", values)));
+                judge(evaluated, TaskResults.create(fields));
             }
             case Outcome.Skipped(var fields) -> {
                 result = () -> TaskResults.createPartial(fields);
@@ -381,8 +378,9 @@ final class ItemRun {
             case Outcome.Membership membership ->
                 judge(
                         evaluated,
-                        TaskResults.createPartial(
-                                Map.of("changed", expansion.dynamicInventory.isChangedBy(membership))));
+                        TaskResults.createPartial(Map.of(
+                                "changed",
+                                expansion.dynamicInventory.isChangedBy(membership) && !repeatsEarlierItem())));
             case Outcome.Pause(var duration, var prompt) -> {
                 writeMessage("pausing for " + duration.toSeconds() + " s"
                         + prompt.map(text -> ": " + text).orElse(""));
@@ -398,6 +396,14 @@ final class ItemRun {
             case Outcome.Command command when command.skipCheck().isPresent() -> checkPaths(evaluated, command);
             case Outcome.Command command -> runCommand(evaluated, command);
         }
+    }
+
+    /** The inventory changes only after the whole task, but Ansible lets an item see the hosts of the earlier items. */
+    private boolean repeatsEarlierItem() {
+        return owner.items.stream()
+                        .filter(item -> item.findOutcome().equals(findOutcome()))
+                        .count()
+                > 1;
     }
 
     private static Optional<ModuleResult> findModuleResult(TaskEvaluator.Evaluation evaluated) {
@@ -424,7 +430,7 @@ final class ItemRun {
         var written = write(
                 createKind(bound.type(), evaluated, evaluated.timeout()),
                 bound.parameters(),
-                describeEffects(bound.destination()));
+                bound.type() instanceof CheckModeStep ? StepWriter.Effects.NONE : describeEffects(bound.destination()));
         awaitResult(evaluated, written, Trigger.of(written));
     }
 
@@ -709,7 +715,10 @@ final class ItemRun {
         boolean isIncomplete = found.status() == StepResult.Status.FAILED
                 && found.command().isEmpty()
                 && task.findConstantCondition("changed_when").orElse(true);
-        stages.addVerdict(new Verdict(step.get().key(), status, isChanged || isIncomplete));
+        stages.addVerdict(new Verdict(
+                step.get().key(),
+                status,
+                (isChanged || isIncomplete) && !evaluation.orElseThrow().isInCheckMode()));
     }
 
     /** Handles an error in a template or an argument. Like Ansible's own errors, it can be ignored or rescued. */

@@ -1,6 +1,8 @@
 package dev.runbook.engine.language.playbooks;
 
+import dev.runbook.api.action.ExtractionOptions;
 import dev.runbook.api.model.CommandResult;
+import dev.runbook.api.model.CommandText;
 import dev.runbook.api.step.ModuleArguments;
 import dev.runbook.engine.jinja.JinjaValue;
 import dev.runbook.engine.jinja.LazyMap;
@@ -57,15 +59,25 @@ record ModuleResult(
                 "dest", () -> String.valueOf(parameters.getOrDefault("path", parameters.get("name"))));
         var all = new HashMap<>(written);
         all.putAll(parameters);
+        if (isSet(all, "list_files")
+                && !(isSet(all, "remote_src") && String.valueOf(all.get("src")).startsWith("/"))) {
+            // The host does not keep an archive that the step has transferred.
+            observed.remove("files");
+        }
         return Optional.of(new ModuleResult(scope, listConstants(module, all), observed, all, subject));
+    }
+
+    private static boolean isSet(Map<String, Object> arguments, String flag) {
+        return ModuleArguments.parseBoolean(arguments.getOrDefault(flag, false)).orElse(false);
     }
 
     private static String listObservableFields(String module) {
         return switch (module) {
             case "copy", "template" -> PATH_FIELDS + " checksum md5sum backup_file";
             case "get_url" -> PATH_FIELDS + " checksum_src md5sum backup_file";
-            case "file", "unarchive" -> PATH_FIELDS;
-            case "fetch" -> "checksum md5sum";
+            case "file", "tempfile" -> PATH_FIELDS;
+            case "unarchive" -> PATH_FIELDS + " files";
+            case "fetch" -> "checksum remote_checksum md5sum";
             case "lineinfile" -> "msg backup found";
             case "blockinfile" -> "msg backup_file";
             case "replace" -> "backup_file";
@@ -101,6 +113,13 @@ record ModuleResult(
         return fields;
     }
 
+    /** Returns a source for check mode, which must neither write a backup nor describe content that it has not written. */
+    ModuleResult withoutEditFields() {
+        var kept = new TreeSet<>(observed);
+        kept.removeIf(field -> field.matches("msg|found|backup.*|checksum.*|md5sum"));
+        return new ModuleResult(scope, constants, kept, parameters, subject);
+    }
+
     /** Returns whether the stage must end before the step too. */
     boolean needsEarlierState() {
         return !Collections.disjoint(observed, List.of("msg", "found", "status", "backup", "backup_file"));
@@ -111,9 +130,8 @@ record ModuleResult(
             return Before.UNKNOWN;
         }
         var state = readState();
-        boolean needsBackup = ModuleArguments.parseBoolean(parameters.getOrDefault("backup", false))
-                        .orElse(false)
-                && !Collections.disjoint(observed, List.of("backup", "backup_file"));
+        boolean needsBackup =
+                isSet(parameters, "backup") && !Collections.disjoint(observed, List.of("backup", "backup_file"));
         if (!needsBackup || !state.containsKey("checksum")) {
             return new Before(state, Optional.empty());
         }
@@ -156,6 +174,10 @@ record ModuleResult(
     /** Adds the fields of a step that has just succeeded. */
     void addFields(Before before, Map<Object, Object> result) {
         result.putAll(new TreeMap<>(constants));
+        if (scope.task.getModule().equals("copy")) {
+            // Ansible removes this argument from its result.
+            markUndefined(result, Set.of("content"));
+        }
         if (observed.isEmpty()) {
             return;
         }
@@ -169,15 +191,49 @@ record ModuleResult(
         values.put("backup", backup.orElse(""));
         values.put("status", before.state());
         values.put("checksum_src", values.getOrDefault("checksum", JinjaValue.None.NONE));
+        values.put("remote_checksum", values.getOrDefault("checksum", JinjaValue.None.NONE));
         values.put("found", countLines(before.state()) - countLines(after));
         values.put("msg", describeEdit(before.state(), after, hasNewContent));
+        if (observed.contains("files") && isSet(parameters, "list_files")) {
+            listArchiveMembers().ifPresent(names -> values.put("files", names));
+        }
         // Nothing is concluded if the host has not answered.
         values.keySet().retainAll(after.isEmpty() ? Set.of() : observed);
         result.putAll(values);
         // An observed field without a value is undefined in Ansible too.
-        var unavailable = new ArrayList<>(List.of("*"));
-        observed.forEach(name -> unavailable.add("!" + name));
+        markUndefined(result, observed);
+    }
+
+    private static void markUndefined(Map<Object, Object> result, Set<String> names) {
+        var unavailable = new ArrayList<>(Values.toList(result.getOrDefault(LazyMap.UNAVAILABLE_KEYS, List.of("*"))));
+        names.forEach(name -> unavailable.add("!" + name));
         result.put(LazyMap.UNAVAILABLE_KEYS, unavailable);
+    }
+
+    private Optional<List<String>> listArchiveMembers() {
+        var archive = String.valueOf(parameters.get("src"));
+        var options = new ExtractionOptions(listParameter("include"), listParameter("exclude"), List.of());
+        var tar = new ArrayList<String>();
+        // The step has checked these options.
+        tar.addAll(CommandText.splitCommandLine(String.join(" ", listParameter("extra_opts"))));
+        tar.addAll(options.toTarArguments().orElseThrow());
+        var script = CommandModules.readScript("members");
+        var read = HostReads.createScript(
+                script,
+                "members",
+                archive,
+                CommandText.formatCommandLine(tar),
+                CommandText.formatCommandLine(options.toZipArguments(archive).orElseThrow()));
+        return scope.expansion
+                .reads
+                .read(new TaskUser(scope).findHost(), read)
+                .filter(output -> !output.truncated())
+                .map(output ->
+                        output.stdout().lines().filter(name -> !name.isEmpty()).toList());
+    }
+
+    private List<String> listParameter(String name) {
+        return CommandModules.splitList(parameters.getOrDefault(name, List.of()));
     }
 
     /** Returns the {@code msg} of lineinfile and blockinfile. */

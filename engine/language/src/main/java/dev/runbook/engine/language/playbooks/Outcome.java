@@ -20,7 +20,8 @@ sealed interface Outcome {
         }
     }
 
-    record Variables(Map<String, Object> values, boolean isFromFile) implements Outcome {}
+    /** New variables of the host. {@code fields} belong to the result. */
+    record Variables(Map<String, Object> values, Map<String, Object> fields) implements Outcome {}
 
     record Include(Map<String, Object> arguments) implements Outcome {}
 

@@ -13,6 +13,7 @@ import dev.runbook.engine.language.inventory.source.InvocationEnvironment;
 import dev.runbook.engine.language.inventory.source.TextFile;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,6 +55,9 @@ final class PlaybookFiles {
     private static final Pattern FIELD_ACCESS =
             Pattern.compile("\\b(\\w++)['\"\\]]*+(?:\\.get\\(['\"]|\\.|[\\[=(]['\"])(?=(\\w+))");
 
+    /** Matches {@code 'b' in a} and {@code 'b' not in a}. */
+    private static final Pattern FIELD_TEST = Pattern.compile("['\"](\\w++)['\"] ++(?:not ++)?in ++(\\w++)(?![.\\[])");
+
     private static final String WRITTEN_FILE = "a file that an earlier task may write on the controller";
 
     final InvocationEnvironment environment;
@@ -69,6 +73,7 @@ final class PlaybookFiles {
     private final Map<Path, YamlValue> firstVersions = new HashMap<>();
 
     private final Map<Path, Set<String>> fieldAccesses = new HashMap<>();
+    private final Set<Path> unencryptedTrees = new HashSet<>();
     private final Set<Path> sources = new LinkedHashSet<>();
 
     /** The reads of the current stage. */
@@ -166,6 +171,9 @@ final class PlaybookFiles {
         document.streamScalars()
                 .flatMap(scalar -> FIELD_ACCESS.matcher(scalar.text()).results())
                 .forEach(access -> found.addAll(List.of(access.group(1) + "." + access.group(2), access.group(2))));
+        document.streamScalars()
+                .flatMap(scalar -> FIELD_TEST.matcher(scalar.text()).results())
+                .forEach(test -> found.addAll(List.of(test.group(2) + "." + test.group(1), test.group(1))));
         return found;
     }
 
@@ -185,6 +193,21 @@ final class PlaybookFiles {
                 throw JinjaException.of(JinjaException.Kind.UNSUPPORTED, problem);
             case TextFile.FileContents(var _, var content) -> content;
         };
+    }
+
+    /** Refuses an encrypted file, or a directory that contains such a file. Each stage checks a directory once. */
+    void requireUnencryptedTree(Path path) {
+        if (!Files.isDirectory(path)) {
+            requireUnencrypted(path);
+        } else if (!unencryptedTrees.contains(path)) {
+            try (var paths = Files.walk(path.toRealPath())) {
+                paths.forEach(this::requireUnencrypted);
+            } catch (IOException | UncheckedIOException e) {
+                throw Refusals.create(
+                        "file-unreadable", "cannot list " + formatPath(path), "check the permissions of the directory");
+            }
+            unencryptedTrees.add(path);
+        }
     }
 
     /** Refuses a file that Ansible would decrypt before it uses it. */
@@ -210,6 +233,20 @@ final class PlaybookFiles {
     JinjaTemplate readTemplate(Path path) {
         return templates.computeIfAbsent(
                 path, _ -> JinjaTemplate.parseFile(YamlDocument.createStringScalar(formatPath(path), readText(path))));
+    }
+
+    /** Reads a template as if it began with the given header. The file's own header takes precedence. */
+    JinjaTemplate readTemplate(Path path, String header) {
+        var plain = readTemplate(path);
+        if (header.isEmpty()) {
+            return plain;
+        }
+        var text = readText(path);
+        var combined =
+                text.startsWith("#jinja2:") ? header + "," + text.substring("#jinja2:".length()) : header + "\n" + text;
+        return text.contains("{%") || text.contains("{#")
+                ? JinjaTemplate.parseFile(YamlDocument.createStringScalar(formatPath(path), combined))
+                : plain;
     }
 
     /** Returns the files of a part of a role, such as {@code defaults/main.yml} or the directory {@code defaults/main}. */
@@ -253,6 +290,7 @@ final class PlaybookFiles {
         writtenPaths.addAll(destinations);
         if (!expansion.stages.isForecast()) {
             answers.clear();
+            unencryptedTrees.clear();
             templates.keySet().removeIf(path -> isAffected(List.of(path), destinations));
             documents.keySet().removeIf(path -> isAffected(List.of(path), destinations));
         }

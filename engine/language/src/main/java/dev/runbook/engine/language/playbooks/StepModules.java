@@ -3,6 +3,7 @@ package dev.runbook.engine.language.playbooks;
 import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.facts.Facts;
 import dev.runbook.api.model.CommandResult;
+import dev.runbook.api.model.FileMode;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.RenderedTemplate;
 import dev.runbook.api.model.SecretText;
@@ -21,6 +22,8 @@ import dev.runbook.engine.jinja.Values;
 import dev.runbook.engine.language.bind.ParameterSchema;
 import dev.runbook.engine.language.bind.ParameterSchemaFactory;
 import dev.runbook.engine.language.bind.StepParameterBinder;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -45,6 +48,10 @@ record StepModules(TaskScope scope, ModuleArguments arguments) {
         var written = Map.copyOf(arguments.values());
         if (module.equals("uri")) {
             encodeBody();
+        } else if (module.equals("copy")) {
+            encodeAsJson("content");
+        } else if (module.equals("template") && "preserve".equals(written.get("mode"))) {
+            arguments.put("mode", readTemplateMode(String.valueOf(written.get("src"))));
         } else if (module.equals("wait_for")) {
             // The adapter may turn the path into a command.
             replacePath("path", new HostPaths(scope)::resolve);
@@ -57,6 +64,12 @@ record StepModules(TaskScope scope, ModuleArguments arguments) {
     <P extends Record> Outcome bindParameters(StepType<P> type, String module, Map<String, Object> written) {
         adaptPaths();
         new ComputedPaths(scope, arguments).add(module);
+        boolean decrypts = !module.matches("copy|unarchive") || arguments.takeFlag("decrypt", true);
+        var header = module.equals("template") ? takeTemplateHeader() : "";
+        var fileArguments = new FileArguments(scope, arguments);
+        fileArguments.applyFollow(module);
+        fileArguments.awaitLinkTarget();
+        var withoutSource = fileArguments.findMissingSource(module);
         var values = new HashMap<String, Object>();
         var fields = ParameterSchemaFactory.ofRecord(type.parameters()).fields();
         var unknown = new LinkedHashSet<>(arguments.values().keySet());
@@ -78,7 +91,7 @@ record StepModules(TaskScope scope, ModuleArguments arguments) {
             value.ifPresent(given -> values.put(
                     field.name(),
                     field.relativeToRunbook().isPresent() && !isRemote
-                            ? readFile(field, Values.toText(given))
+                            ? readFile(field, Values.toText(given), decrypts, header)
                             : coerce(given, field.shape())));
             if (field.name().equals("environment")) {
                 values.put(field.name(), TaskEvaluator.readEnvironment(scope));
@@ -86,6 +99,9 @@ record StepModules(TaskScope scope, ModuleArguments arguments) {
         }
 
         var parameters = convert(scope, type, values);
+        if (withoutSource.isPresent()) {
+            return withoutSource.get();
+        }
         var otherUser = new TaskUser(scope).findOtherUser();
         if (module.equals("uri")) {
             if (otherUser.isPresent()
@@ -133,13 +149,43 @@ record StepModules(TaskScope scope, ModuleArguments arguments) {
 
     /** Applies the {@code body_format} of a request. Any format but JSON is left to be refused. */
     private void encodeBody() {
-        var body = arguments.values().get("body");
-        if ("json".equals(arguments.values().get("body_format")) && (body instanceof Map || body instanceof List)) {
-            var expression =
-                    JinjaTemplate.parseExpression(scope.task.getCall().key().withText("body | to_json"));
-            arguments.put("body", expression.evaluate(scope.with(Map.of("body", body))::lookUp));
+        if ("json".equals(arguments.values().get("body_format"))) {
+            encodeAsJson("body");
         }
         arguments.ignoreIf("body_format", "json", "raw");
+    }
+
+    /** Replaces a list or a mapping with its JSON text. */
+    private void encodeAsJson(String name) {
+        var value = arguments.values().get(name);
+        if (value instanceof Map || value instanceof List) {
+            var expression =
+                    JinjaTemplate.parseExpression(scope.task.getCall().key().withText("value | to_json"));
+            arguments.put(name, expression.evaluate(scope.with(Map.of("value", value))::lookUp));
+        }
+    }
+
+    /** Returns the header of a template that has the effect of the module's arguments, or an empty text for the defaults. */
+    private String takeTemplateHeader() {
+        boolean trims = arguments.takeFlag("trim_blocks", true);
+        boolean strips = arguments.takeFlag("lstrip_blocks", false);
+        return trims && !strips
+                ? ""
+                : "#jinja2:trim_blocks:" + Values.toText(trims) + ",lstrip_blocks:" + Values.toText(strips);
+    }
+
+    private String readTemplateMode(String name) {
+        var files = scope.expansion.files;
+        var path = files.locate("templates", name, scope.task, scope.play);
+        return files.readOnce("mode " + path, () -> {
+                    try {
+                        return List.of(FileMode.format((int) Files.getAttribute(path, "unix:mode")));
+                    } catch (IOException e) {
+                        throw Refusals.create(
+                                "file-unreadable", "cannot read " + path, "check the permissions of the file");
+                    }
+                })
+                .getFirst();
     }
 
     /** Returns the field in which Ansible's module reports the path that it has written. */
@@ -258,16 +304,18 @@ record StepModules(TaskScope scope, ModuleArguments arguments) {
         return fields;
     }
 
-    private Object readFile(ParameterSchema.ParameterField field, String name) {
+    private Object readFile(ParameterSchema.ParameterField field, String name, boolean decrypts, String header) {
         var files = scope.expansion.files;
         var path = files.locate(field.isTemplateFile() ? "templates" : "files", name, scope.task, scope.play);
         if (!field.isTemplateFile()) {
-            files.requireUnencrypted(path);
+            if (decrypts) {
+                files.requireUnencryptedTree(path);
+            }
             return path + (name.endsWith("/") ? "/" : "");
         }
         var variables = ControllerReads.enterTemplate(scope, path)
                 .with(Map.of("template_path", name, "template_fullpath", path.toString()));
-        var template = files.readTemplate(path);
+        var template = files.readTemplate(path, header);
         try {
             return new RenderedTemplate(
                     String.valueOf(path.getFileName()),

@@ -2,12 +2,9 @@ package dev.runbook.engine.language.playbooks;
 
 import dev.runbook.api.action.CommandOptions;
 import dev.runbook.api.model.SecretText;
-import dev.runbook.api.step.ModuleArguments;
 import dev.runbook.engine.formats.text.Durations;
 import dev.runbook.engine.formats.text.SpellingSuggester;
 import dev.runbook.engine.formats.yaml.YamlValue;
-import dev.runbook.engine.formats.yaml.YamlValue.Mapping;
-import dev.runbook.engine.formats.yaml.YamlValue.MappingEntry;
 import dev.runbook.engine.formats.yaml.YamlValue.Scalar;
 import dev.runbook.engine.jinja.JinjaException;
 import dev.runbook.engine.jinja.JinjaTemplate;
@@ -60,6 +57,7 @@ record TaskEvaluator(TaskScope scope) {
             int retries,
             Duration delay,
             boolean isSafeInCheckMode,
+            boolean isInCheckMode,
             Optional<InventoryHost> factOwner) {}
 
     Evaluation evaluate() {
@@ -69,8 +67,9 @@ record TaskEvaluator(TaskScope scope) {
             checkKeywords();
             var async = new AsyncTask(scope);
             var outcome = async.isDetached() ? async.evaluateDetached() : evaluateModule(task.getModule());
-            if (scope.findFlag("check_mode").orElse(false)) {
-                outcome = applyCheckMode(outcome);
+            boolean isInCheckMode = scope.findFlag("check_mode").orElse(false);
+            if (isInCheckMode) {
+                outcome = new CheckMode(scope).apply(outcome);
             }
             var factOwner = findFactOwner(scope);
             if (factOwner.isEmpty() && scope.findFlag("delegate_facts").orElse(false)) {
@@ -89,6 +88,7 @@ record TaskEvaluator(TaskScope scope) {
                             .flatMap(value -> evaluateSeconds(scope, value, "delay"))
                             .orElse(DEFAULT_DELAY),
                     !scope.findFlag("check_mode").orElse(true),
+                    isInCheckMode,
                     factOwner);
         } catch (IllegalArgumentException e) {
             throw Refusals.create("invalid-value", String.valueOf(e.getMessage()), "")
@@ -109,6 +109,11 @@ record TaskEvaluator(TaskScope scope) {
     private void checkKeywords() {
         var user = new TaskUser(scope);
         for (var name : scope.listOwnSettings()) {
+            if (name.matches("ansible_(become|sudo)_pass(word)?")
+                    && scope.expansion.reads.getUsers(user.findHost()).getLast().equals("root")) {
+                // Root becomes any user without a password.
+                continue;
+            }
             var current = switch (name) {
                 case "ansible_connection" -> Optional.of(user.isLocal() ? "local" : "ssh");
                 case "ansible_become_method" -> Optional.of("sudo");
@@ -137,37 +142,6 @@ record TaskEvaluator(TaskScope scope) {
                                     "remove the keyword. Set the connection, its user and its port in the inventory")
                             .at(scope.task.findInherited(keyword).orElseThrow().position());
                 }));
-    }
-
-    private Outcome applyCheckMode(Outcome outcome) {
-        var module = scope.task.getModule();
-        if (outcome instanceof Outcome.Command command
-                && module.matches("command|shell")
-                && command.skipCheck().isEmpty()) {
-            return new Outcome.Skipped(Map.of(
-                    "skipped",
-                    true,
-                    "msg",
-                    "Command would have run if not in check mode",
-                    "rc",
-                    0L,
-                    "stdout",
-                    "",
-                    "stderr",
-                    "",
-                    "stdout_lines",
-                    List.of(),
-                    "stderr_lines",
-                    List.of()));
-        }
-        if (outcome instanceof Outcome.Change
-                || (outcome instanceof Outcome.Command command && command.purpose() != Outcome.Purpose.READ)) {
-            throw Refusals.unsupported(
-                            "`check_mode: true` on this " + module + " task",
-                            "read the state with `stat`, `slurp`, `package_facts` or `service_facts` instead")
-                    .at(scope.task.findInherited("check_mode").orElseThrow().position());
-        }
-        return outcome;
     }
 
     /** Returns how many hosts may run a task at once, if there is a limit. */
@@ -205,11 +179,17 @@ record TaskEvaluator(TaskScope scope) {
             default -> {}
         }
         var arguments = scope.evaluateArguments();
+        if (scope.findFlag("ignore_errors").orElse(false) || scope.state.rescueDepth > 0) {
+            var mistake = ArgumentErrors.find(module, arguments);
+            if (mistake.isPresent()) {
+                return new Outcome.Failure(mistake.get());
+            }
+        }
         var outcome = switch (module) {
             case "include_tasks", "include_role" -> new Outcome.Include(Map.copyOf(arguments.values()));
             case "group_by" -> DynamicInventory.evaluateGroupBy(scope, arguments);
             case "pause" -> new PauseModule(scope, arguments).evaluate();
-            case "include_vars" -> includeVariables(arguments);
+            case "include_vars" -> new IncludeVarsModule(scope, arguments).evaluate();
             case "meta" -> new Outcome.Meta(arguments.takeText(FreeForm.TEXT).strip());
             case "setup", "gather_facts" -> {
                 arguments.ignore("gather_subset", "gather_timeout", "filter");
@@ -254,25 +234,7 @@ record TaskEvaluator(TaskScope scope) {
             scope.evaluateArgument(argument).ifPresent(value -> values.put(name, value));
         });
         values.remove("cacheable");
-        return new Outcome.Variables(values, false);
-    }
-
-    private Outcome includeVariables(ModuleArguments arguments) {
-        var files = scope.expansion.files;
-        var name =
-                arguments.alias("file", FreeForm.TEXT, "dir").takeText("file").strip();
-        var path = files.locate("vars", name, scope.task, scope.play);
-        var values = files.readVariables(PlaybookFiles.listVariableFiles(path));
-        var key = scope.task.getCall().key();
-        var entries = values.entrySet().stream()
-                .map(entry -> new MappingEntry(key.withText(entry.getKey()), (YamlValue) entry.getValue()))
-                .toList();
-        return new Outcome.Variables(
-                arguments
-                        .take("name")
-                        .<Map<String, Object>>map(into -> Map.of(into.toString(), new Mapping(key.position(), entries)))
-                        .orElse(values),
-                true);
+        return new Outcome.Variables(values, Map.of("ansible_facts", values));
     }
 
     private Outcome checkAssertion() {

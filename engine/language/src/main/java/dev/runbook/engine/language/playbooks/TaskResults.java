@@ -31,7 +31,7 @@ final class TaskResults {
             "slurp",
             List.of("content", "encoding", "source"),
             "find",
-            List.of("files", "matched"),
+            List.of("files", "matched", "examined", "skipped_paths"),
             "uri",
             List.of("status", "content"));
 
@@ -127,9 +127,15 @@ final class TaskResults {
             // The status is then an error number, which a command could also exit with.
             if (step.message().contains("could not be executed")) {
                 fields.putAll(Map.of("changed", false, "msg", "Error executing command."));
+            } else if (step.message().startsWith("cannot enter the working directory")) {
+                fields.put("msg", "Unable to change directory before execution: " + step.message());
             }
         } else {
-            fields.put("changed", step.status() == StepResult.Status.CHANGED);
+            if (outcome instanceof Outcome.Change change && change.type() instanceof CheckModeStep && !hasFailed) {
+                fields.put(LazyMap.UNAVAILABLE_KEYS, List.of("*", "msg"));
+            } else {
+                fields.put("changed", step.status() == StepResult.Status.CHANGED);
+            }
             if (outcome instanceof Outcome.Change change && !hasFailed) {
                 change.resultPaths().forEach((name, path) -> fields.put(name, path.get()));
                 if (change.type().name().equals("fetch") && step.outputs().get("path") instanceof String path) {
@@ -158,8 +164,14 @@ final class TaskResults {
                 && !change.type().name().matches("command|uri")) {
             shape.putAll(createPartial(Map.of()));
             change.resultPaths().keySet().forEach(name -> shape.put(name, ""));
+            if (change.type() instanceof CheckModeStep && module.equals("lineinfile")) {
+                shape.put("found", "");
+            }
             change.result().ifPresent(source -> {
                 shape.putAll(source.constants());
+                if (module.equals("copy")) {
+                    shape.put("content", "");
+                }
                 source.observed().forEach(name -> shape.put(name, ""));
             });
         }

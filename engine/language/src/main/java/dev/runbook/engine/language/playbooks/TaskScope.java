@@ -622,6 +622,14 @@ final class TaskScope implements PrivateValues {
         arguments.putAll(FreeForm.parse(
                 task.getCall().value(),
                 Set.of("command", "shell", "raw", "script").contains(module)));
+        if (arguments.get(FreeForm.TEXT) instanceof YamlValue.Scalar text
+                && text.isTemplate()
+                && !module.matches("command|shell|raw|script|meta|set_fact|(include|import)_.*")
+                && evaluate(text) instanceof Map<?, ?> map) {
+            // One expression supplies the arguments, as in `args`.
+            arguments.remove(FreeForm.TEXT);
+            map.forEach((name, argument) -> arguments.put(name.toString(), argument));
+        }
         return arguments;
     }
 

@@ -17,10 +17,12 @@ common:
 copy template get_url unarchive file:
   fields:
     dest: always
+copy template get_url unarchive file tempfile:
+  fields:
     uid gid owner group mode size state: on demand
 copy template:
-  arguments:
-    follow: writing through a symbolic link is not implemented. Name the target of the link
+  limits:
+    follow: is refused if another user may control the link, or if `dest` is a directory that contains links
   fields:
     checksum md5sum backup_file: on demand
 copy template get_url unarchive:
@@ -29,18 +31,20 @@ copy template get_url unarchive:
 copy:
   arguments:
     checksum: every transfer is verified with SHA-256. To check the source, use `stat` and `assert`
-    local_follow: copying the links of the source as links is not implemented. Use `unarchive`
+  limits:
+    local_follow: with `remote_src`, `true` fails at a link that does not lead to a regular file
 template:
   arguments:
     block_start_string block_end_string variable_start_string variable_end_string comment_start_string comment_end_string: other delimiters are not implemented. Use a `raw` block
-    trim_blocks lstrip_blocks: only the default is implemented as an argument. Use `{%-` and `-%}`
-    newline_sequence output_encoding: only UTF-8 with LF is implemented
+    newline_sequence output_encoding: a plan stores and compares text as UTF-8 with LF
+  limits:
+    trim_blocks lstrip_blocks: another value than the default acts as a header, so `include` is refused and errors count one more line
 file:
   arguments:
-    access_time modification_time access_time_format modification_time_format: only `preserve` for both times is implemented. Run touch with `command`
-    follow: changing the owner of a link itself is not implemented
+    access_time modification_time access_time_format modification_time_format: a plan does not know the times of a file, so only `preserve` for both times is accepted. Run touch with `command`
   limits:
-    state: "`hard` is not implemented"
+    follow: "`false` is refused where it would change a link itself. `recurse` never follows the links in a directory, whose owner could direct the change to any file, and refuses them with an explicit `true`"
+    state: "`hard` is refused, because no file action creates and undoes a hard link. Run ln with `command` and `creates`"
   fields:
     path src: always
 lineinfile:
@@ -55,19 +59,17 @@ replace:
   results:
     msg: is defined only after a failure, because the replacements are not counted
 fetch:
-  arguments:
-    fail_on_missing: a missing file always fails the task. Use `ignore_errors`
   limits:
     validate_checksum: every transfer is verified
     dest: a new copy is readable only by its owner, and a rollback does not restore an earlier copy
   fields:
     dest: always
-    checksum md5sum: on demand
+    checksum remote_checksum md5sum: on demand
 get_url uri:
   arguments:
     url_username url_password username user password force_basic_auth use_netrc use_gssapi: negotiating authentication is not implemented. Set Authorization in `headers`
-    http_agent: not implemented. Set User-Agent in `headers`
-    ciphers decompress unredirected_headers: not implemented. The defaults of the host's curl apply
+    http_agent: is only another way to set a header. Set User-Agent in `headers`
+    ciphers decompress unredirected_headers: configures the HTTP client of Python. The defaults of the host's curl apply
   limits:
     timeout: has no effect. The task keyword `timeout` limits the whole request
   results:
@@ -75,7 +77,7 @@ get_url uri:
 get_url:
   arguments:
     client_cert client_key: not implemented. Run curl with `command`
-    use_proxy: not implemented. Set no_proxy in `environment`
+    use_proxy: curl takes its proxy from the environment. Set no_proxy in `environment`
   limits:
     tmp_dest: has no effect, because the download goes to the run's directory
   fields:
@@ -86,8 +88,8 @@ get_url:
 uri:
   arguments:
     dest mode owner group seuser serole setype selevel attributes attr unsafe_writes force: a request has no undo, so it writes no file. Use `get_url`
-    src remote_src: not implemented. Put the content into `body`
-    creates removes: not implemented. Use `stat` and `when`
+    src remote_src: a request transfers no file. Put the content into `body`
+    creates removes: a request does not look at files. Use `stat` and `when`
     body_format: only `json` and `raw` are implemented. Encode the body with a filter, and set Content-Type in `headers`
     unix_socket: not implemented. Run curl with `command`
   limits:
@@ -103,11 +105,13 @@ get_url uri reboot wait_for wait_for_connection:
     elapsed: results do not record times
 unarchive:
   arguments:
-    keep_newer: not implemented. Use `exclude` or `creates`
+    keep_newer: the extraction compares contents, and not times. Use `exclude` or `creates`
   limits:
-    list_files io_buffer_size: has no effect
+    io_buffer_size: has no effect
+  fields:
+    files: on demand, if `src` is a path on the host
   results:
-    files handler: the extraction does not report it. Use `find`
+    handler: names a Python class of Ansible
 apt:
   arguments:
     dpkg_options: only the default, which keeps changed configuration files, is implemented
@@ -225,17 +229,15 @@ wait_for_connection:
     connect_timeout sleep timeout: has no effect. The settings of the connection apply
 find:
   arguments:
-    contains read_whole_file encoding: searching the content is not implemented. Run grep with `command`
-    get_checksum checksum_algorithm checksum checksum_algo: not implemented. Use `stat` on the files
-    mode exact_mode limit: not implemented. Filter the list of files
-    follow: following links is not implemented
+    follow: find(1) would report the targets of links, but Ansible reports the links. Add the linked directories to `paths`
+  limits:
+    contains encoding: the host's grep matches the content with PCRE. Bytes that cannot be decoded do not end the search
+    limit: the files are found in another order, and `examined` counts all paths
   fields:
-    files matched: always
-  results:
-    examined skipped_paths: the host reports only the paths that match
+    files matched examined skipped_paths msg: always
 stat:
   arguments:
-    get_selinux_context: not implemented
+    get_selinux_context: no step reads or changes SELinux labels. Run stat with `command`
   limits:
     get_mime get_attributes: has no effect
   fields:
@@ -247,7 +249,7 @@ slurp:
     content encoding source: always
 getent:
   arguments:
-    service: not implemented. Run getent with `command`
+    service: only the sources in nsswitch.conf are queried. Run getent with `command`
 getent package_facts service_facts:
   fields:
     ansible_facts: always
@@ -263,11 +265,12 @@ ping:
   fields:
     ping: always
 include_vars:
-  arguments:
-    depth files_matching ignore_files extensions ignore_unknown_extensions: selecting files is not implemented. Loop over `fileglob`
-    hash_behaviour: not implemented. Use the filter `combine`
+  limits:
+    hash_behaviour: a merged mapping is evaluated at once, so the variables that it uses must be defined
+  fields:
+    ansible_included_var_files: always
   results:
-    ansible_facts ansible_included_var_files: not implemented. Use `name`
+    ansible_facts: a variable is evaluated only when a task uses it. Use `name`
 assert:
   limits:
     success_msg quiet: has no effect, because an assertion that holds prints nothing

@@ -226,7 +226,15 @@ final class SimulatedPathActions {
         var result = change(new PathAction(getParentPath(to), new PathAction.Directory(false)));
         for (var entry : tree.copyEntries().entrySet()) {
             if (result.succeeded() && (entry.getKey() + "/").startsWith(from + "/")) {
-                result = copyEntry(action, entry.getValue(), to + entry.getKey().substring(from.length()));
+                var member = entry.getValue();
+                if (copy.followsLinks().orElse(false) && member.findLinkTarget().isPresent()) {
+                    if (!hasTarget(entry.getKey()) || tree.isDirectory(entry.getKey())) {
+                        return createPreconditionFailedResult(
+                                "the symbolic link " + entry.getKey() + " does not lead to a regular file");
+                    }
+                    member = tree.findEntry(entry.getKey()).orElseThrow();
+                }
+                result = copyEntry(action, member, to + entry.getKey().substring(from.length()));
             }
         }
         if (!result.succeeded() || !tree.isDirectory(to)) {

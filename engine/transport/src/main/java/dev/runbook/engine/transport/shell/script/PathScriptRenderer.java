@@ -48,7 +48,7 @@ public record PathScriptRenderer(PathAction action, String record, Secrets secre
                         sha256);
             case PathAction.Copy copy ->
                 renderCallWithAttributes(
-                        "rb_copy_host_path",
+                        copy.followsLinks().orElse(false) ? "rb_copy_link_targets" : "rb_copy_host_path",
                         copy.fileName(),
                         normalizePath(copy.source()),
                         copy.isSecret() ? "secret" : "public",

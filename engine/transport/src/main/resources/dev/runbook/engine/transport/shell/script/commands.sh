@@ -106,7 +106,7 @@ rb_print_login_directory() {
 # Replaces the current subshell with a command.
 rb_exec_command() { # command...
     exec 3<&- 4>&- 9>&-
-    cd -- "${rb_working_directory:-/}" || exit 126
+    cd -P -- "${rb_working_directory:-/}" || exit 126
     umask 022
     rb_locate timeout || exit 127
     set -- "$rb_executable" -k 5 "$rb_seconds" "$@"

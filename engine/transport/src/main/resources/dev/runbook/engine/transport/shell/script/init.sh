@@ -18,6 +18,7 @@ rb_expected_sum=
 rb_work_path=
 rb_secrecy=public
 rb_is_tree_member=
+rb_follows_links=
 rb_has_changed=
 rb_own_mount=
 rb_terminal=

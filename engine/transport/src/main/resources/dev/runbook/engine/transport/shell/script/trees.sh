@@ -133,10 +133,18 @@ rb_copy_tree() { # record path mode uid gid source
     rb_finish_group
 }
 
+# Like rb_copy_host_path, but the links in a directory become copies of their files.
+rb_copy_link_targets() { # argument-of-rb_copy_host_path...
+    rb_follows_links=yes
+    rb_copy_host_path "$@"
+}
+
 rb_copy_entry() { # source
     set -- "$1" "$rb_tree_target${1#"$rb_tree_source"}"
     if [ "$rb_if_exists" = keep ] && rb_exists "$2"; then return 0; fi
-    if [ -L "$1" ]; then
+    if [ -L "$1" ] && [ -n "$rb_follows_links" ] && [ ! -f "$1" ]; then
+        rb_fail "the symbolic link $1 does not lead to a regular file"
+    elif [ -L "$1" ] && [ -z "$rb_follows_links" ]; then
         rb_enter_recorded_parent "$1" || rb_fail_because_replaced "$1"
         rb_read_leaf_link || rb_fail_because_replaced "$1"
         # The copy of another user's link starts with that owner, who decides whether the link may be followed.
