@@ -1,0 +1,9 @@
+# The tools that Ansible's integration targets call.
+FROM runbook-base:trixie
+RUN apt-get update -q \
+ && DEBIAN_FRONTEND=noninteractive apt-get install -q -y --no-install-recommends -o Dpkg::Options::=--force-unsafe-io \
+    acl python3-yaml sudo unzip zip zstd \
+ && rm -rf /var/lib/apt/lists/* \
+ && useradd -m ansibletest0 \
+ && mkdir -p /root/.ssh \
+ && touch /root/.ssh/authorized_keys
