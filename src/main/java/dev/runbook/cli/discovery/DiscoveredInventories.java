@@ -1,6 +1,7 @@
 package dev.runbook.cli.discovery;
 
 import dev.runbook.api.model.Problem;
+import dev.runbook.cli.inventory.TerminalHostKeyPrompt;
 import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.InventoryOptions;
 import dev.runbook.cli.options.Mixins;
@@ -10,6 +11,7 @@ import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.UsageException;
 import dev.runbook.engine.controller.reports.json.CliJsonOutput;
+import dev.runbook.engine.runtime.facts.FactCollector;
 import dev.runbook.etcd.cluster.discovery.ClusterDiscoverer.DiscoveryResult;
 import dev.runbook.etcd.cluster.discovery.MembershipConflict;
 import java.nio.file.Path;
@@ -23,6 +25,7 @@ import picocli.CommandLine.Model.CommandSpec;
 /** Replaces each {@code -i [USER@]HOST} of a command with an inventory file of the cluster that the host belongs to. */
 public final class DiscoveredInventories {
     private static final Set<String> READING_COMMANDS = Set.of("doctor", "history", "facts");
+    private static final Set<String> CONNECTION_CODES = Set.of("unreachable", FactCollector.UNKNOWN_HOST_KEY);
     private static final Set<String> BACKUP_RUNBOOKS = Set.of("backup.yml", "backup-offsite.yml");
 
     private DiscoveredInventories() {}
@@ -33,6 +36,11 @@ public final class DiscoveredInventories {
         var connections = Mixins.find(command, ConnectionOptions.class);
         if (option == null || connections.isEmpty()) {
             return Optional.empty();
+        }
+        if (command.name().equals("history")) {
+            // Verifying a fingerprint can take longer than the time until the next compaction.
+            TerminalHostKeyPrompt.INSTANCE.setAdvice(
+                    "The old values are not saved yet. One host is enough, and 'no' skips this one.");
         }
         boolean runsRunbook = Set.of("plan", "apply").contains(command.name());
         var inventories = new ArrayList<>(option.<List<Path>>getValue());
@@ -53,7 +61,7 @@ public final class DiscoveredInventories {
             var login = SshLoginSettings.of(Optional.of(first), List.of(), connections.get());
             // The command itself reports the hosts that it cannot reach.
             Consumer<List<Problem>> report = problems -> terminal.printProblems(problems.stream()
-                    .filter(problem -> problem.isError() || !problem.code().equals("unreachable"))
+                    .filter(problem -> problem.isError() || !CONNECTION_CODES.contains(problem.code()))
                     .toList());
             var discoverer = login.createDiscoverer(terminal, report);
             switch (discoverer.discover(first.address())) {

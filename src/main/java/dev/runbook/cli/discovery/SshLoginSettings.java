@@ -123,7 +123,7 @@ record SshLoginSettings(List<ConnectionVariable> variables, Map<String, String> 
 
     /** Suggests the first host as a jump host, because unreachable hosts may be on a private network. */
     void suggestJumpHost(Terminal terminal, String first, MemberHostMatcher hosts) {
-        if (hosts.listHosts().stream().anyMatch(host -> host.unreachableReason().isPresent())
+        if (hosts.hasHostWithoutSshResponse()
                 && findVariable("ansible_ssh_common_args").isEmpty()) {
             terminal.printNote("If these hosts are reachable only from " + first + ", use it as a jump host: "
                     + SuggestedCommand.of("inventory", "discover", formatDestination(first))
@@ -164,8 +164,7 @@ record SshLoginSettings(List<ConnectionVariable> variables, Map<String, String> 
         List<InventoryHost> usable = problems.stream().anyMatch(Problem::isError)
                 ? List.of()
                 : hosts.inventory().hosts();
-        return new CliHostConnector(
-                        options, options.acceptNewHostKeys && keys == ClusterDiscoverer.HostKeyPolicy.AS_REQUESTED)
+        return new CliHostConnector(options, keys == ClusterDiscoverer.HostKeyPolicy.AS_REQUESTED)
                 .open(usable, password);
     }
 

@@ -3,6 +3,7 @@ package dev.runbook.cli.inventory;
 import dev.runbook.api.model.SensitiveString;
 import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.terminal.ProgramVersion;
+import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.DefaultHostConnector;
 import dev.runbook.engine.controller.HostConnector;
 import dev.runbook.engine.controller.SimulatedNodeFactory;
@@ -21,10 +22,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Creates connections to real or simulated hosts, based on the command-line options and the user's SSH settings. */
-public record CliHostConnector(ConnectionOptions options, boolean acceptsNewHostKeys) implements HostConnector {
+/**
+ * Creates connections to real or simulated hosts, based on the command-line options and the user's SSH settings.
+ *
+ * @param allowsNewHostKeys false for addresses from an untrusted source, for which no option or answer can add a key
+ */
+public record CliHostConnector(ConnectionOptions options, boolean allowsNewHostKeys) implements HostConnector {
     public CliHostConnector(ConnectionOptions options) {
-        this(options, options.acceptNewHostKeys);
+        this(options, true);
     }
 
     @Override
@@ -77,14 +82,17 @@ public record CliHostConnector(ConnectionOptions options, boolean acceptsNewHost
         }
         var defaults = SshSettings.defaults(Path.of(System.getProperty("user.home")));
         var agent = System.getenv("SSH_AUTH_SOCK");
-        return new SshSettings(
+        var settings = new SshSettings(
                 options.knownHosts.isEmpty() ? defaults.knownHosts() : options.knownHosts,
-                acceptsNewHostKeys,
+                allowsNewHostKeys && options.acceptNewHostKeys,
                 Duration.ofSeconds(options.connectTimeoutSeconds),
                 defaults.keepAlive(),
                 key.map(List::of).orElse(defaults.defaultKeys()),
                 agent == null || agent.isEmpty() ? Optional.empty() : Optional.of(Path.of(agent)),
                 Optional.of(new SshSettings.OpenSshConfigLocation(
                         Path.of(System.getProperty("user.home")), Optional.empty(), options.knownHosts.isEmpty())));
+        return allowsNewHostKeys && Terminal.findConsole().isPresent()
+                ? settings.withPrompt(TerminalHostKeyPrompt.INSTANCE)
+                : settings;
     }
 }

@@ -7,6 +7,7 @@ import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.UsageException;
 import dev.runbook.engine.language.RunbookLoader;
 import dev.runbook.engine.language.inventory.InventoryHost;
+import dev.runbook.engine.runtime.facts.FactCollector;
 import dev.runbook.engine.transport.NodeSet;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.HostFacts;
@@ -99,6 +100,12 @@ public record ClusterSession(NodeSet fleet, ClusterFacts facts) implements AutoC
                 });
         if (facts.isEmpty()) {
             terminal.printProblems(unreachable);
+        } else if (!unreachable.isEmpty()
+                && unreachable.stream().allMatch(problem -> problem.code().equals(FactCollector.UNKNOWN_HOST_KEY))) {
+            var skipped = new ArrayList<>(fleet.nodes().keySet());
+            skipped.removeAll(facts.keySet());
+            terminal.printNote("Using only " + String.join(", ", facts.keySet())
+                    + ", because no SSH host key is known for " + String.join(", ", skipped) + ".");
         } else if (!unreachable.isEmpty()) {
             terminal.printProblems(unreachable.stream().map(Problem::asWarning).toList());
             terminal.printNote("Continuing with " + String.join(", ", facts.keySet()) + ".");

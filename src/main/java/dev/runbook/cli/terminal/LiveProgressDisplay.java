@@ -49,7 +49,9 @@ public final class LiveProgressDisplay implements AutoCloseable {
                 // The interrupt means that the progress display was closed, so stop the thread.
                 return;
             }
-            refresh(terminal, live, log);
+            if (!Terminal.isAsking()) {
+                refresh(terminal, live, log);
+            }
         }
     }
 

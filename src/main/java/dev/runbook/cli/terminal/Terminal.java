@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,11 @@ import org.jspecify.annotations.Nullable;
  * standard error.
  */
 public final class Terminal {
+
+    /** The screen that has drawn progress rows last. A command can create several terminals for the one console. */
+    private static final AtomicReference<@Nullable TerminalScreen> ACTIVE_SCREEN = new AtomicReference<>();
+
+    private static volatile boolean asking;
 
     private final PrintStream out;
     private final PrintStream err;
@@ -117,6 +123,7 @@ public final class Terminal {
      * rows. Does nothing if the output is a pipe.
      */
     public void showProgressRows(IntFunction<List<TerminalStatusLine>> block) {
+        screen.ifPresent(ACTIVE_SCREEN::set);
         screen.ifPresent(terminal -> terminal.showProgressRows(block));
     }
 
@@ -252,6 +259,34 @@ public final class Terminal {
         } finally {
             endPrompt();
         }
+    }
+
+    /** Asks a question while all progress is hidden. Returns the answer, or an empty string if nobody can answer. */
+    public static String ask(List<String> lines) {
+        var console = findConsole();
+        if (console.isEmpty()) {
+            return "";
+        }
+        var question = lines.stream()
+                .map(line -> ControlCharacterEscaper.escapeLine(line, OutputStyle.PLAIN))
+                .collect(Collectors.joining(System.lineSeparator()));
+        var active = Optional.ofNullable(ACTIVE_SCREEN.get());
+        asking = true;
+        active.ifPresent(TerminalScreen::suspendProgressRows);
+        try {
+            var answer = console.get().readLine("%s", question);
+            return answer == null ? "" : answer.strip();
+        } catch (IOError e) {
+            // The terminal was closed.
+            return "";
+        } finally {
+            asking = false;
+            active.ifPresent(TerminalScreen::resumeProgressRows);
+        }
+    }
+
+    static boolean isAsking() {
+        return asking;
     }
 
     /** Shows a step's confirmation prompt without blocking the run. With {@code --yes}, confirms automatically. */

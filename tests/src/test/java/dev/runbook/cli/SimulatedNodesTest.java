@@ -11,11 +11,15 @@ import dev.runbook.cli.testing.SimulatedBackup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** End-to-end tests of every command on simulated hosts, without real hosts. */
 @ResourceLock(ControlPlanes.NO_FLEET)
@@ -40,9 +44,9 @@ class SimulatedNodesTest {
     }
 
     private CliResult restore(String command, String runbook, String inventory, String... extraArguments) {
-        var arguments = new java.util.ArrayList<>(java.util.List.of(
+        var arguments = new ArrayList<>(List.of(
                 command, CliRunner.shippedRunbook(runbook).toString(), "-i", inventory, "-e", "snapshot=" + snapshot));
-        arguments.addAll(java.util.List.of(extraArguments));
+        arguments.addAll(List.of(extraArguments));
         return program.run(arguments);
     }
 
@@ -234,6 +238,42 @@ class SimulatedNodesTest {
         var planned = restore("plan", "restore.yml", inventory.toString());
         assertThat(planned.exitCode()).isEqualTo(2);
         assertThat(planned.stderr()).contains("cannot mix simulated hosts (cp1) and real hosts (cp2)");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "stacked, restore snapshot=SNAPSHOT",
+        "external, restore snapshot=SNAPSHOT",
+        "stacked, backup to=SNAPSHOT.new",
+        "external, backup to=SNAPSHOT.new",
+        "stacked, drill snapshot=SNAPSHOT",
+        "stacked, maintain",
+        "external, maintain",
+        "stacked, make-room quota_mib=4096",
+        "external, make-room quota_mib=4096",
+        "stacked, upgrade-etcd version=3.5.30",
+        "stacked, downgrade-etcd version=3.5.15",
+        "stacked, renew-certificates within_days=400",
+        "stacked, remove-member member=cp3",
+        "external, remove-member member=etcd3",
+        "stacked, continuous-backup",
+        "stacked, rotate-encryption-key"
+    })
+    void plansWithoutWarningForHealthyCluster(String inventory, String runbookAndInput) {
+        var words = runbookAndInput.split(" ", 2);
+        var arguments = new ArrayList<>(List.of(
+                "plan",
+                words[0],
+                "--simulate",
+                "--inventory=" + CliRunner.home().resolve("inventory/" + inventory + ".yml")));
+        if (words.length > 1) {
+            arguments.addAll(List.of("-e", words[1].replace("SNAPSHOT", snapshot.toString())));
+        }
+
+        var planned = program.run(arguments);
+
+        assertThat(planned.exitCode()).as(planned.stderr()).isZero();
+        assertThat(planned.stderr()).doesNotContain("warning");
     }
 
     @Test

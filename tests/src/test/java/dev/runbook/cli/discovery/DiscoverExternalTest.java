@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.CliRunner;
+import dev.runbook.cli.testing.ClosableTerminal;
 import dev.runbook.cli.testing.ControlPlane;
 import dev.runbook.cli.testing.FleetGuard;
 import dev.runbook.fleet.DebianSuite;
@@ -14,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
@@ -73,6 +75,57 @@ class DiscoverExternalTest {
     @AfterAll
     void removeCluster() {
         fleet.close();
+    }
+
+    @Test
+    @Order(0)
+    void asksOnceAboutEachUnknownKeyDespiteYesAndWorksWithOneKnownHost(@TempDir Path directory) throws Exception {
+        var knownHosts = directory.resolve("known_hosts");
+        var newcomer = new SingleHostOperator(fleet, operator.state(), knownHosts);
+        var backup = directory.resolve("backup.db");
+        var arguments = newcomer.buildArguments(first, "apply", "backup", "-y", "-e", "to=" + backup);
+        var fingerprint = first.exec("ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub | cut -d ' ' -f 2")
+                .requireSuccess("read the fingerprint")
+                .strip();
+
+        try (var terminal =
+                new ClosableTerminal(new CliRunner(operator.state()), directory, arguments, "; echo status=$?.")) {
+            terminal.awaitText(fingerprint);
+            terminal.type("SHA256:other\n");
+            terminal.awaitText("The fingerprints differ.");
+            assertThat(knownHosts).doesNotExist();
+            terminal.type(fingerprint + "\nno\nno\n");
+            terminal.awaitText("status=0.");
+            for (var host : fleet.nodes()) {
+                assertThat(terminal.readScreen()).containsOnlyOnce("authenticity of host '" + host.address() + "'");
+            }
+        }
+        assertThat(Files.readAllLines(knownHosts)).hasSize(1);
+        assertThat(backup).isNotEmptyFile();
+
+        assertThat(newcomer.run(first, "history").expect(ExitCode.DONE).stderr())
+                .contains("Using only etcd1, because no SSH host key is known for etcd2, etcd3.")
+                .doesNotContain("warning[", "unreachable", "jump host");
+    }
+
+    @Test
+    @Order(0)
+    void neverAsksAboutAddressThatOnlySnapshotNames(@TempDir Path directory) {
+        var arguments = List.of(
+                "inventory",
+                "discover",
+                "--from=" + snapshot,
+                "--user=root",
+                "--known-hosts=" + directory.resolve("known_hosts"),
+                "--private-key=" + fleet.directory().resolve("id_ed25519"));
+
+        var result = new CliRunner(operator.state())
+                .startOnTerminal(directory.resolve("pid"), arguments)
+                .awaitResult(CliRunner.TIMEOUT);
+
+        assertThat(result.stdout())
+                .contains(second.address() + " is not a known host")
+                .doesNotContain("authenticity");
     }
 
     @Test

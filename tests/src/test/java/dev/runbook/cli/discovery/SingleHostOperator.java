@@ -18,11 +18,15 @@ record SingleHostOperator(TestCluster fleet, Path state, Path knownHosts) {
     }
 
     CliResult run(TestClusterNode host, String... command) {
+        return CliRunner.resident(state).run(buildArguments(host, command));
+    }
+
+    List<String> buildArguments(TestClusterNode host, String... command) {
         var arguments = new ArrayList<>(List.of(command));
         arguments.add("root@" + host.address());
         arguments.add("--known-hosts=" + knownHosts);
         arguments.add("--private-key=" + fleet.directory().resolve("id_ed25519"));
-        return CliRunner.resident(state).run(arguments);
+        return arguments;
     }
 
     /** Runs the suggested command that follows the given condition. */

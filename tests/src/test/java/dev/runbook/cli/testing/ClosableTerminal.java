@@ -71,7 +71,7 @@ public final class ClosableTerminal implements AutoCloseable {
         }
     }
 
-    private String readScreen() {
+    public String readScreen() {
         try {
             return Files.readString(screen, StandardCharsets.ISO_8859_1);
         } catch (IOException e) {

@@ -3,7 +3,7 @@ package dev.runbook.api.model;
 import java.util.Optional;
 
 /**
- * An error or warning with its location and a hint for fixing it.
+ * An error, warning or note with its location and a hint for fixing it.
  *
  * @param code a stable name in kebab case, such as {@code unknown-field}, or a rule code, such as {@code RB101}
  * @param where the location in a file, on a host or on the command line
@@ -38,8 +38,13 @@ public record Problem(Severity severity, String code, ProblemLocation where, Str
         return new Problem(Severity.ERROR, code, new ProblemLocation.CommandLineLocation(), summary, next);
     }
 
+    /** Downgrades an error to a warning. A note stays a note. */
     public Problem asWarning() {
-        return new Problem(Severity.WARNING, code, where, summary, next);
+        return isError() ? new Problem(Severity.WARNING, code, where, summary, next) : this;
+    }
+
+    public Problem asNote() {
+        return new Problem(Severity.NOTE, code, where, summary, next);
     }
 
     public Problem withSummary(String other) {

@@ -3,9 +3,11 @@ package dev.runbook.engine.language;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.engine.formats.text.SpellingSuggester;
+import dev.runbook.engine.language.catalog.Catalog;
 import dev.runbook.engine.language.inventory.Inventory;
 import dev.runbook.engine.language.inventory.InventoryHost;
 import dev.runbook.engine.language.inventory.pattern.HostPattern;
+import dev.runbook.engine.language.inventory.pattern.WellKnownGroups;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -45,7 +47,7 @@ record RunbookInventoryValidator(Consumer<Problem> problems) {
         emptySelection.ifPresentOrElse(
                 problems,
                 () -> parsed.patterns().stream()
-                        .filter(pattern -> !isCheckedByLinter(pattern, parsed))
+                        .filter(pattern -> !isCheckedByLinter(pattern, parsed) && !isWellKnownGroup(pattern))
                         .flatMap(pattern -> pattern.select(inventory).problems().stream())
                         .filter(problem -> !problem.isError())
                         .forEach(problems));
@@ -154,6 +156,12 @@ record RunbookInventoryValidator(Consumer<Problem> problems) {
         return parsed.runbook().steps().stream()
                 .anyMatch(step -> step.call().type().hasRole(StepExecutionRole.MUST_RUN)
                         && step.hosts().equals(pattern));
+    }
+
+    /** Returns whether a pattern is a group of a plugin. An inventory leaves such a group empty if no host has that role. */
+    private static boolean isWellKnownGroup(HostPattern pattern) {
+        return Catalog.installed().extensions(WellKnownGroups.class).stream()
+                .anyMatch(groups -> groups.names().contains(pattern.text()));
     }
 
     /** Reports unknown host and group names in a host pattern. Returns true if all names are known. */

@@ -194,7 +194,18 @@ public record SshArguments(
                     }
                 }
                 // These ssh options are not parsed here, because they are applied when the connection is opened.
-                case "include", "hostkeyalias", "identitiesonly", "identityagent", "certificatefile" -> {}
+                case "include",
+                        "hostkeyalias",
+                        "identitiesonly",
+                        "identityagent",
+                        "certificatefile",
+                        "hashknownhosts",
+                        "batchmode" -> {}
+                case "stricthostkeychecking" -> {
+                    if (!Set.of("yes", "true", "ask").contains(value.toLowerCase(Locale.ROOT))) {
+                        ignored.add(argument);
+                    }
+                }
                 case "bindaddress", "bindinterface" -> rejected.add(new RejectedArgument(argument, REMOVE_OPTION_HINT));
                 case "canonicalizehostname" -> {
                     if (value.equalsIgnoreCase("no")) {

@@ -37,6 +37,10 @@ public final class SshConfigFile {
             "globalknownhostsfile",
             "canonicalizehostname");
 
+    /** The ssh_config settings for adding a host key. None can make a key trusted, so an undecidable Match is no error. */
+    public static final Set<String> NEW_HOST_KEY_SETTINGS =
+            Set.of("hashknownhosts", "stricthostkeychecking", "batchmode");
+
     private static final Path SYSTEM_DIRECTORY = Path.of("/etc/ssh");
 
     private static final int MAX_INCLUDE_DEPTH = 16;
@@ -129,6 +133,8 @@ public final class SshConfigFile {
                 for (var pattern : CommandText.splitCommandLine(value)) {
                     readIncludedFiles(pattern, state, depth + 1);
                 }
+            } else if (NEW_HOST_KEY_SETTINGS.contains(name) && state == HostBlockMatchState.ACTIVE) {
+                addSettingValue(settings, name, value.replace("\"", ""));
             } else if (CONNECTION_SETTINGS.contains(name) && state != HostBlockMatchState.INACTIVE) {
                 var setting = file + ":" + (index + 1) + ": " + parts[0];
                 if (state == HostBlockMatchState.UNKNOWN) {

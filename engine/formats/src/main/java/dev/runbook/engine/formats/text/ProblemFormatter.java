@@ -107,6 +107,12 @@ public final class ProblemFormatter {
     }
 
     private String colorBySeverity(Severity severity, String text) {
-        return style.applyAnsiCode(severity == Severity.ERROR ? "1;31" : "1;33", text);
+        return style.applyAnsiCode(
+                switch (severity) {
+                    case ERROR -> "1;31";
+                    case WARNING -> "1;33";
+                    case NOTE -> "1";
+                },
+                text);
     }
 }

@@ -13,6 +13,7 @@ import dev.runbook.engine.language.inventory.SecretResolver;
 import dev.runbook.engine.transport.LoginRejectedException;
 import dev.runbook.engine.transport.Node;
 import dev.runbook.engine.transport.NodeSet;
+import dev.runbook.engine.transport.UnknownHostKeyException;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -28,6 +29,9 @@ public final class FactCollector {
 
     /** The error code for a host that is up but rejects the SSH login. */
     public static final String LOGIN_REFUSED = "login-refused";
+
+    /** The error code for a host whose key, or the key of whose jump host, is not in known_hosts. */
+    public static final String UNKNOWN_HOST_KEY = "unknown-host-key";
 
     private FactCollector() {}
 
@@ -117,6 +121,9 @@ public final class FactCollector {
         LoginFacts login;
         try {
             login = collectLoginFacts(node, clock);
+        } catch (UnknownHostKeyException e) {
+            return new HostResult.UnreachableHost(
+                    Problem.onHost(host, UNKNOWN_HOST_KEY, e.formatMessageWithoutHost(host), e.advice()));
         } catch (NodeUnreachableException e) {
             var code = e instanceof LoginRejectedException refused && refused.isRejectedByTargetHost()
                     ? LOGIN_REFUSED

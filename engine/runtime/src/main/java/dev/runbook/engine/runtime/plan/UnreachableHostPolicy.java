@@ -172,7 +172,10 @@ public final class UnreachableHostPolicy {
                         Severity.WARNING,
                         "host-excluded",
                         problem.where(),
-                        "skipping this host because it is unreachable: " + problem.summary(),
+                        (problem.code().equals(FactCollector.UNKNOWN_HOST_KEY)
+                                        ? "skipping this host: "
+                                        : "skipping this host because it is unreachable: ")
+                                + problem.summary(),
                         problem.next() + "; pass `--strict` to treat this as an error"))
                 .toList();
     }

@@ -90,14 +90,21 @@ final class JumpHostResolver {
                         host.arguments()),
                 tokens.expandIdentityFiles(options.getOrDefault("identityfile", List.of())),
                 tokens.expandPaths(options.getOrDefault("certificatefile", List.of())),
-                findFirstValue(options, "identitiesonly").filter("yes"::equals).isPresent(),
+                isEnabled(options, "identitiesonly"),
                 tokens.resolveAgentSocket(
                         options.getOrDefault("identityagent", List.of("SSH_AUTH_SOCK"))
                                 .getFirst(),
                         settings.agentSocket()),
                 location.knownHosts() ? knownHosts : settings.knownHosts(),
                 alias,
+                isEnabled(options, "hashknownhosts"),
+                !isEnabled(options, "stricthostkeychecking") && !isEnabled(options, "batchmode"),
                 jumps.isEmpty() ? findFirstValue(options, "proxycommand").map(tokens::expand) : Optional.empty());
+    }
+
+    private static boolean isEnabled(Map<String, List<String>> options, String name) {
+        var value = findFirstValue(options, name).orElse("no");
+        return value.equalsIgnoreCase("yes") || value.equalsIgnoreCase("true");
     }
 
     private static Optional<String> findFirstValue(Map<String, List<String>> options, String name) {

@@ -3,6 +3,7 @@ package dev.runbook.engine.transport.ssh;
 import dev.runbook.api.model.Sha256;
 import dev.runbook.engine.formats.io.OwnerOnly;
 import dev.runbook.engine.formats.ssh.SshPatternList;
+import dev.runbook.engine.transport.UnknownHostKeyException.HostKey;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -12,6 +13,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
+import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -30,6 +32,9 @@ final class KnownHosts {
      * process holds on the file, so no thread may read while another thread appends.
      */
     private static final ReentrantLock FILE_ACCESS = new ReentrantLock();
+
+    /** OpenSSH ignores a hashed name unless its salt is as long as a SHA-1 hash. */
+    private static final int SALT_BYTES = 20;
 
     private final List<Path> files;
 
@@ -68,9 +73,33 @@ final class KnownHosts {
         }
     }
 
+    /** Returns whether a host has a key of its own, as opposed to a certificate authority or a revoked key. */
+    boolean hasKey(String name) throws IOException {
+        return findEntries(name).stream().anyMatch(entry -> entry.marker() == KnownHostEntry.EntryMarker.NONE);
+    }
+
     /** Appends a host key to the first known_hosts file in a single write, so readers never see a partial line. */
-    void add(String name, String type, String key) throws IOException {
-        appendLine(() -> name + " " + type + " " + key + "\n");
+    void add(HostKey key, boolean hashesName) throws IOException {
+        var name = hashesName ? formatHashedName(key.name()) : key.name().toLowerCase(Locale.ROOT);
+        appendLine(() -> name + " " + key.type() + " " + key.encoded() + "\n");
+    }
+
+    private static String formatHashedName(String name) {
+        var salt = new byte[SALT_BYTES];
+        new SecureRandom().nextBytes(salt);
+        var base64 = Base64.getEncoder();
+        return "|1|" + base64.encodeToString(salt) + "|" + base64.encodeToString(hashName(name, salt));
+    }
+
+    /** Hashes a name as {@code ssh-keygen -H} does. The hash only hides host names and authenticates nothing. */
+    private static byte[] hashName(String name, byte[] salt) {
+        try {
+            var mac = Mac.getInstance("HmacSHA1");
+            mac.init(new SecretKeySpec(salt, "HmacSHA1"));
+            return mac.doFinal(name.toLowerCase(Locale.ROOT).getBytes(StandardCharsets.UTF_8));
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("every Java platform must support HmacSHA1", e);
+        }
     }
 
     /** Appends a line to the first known_hosts file. The line is computed and written while the file is locked. */
@@ -146,12 +175,9 @@ final class KnownHosts {
                 return false;
             }
             try {
-                // ssh-keygen -H uses HMAC-SHA1 (RFC 2104). The hash only hides host names and authenticates nothing.
-                var mac = Mac.getInstance("HmacSHA1");
-                mac.init(new SecretKeySpec(Base64.getDecoder().decode(parts[2]), "HmacSHA1"));
-                var hash = mac.doFinal(name.toLowerCase(Locale.ROOT).getBytes(StandardCharsets.UTF_8));
+                var hash = hashName(name, Base64.getDecoder().decode(parts[2]));
                 return MessageDigest.isEqual(hash, Base64.getDecoder().decode(parts[3]));
-            } catch (GeneralSecurityException | IllegalArgumentException e) {
+            } catch (IllegalArgumentException e) {
                 return false;
             }
         }

@@ -3,6 +3,8 @@ package dev.runbook.engine.transport.ssh;
 import com.hierynomus.sshj.userauth.certificate.Certificate;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.engine.formats.ssh.HostConnectionConfig;
+import dev.runbook.engine.transport.UnknownHostKeyException;
+import dev.runbook.engine.transport.UnknownHostKeyException.HostKey;
 import dev.runbook.engine.transport.ssh.KnownHosts.KnownHostEntry;
 import dev.runbook.engine.transport.ssh.KnownHosts.KnownHostEntry.EntryMarker;
 import java.io.IOException;
@@ -31,17 +33,13 @@ final class KnownHostsVerifier implements HostKeyVerifier {
     private final KnownHosts known;
     private final boolean acceptNew;
     private final List<HostConnectionConfig.SshConnection> jumps;
-    private final Optional<String> alias;
+    private final SshTarget target;
     private volatile @Nullable NodeUnreachableException rejection;
 
     /** Creates a host key verifier. If HostKeyAlias is set, it is looked up in known_hosts instead of the host name. */
-    KnownHostsVerifier(
-            KnownHosts known,
-            boolean acceptNew,
-            List<HostConnectionConfig.SshConnection> jumps,
-            Optional<String> alias) {
-        this.alias = alias;
-        this.known = known;
+    KnownHostsVerifier(SshTarget target, boolean acceptNew, List<HostConnectionConfig.SshConnection> jumps) {
+        this.target = target;
+        this.known = new KnownHosts(target.knownHosts());
         this.acceptNew = acceptNew;
         this.jumps = List.copyOf(jumps);
     }
@@ -58,11 +56,15 @@ final class KnownHostsVerifier implements HostKeyVerifier {
         } catch (NodeUnreachableException e) {
             rejection = e;
         } catch (IOException e) {
-            rejection = new NodeUnreachableException(
-                    "cannot read or write the known_hosts file: " + e.getMessage(),
-                    "fix the known_hosts file, then try again");
+            rejection = createFileError(e);
         }
         return false;
+    }
+
+    static NodeUnreachableException createFileError(IOException cause) {
+        return new NodeUnreachableException(
+                "cannot read or write the known_hosts file: " + cause.getMessage(),
+                "fix the known_hosts file, then try again");
     }
 
     /**
@@ -105,19 +107,20 @@ final class KnownHostsVerifier implements HostKeyVerifier {
                                 + "` and verify the new fingerprint on the host's console");
             }
         }
+        var unknown = new HostKey(name, type, encoded, fingerprint);
         if (!acceptNew) {
-            throw new NodeUnreachableException(
-                    name + " is not a known host; it presented the key " + type + " " + fingerprint,
+            throw new UnknownHostKeyException(
+                    unknown,
                     "verify the fingerprint with `" + SshCommandHints.buildFingerprintCommand(type)
                             + "` on the host's console, then add the key with `"
                             + SshCommandHints.buildKeyscanCommand(host, port, jumps, known.primaryFile())
                             + "`, or pass --accept-new-host-keys");
         }
-        known.add(name, type, encoded);
+        known.add(unknown, target.hashesKnownHosts());
     }
 
     private String getLookupName(String host, int port) {
-        return alias.orElse(port == 22 ? host : "[" + host + "]:" + port);
+        return target.hostKeyAlias().orElse(port == 22 ? host : "[" + host + "]:" + port);
     }
 
     /** Returns the known key algorithms, so that a host with several keys presents a key of a known type. */

@@ -118,7 +118,9 @@ record OpenSshSettings(Path home, Optional<Path> file, String program) {
         Map<String, List<String>> settings = new LinkedHashMap<>();
         output.lines().forEach(line -> {
             var parts = line.split(" ", 2);
-            if (parts.length == 2 && SshConfigFile.CONNECTION_SETTINGS.contains(parts[0])) {
+            if (parts.length == 2
+                    && (SshConfigFile.CONNECTION_SETTINGS.contains(parts[0])
+                            || SshConfigFile.NEW_HOST_KEY_SETTINGS.contains(parts[0]))) {
                 SshConfigFile.addSettingValue(settings, parts[0], parts[1]);
             }
         });

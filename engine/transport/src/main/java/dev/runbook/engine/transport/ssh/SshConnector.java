@@ -3,11 +3,15 @@ package dev.runbook.engine.transport.ssh;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.engine.formats.ssh.HostConnectionConfig.SshConnection;
 import dev.runbook.engine.transport.LoginRejectedException;
+import dev.runbook.engine.transport.UnknownHostKeyException;
+import dev.runbook.engine.transport.UnknownHostKeyException.HostKey;
 import dev.runbook.engine.transport.shell.wire.HostTransport;
 import java.io.IOException;
 import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import net.schmizz.keepalive.KeepAliveRunner;
 import net.schmizz.sshj.SSHClient;
@@ -28,7 +32,11 @@ public final class SshConnector {
     private static final Pattern NO_COMMON_ALGORITHM =
             Pattern.compile("Unable to reach a settlement of \\w+: \\[(?<preferred>[^,]+),.*] and \\[(?<server>.*)]");
 
+    /** Allows one question about a host key at a time, because a process has one terminal. */
+    private static final Object PROMPT_LOCK = new Object();
+
     private final SshSettings settings;
+    private final Set<String> contactedHosts = ConcurrentHashMap.newKeySet();
     private final JumpHostResolver routes;
     private final PrivateKeyLoader keys = new PrivateKeyLoader();
 
@@ -50,25 +58,53 @@ public final class SshConnector {
      * closes the jump host connections. The {@code host} parameter appears in error messages.
      */
     public SSHClient login(String host, SshConnection ssh) throws NodeUnreachableException {
+        var route = routes.resolveRoute(ssh);
+        // A reconnection never asks, because a run that is changing hosts must not wait for its terminal.
+        return loginAlongRoute(host, route, contactedHosts.add(host) ? 0 : route.size());
+    }
+
+    /** Logs in at every hop. Asks about an unknown key only from the hop with the index {@code firstHopToAsk} onward. */
+    private SSHClient loginAlongRoute(String host, List<SshTarget> route, int firstHopToAsk)
+            throws NodeUnreachableException {
         Optional<SSHClient> last = Optional.empty();
-        try {
-            var route = routes.resolveRoute(ssh);
-            for (int i = 0; i < route.size(); i++) {
-                var hop = route.get(i);
-                var precedingJumps =
-                        route.subList(0, i).stream().map(SshTarget::host).toList();
-                var isJump = i < route.size() - 1;
-                var name = isJump ? "jump host " + hop.host().address() + " for " + host : host;
-                try {
-                    last = Optional.of(connectToHost(name, hop, precedingJumps, last));
-                } catch (LoginRejectedException e) {
-                    throw isJump ? e.asJumpHostRejection() : e;
+        for (int i = 0; i < route.size(); i++) {
+            var hop = route.get(i);
+            var precedingJumps =
+                    route.subList(0, i).stream().map(SshTarget::host).toList();
+            var isJump = i < route.size() - 1;
+            var name = isJump ? "jump host " + hop.host().address() + " for " + host : host;
+            try {
+                last = Optional.of(connectToHost(name, hop, precedingJumps, last));
+            } catch (NodeUnreachableException e) {
+                // No connection stays open during a question, so neither our timeouts nor LoginGraceTime can expire.
+                last.ifPresent(SshTransport::disconnect);
+                if (e instanceof UnknownHostKeyException unknown
+                        && i >= firstHopToAsk
+                        && askToAddKey(name, hop, unknown.key())) {
+                    return loginAlongRoute(host, route, i + 1);
                 }
+                throw isJump && e instanceof LoginRejectedException rejected ? rejected.asJumpHostRejection() : e;
             }
-            return last.orElseThrow();
-        } catch (NodeUnreachableException e) {
-            last.ifPresent(SshTransport::disconnect);
-            throw e;
+        }
+        return last.orElseThrow();
+    }
+
+    /** Returns whether known_hosts now has a key for the host, against which a new connection can be verified. */
+    private boolean askToAddKey(String name, SshTarget target, HostKey key) throws NodeUnreachableException {
+        if (settings.prompt().isEmpty() || !target.allowsPrompt()) {
+            return false;
+        }
+        var known = new KnownHosts(target.knownHosts());
+        synchronized (PROMPT_LOCK) {
+            try {
+                // A parallel connection may have asked already, for example about a shared jump host.
+                if (!known.hasKey(key.name()) && settings.prompt().get().confirm(name, key)) {
+                    known.add(key, target.hashesKnownHosts());
+                }
+                return known.hasKey(key.name());
+            } catch (IOException e) {
+                throw KnownHostsVerifier.createFileError(e);
+            }
         }
     }
 
@@ -115,8 +151,7 @@ public final class SshConnector {
         }
         client.getTransport().setTimeoutMs(timeout);
         client.getConnection().setTimeoutMs(timeout);
-        var hostKeys = new KnownHostsVerifier(
-                new KnownHosts(target.knownHosts()), settings.acceptNew(), jumps, target.hostKeyAlias());
+        var hostKeys = new KnownHostsVerifier(target, settings.acceptNew(), jumps);
         client.addHostKeyVerifier(hostKeys);
         var deadline = new ConnectDeadline();
         try (deadline) {

@@ -16,6 +16,7 @@ import java.util.Optional;
  * @param defaultKeys the keys to offer if the inventory specifies none. Missing files are skipped.
  * @param agentSocket the socket of an ssh-agent
  * @param openSsh the location of the user's OpenSSH configuration, or empty to ignore that configuration
+ * @param prompt asks about an unknown key that the built-in client would otherwise reject
  */
 public record SshSettings(
         List<Path> knownHosts,
@@ -24,7 +25,8 @@ public record SshSettings(
         Duration keepAlive,
         List<Path> defaultKeys,
         Optional<Path> agentSocket,
-        Optional<OpenSshConfigLocation> openSsh) {
+        Optional<OpenSshConfigLocation> openSsh,
+        Optional<HostKeyPrompt> prompt) {
     /**
      * The location of the user's OpenSSH configuration.
      *
@@ -37,6 +39,18 @@ public record SshSettings(
     public SshSettings {
         knownHosts = List.copyOf(knownHosts);
         defaultKeys = List.copyOf(defaultKeys);
+    }
+
+    /** Creates settings that never ask about a host key. */
+    public SshSettings(
+            List<Path> knownHosts,
+            boolean acceptNew,
+            Duration connectTimeout,
+            Duration keepAlive,
+            List<Path> defaultKeys,
+            Optional<Path> agentSocket,
+            Optional<OpenSshConfigLocation> openSsh) {
+        this(knownHosts, acceptNew, connectTimeout, keepAlive, defaultKeys, agentSocket, openSsh, Optional.empty());
     }
 
     public static SshSettings defaults(Path home) {
@@ -61,16 +75,35 @@ public record SshSettings(
     }
 
     public SshSettings withAcceptNewHostKeys() {
-        return new SshSettings(knownHosts, true, connectTimeout, keepAlive, defaultKeys, agentSocket, openSsh);
+        return new SshSettings(knownHosts, true, connectTimeout, keepAlive, defaultKeys, agentSocket, openSsh, prompt);
+    }
+
+    public SshSettings withPrompt(HostKeyPrompt other) {
+        return new SshSettings(
+                knownHosts,
+                acceptNew,
+                connectTimeout,
+                keepAlive,
+                defaultKeys,
+                agentSocket,
+                openSsh,
+                Optional.of(other));
     }
 
     public SshSettings withAgent(Path socket) {
         return new SshSettings(
-                knownHosts, acceptNew, connectTimeout, keepAlive, defaultKeys, Optional.of(socket), openSsh);
+                knownHosts, acceptNew, connectTimeout, keepAlive, defaultKeys, Optional.of(socket), openSsh, prompt);
     }
 
     public SshSettings withOpenSshConfig(OpenSshConfigLocation config) {
         return new SshSettings(
-                knownHosts, acceptNew, connectTimeout, keepAlive, defaultKeys, agentSocket, Optional.of(config));
+                knownHosts,
+                acceptNew,
+                connectTimeout,
+                keepAlive,
+                defaultKeys,
+                agentSocket,
+                Optional.of(config),
+                prompt);
     }
 }

@@ -14,6 +14,8 @@ import java.util.Optional;
  * @param certificates the certificates for any of the keys
  * @param identitiesOnly whether only explicitly configured keys may be offered from the agent (IdentitiesOnly)
  * @param hostKeyAlias the name to look up in known_hosts instead of the address and port
+ * @param hashesKnownHosts whether a new known_hosts entry hides the name (HashKnownHosts)
+ * @param allowsPrompt false if StrictHostKeyChecking or BatchMode forbids a question about an unknown key
  * @param proxyCommand a command whose standard streams carry the connection
  */
 record SshTarget(
@@ -24,6 +26,8 @@ record SshTarget(
         Optional<Path> agent,
         List<Path> knownHosts,
         Optional<String> hostKeyAlias,
+        boolean hashesKnownHosts,
+        boolean allowsPrompt,
         Optional<String> proxyCommand) {
     static SshTarget fromInventory(HostConnectionConfig.SshConnection host, SshSettings settings) {
         return new SshTarget(
@@ -34,6 +38,8 @@ record SshTarget(
                 settings.agentSocket(),
                 settings.knownHosts(),
                 Optional.empty(),
+                /* hashesKnownHosts= */ false,
+                /* allowsPrompt= */ true,
                 Optional.empty());
     }
 
@@ -46,6 +52,8 @@ record SshTarget(
                 agent,
                 knownHosts,
                 hostKeyAlias,
+                hashesKnownHosts,
+                allowsPrompt,
                 Optional.empty());
     }
 }

@@ -58,7 +58,8 @@ public record GithubAnnotationFormatter(Path workspace, Path workingDirectory) {
     }
 
     private static String formatWorkflowCommand(Severity severity, List<String> properties, String message) {
-        return "::" + severity.label() + " " + String.join(",", properties) + "::" + escapeData(message);
+        return "::" + (severity == Severity.NOTE ? "notice" : severity.label()) + " " + String.join(",", properties)
+                + "::" + escapeData(message);
     }
 
     private static String escapeData(String text) {

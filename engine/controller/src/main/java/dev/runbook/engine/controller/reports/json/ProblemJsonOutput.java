@@ -7,9 +7,10 @@ import java.util.OptionalInt;
 
 /** JSON output lines about errors and warnings. */
 public sealed interface ProblemJsonOutput extends JsonOutputRecord {
-    @Doc("An error or a warning.")
+    @Doc("An error, a warning or a note.")
     record Problem(
-            @Doc("The severity of the problem. An error blocks the run.")
+            @Doc(
+                    "The severity of the problem. An error blocks the run, a warning asks for a decision, and a note needs none.")
             Severity severity,
 
             @Doc("The problem code, which is either a stable name in kebab case or the number of a lint rule.")

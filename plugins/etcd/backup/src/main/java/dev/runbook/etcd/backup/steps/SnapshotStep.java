@@ -216,7 +216,7 @@ public final class SnapshotStep extends ControlPlaneStep<SnapshotStep.Parameters
         return Optional.of(skipSnapshot(
                 problem.summary() + ". The current data is retained on " + String.join(", ", copies)
                         + ", and `runbook revert` can restore it from there",
-                List.of(problem.asWarning())));
+                List.of(problem.asNote())));
     }
 
     /** Returns a timeout based on the size of the member's database, because no fixed timeout suits all sizes. */

@@ -80,6 +80,11 @@ public final class PostRestoreCheckStep extends ControlPlaneStep<PostRestoreChec
     public StepPlan plan(Parameters parameters, ControlPlaneContext context) {
         var actions = new ActionListBuilder(context.predictedHostState());
         restartComponents(context, actions, parameters.restart());
+        if (!context.cluster().hasApiServers()) {
+            return actions.isEmpty()
+                    ? StepPlan.PlannedActions.noOp("skipped: the inventory has no API server")
+                    : StepPlan.PlannedActions.of(actions.toList());
+        }
         // Check the Kubernetes leases on only one host, because every etcd member has the same data.
         var reporter = context.listEtcdMemberHosts().stream().findFirst().orElse("");
         if (reporter.equals(context.host())) {

@@ -552,16 +552,8 @@ public final class PreflightStep extends ControlPlaneStep<PreflightStep.Paramete
                             + " otherwise grant the role (`etcdctl --user root user grant-role CN root`) and save a new"
                             + " snapshot"));
         }
-        if (!leftovers.learners().isEmpty()) {
-            problems.add(Problem.onCommandLine(
-                            "snapshot-has-learners",
-                            "the snapshot lists learners: " + String.join(", ", leftovers.learners()),
-                            "no action is needed, because the restore makes every member in the inventory a voting"
-                                    + " member. The listed members may not really be learners: kubeadm adds members as"
-                                    + " learners and then promotes them, and etcd 3.5.1 to 3.5.19 still list them as"
-                                    + " learners afterwards (etcd issue 19557)")
-                    .asWarning());
-        }
+        // Learners need no warning, because a restore makes every member a voter. etcd 3.5.1 to 3.5.19 also list
+        // promoted members as learners (etcd issue 19557), as in a healthy kubeadm cluster.
         if (!leftovers.zombies().isEmpty()) {
             problems.add(Problem.onCommandLine(
                             "snapshot-has-removed-members",

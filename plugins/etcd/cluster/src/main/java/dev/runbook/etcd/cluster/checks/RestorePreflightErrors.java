@@ -65,7 +65,7 @@ public final class RestorePreflightErrors {
                                                 + " version",
                                         "no action is needed for etcd; as with any restore, writes made after"
                                                 + " the snapshot are lost")
-                                .asWarning()
+                                .asNote()
                         : Problem.onHost(
                                 host,
                                 "snapshot-version-mismatch",

@@ -67,6 +67,9 @@ public final class VerifyKubeletsStep extends ControlPlaneStep<VerifyKubeletsSte
                 .flatMap(file -> NODE_NAME.matcher(file.subject()).results().map(found -> found.group(1)))
                 .distinct()
                 .toList();
+        if (repaired.isEmpty() && !context.cluster().hasApiServers()) {
+            return PlannedActions.noOp("skipped: the inventory has no API server");
+        }
         var access = context.facts().member().orElseThrow().access();
         long since = context.cluster().highestRevision().orElse(0);
         var prefix = LeaderLeases.findCustomPrefix(context.cluster());

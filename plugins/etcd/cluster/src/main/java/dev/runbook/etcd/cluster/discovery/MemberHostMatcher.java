@@ -56,6 +56,18 @@ public final class MemberHostMatcher {
         }
     }
 
+    /** Returns whether a host could not be reached, for another reason than an unknown key or a rejected login. */
+    public boolean hasHostWithoutSshResponse() {
+        for (var host : listHosts()) {
+            var code =
+                    host.address().map(unreachableHosts::get).map(Problem::code).orElse("unreachable");
+            if (host.unreachableReason().isPresent() && code.equals("unreachable")) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Returns the addresses that discovery should query next. etcd members are tried before API servers. */
     public List<String> findAddressesToQuery() {
         var members =

@@ -177,6 +177,13 @@ public record ClusterFacts(
         return groups.getOrDefault(group, List.of());
     }
 
+    /** Returns whether the inventory lists a host for an API server, or an API server was found on another host. */
+    public boolean hasApiServers() {
+        return !hostsInGroup("kube_control_plane").isEmpty()
+                || hosts.values().stream()
+                        .anyMatch(host -> ApiServerFacts.of(host).isPresent());
+    }
+
     public boolean hasAlarms() {
         return memberStatuses().anyMatch(status -> !status.alarms().isEmpty());
     }

@@ -39,6 +39,11 @@ public record NewControlPlaneFacts(
         return new NewControlPlaneFacts(Map.of(), problems, new TreeMap<>(), List.of());
     }
 
+    /** Creates a note about a task that remains even if the cluster is healthy. */
+    public static Problem createFollowUpNote(String summary, String advice) {
+        return Problem.onCommandLine(FOLLOW_UP_CODE, summary, advice).asNote();
+    }
+
     public static Problem createFollowUpWarning(String summary, String advice) {
         return Problem.onCommandLine(FOLLOW_UP_CODE, summary, advice).asWarning();
     }

@@ -239,7 +239,7 @@ public final class KubeadmConfigUpdate {
             if (!configuration.recordSetting(setting)) {
                 unsupported.add(setting.describe());
             } else if (setting instanceof KubeadmSetting.EtcdImage(var image) && configuration.pinsEtcdImage()) {
-                warnings.add(NewControlPlaneFacts.createFollowUpWarning(
+                warnings.add(NewControlPlaneFacts.createFollowUpNote(
                         CONFIG_MAP + " pins etcd to " + image + ", and `kubeadm upgrade` will keep this image",
                         "to let kubeadm choose the etcd version again, remove etcd.local.imageTag with " + EDIT));
             }

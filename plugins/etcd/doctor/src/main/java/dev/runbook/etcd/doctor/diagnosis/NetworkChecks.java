@@ -2,6 +2,7 @@ package dev.runbook.etcd.doctor.diagnosis;
 
 import dev.runbook.api.action.ProbeResult;
 import dev.runbook.api.model.Problem;
+import dev.runbook.engine.runtime.facts.FactCollector;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
 import dev.runbook.etcd.cluster.facts.MemberStatusResult;
@@ -70,7 +71,10 @@ record NetworkChecks(ClusterView cluster, ShellCommandBuilder commands) {
                         + " to its peers at " + String.join(", ", member.peerUrls()) + "."));
         var hosts = List.of(host);
         if (!cluster.hostsThatMayBeDown().contains(host)) {
-            boolean isUp = !failure.code().equals("unreachable") || cluster.hasRespondingPeerPort(host);
+            // An unknown key may belong to a jump host, or to another machine at this address.
+            boolean isUp =
+                    !List.of("unreachable", FactCollector.UNKNOWN_HOST_KEY).contains(failure.code())
+                            || cluster.hasRespondingPeerPort(host);
             var summary = "the host " + (isUp ? "is up, but " : "") + "cannot be examined over SSH";
             return Cause.onHosts(CauseKind.SSH_FAILED, hosts, summary, evidence, NextStep.fromHint(failure.next()));
         }

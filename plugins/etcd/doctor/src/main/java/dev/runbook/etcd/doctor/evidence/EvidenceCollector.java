@@ -43,8 +43,8 @@ public record EvidenceCollector(
         Map<String, List<String>> groups,
         LocalRunRecords localRuns,
         Clock clock) {
-    private static final Set<String> CONNECTION_CODES =
-            Set.of("unreachable", FactCollector.LOGIN_REFUSED, FactCollector.HOST_HANGS);
+    private static final Set<String> CONNECTION_CODES = Set.of(
+            "unreachable", FactCollector.UNKNOWN_HOST_KEY, FactCollector.LOGIN_REFUSED, FactCollector.HOST_HANGS);
 
     private static final Duration WATCH_INTERVAL = Duration.ofSeconds(2);
 

@@ -252,7 +252,7 @@ public final class RenewCertificatesStep extends ControlPlaneStep<RenewCertifica
             }
         }
         if (renewed.stream().anyMatch(file -> file.path().endsWith("/admin.conf"))) {
-            warnings.add(NewControlPlaneFacts.createFollowUpWarning(
+            warnings.add(NewControlPlaneFacts.createFollowUpNote(
                     "copies of admin.conf on other machines still contain the old certificate",
                     "replace each copy with the renewed " + KubeadmFiles.ADMIN + " from a control plane host"));
         }

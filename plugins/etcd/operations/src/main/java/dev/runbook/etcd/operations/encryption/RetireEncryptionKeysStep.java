@@ -69,13 +69,13 @@ public final class RetireEncryptionKeysStep extends ControlPlaneStep<RetireEncry
                         .map(name -> "backup " + name + " still needs " + oldKeys)
                         .toList())
                 .warnings(List.of(
-                        NewControlPlaneFacts.createFollowUpWarning(
+                        NewControlPlaneFacts.createFollowUpNote(
                                 "snapshots and backups from before the end of this run still need " + oldKeys
                                         + describeBackups(stores, backups),
                                 "keep " + copy
                                         + " for as long as you keep them. Every API server host has that file, which"
                                         + " holds both the old and the new keys"),
-                        NewControlPlaneFacts.createFollowUpWarning(
+                        NewControlPlaneFacts.createFollowUpNote(
                                 "the new key " + server.newKeyName() + " exists only on the API server hosts",
                                 "back up the host files with the backup-offsite runbook. If a tool such as Ansible"
                                         + " manages "

@@ -81,7 +81,7 @@ public final class MarkControlPlaneStep extends ControlPlaneStep<MarkControlPlan
         host.get().staticPods().forEach(pod -> actions.addAll(buildStaticPodStartActions(pod, context, deadline)));
         var warnings = host.get().certificates().minor() >= 34 || !host.get().registers()
                 ? List.<Problem>of()
-                : List.of(NewControlPlaneFacts.createFollowUpWarning(
+                : List.of(NewControlPlaneFacts.createFollowUpNote(
                         "before Kubernetes 1.34, `kubeadm upgrade` reads the container runtime socket from a"
                                 + " Node annotation",
                         "for each new Node, run `kubectl annotate node NAME"

@@ -158,7 +158,7 @@ final class NewControlPlaneFactCollector {
                                 + " and in the ConfigMaps cluster-info, kubeadm-config and kube-proxy), or accept"
                                 + " the risk with `-e allow=endpoint-removed`"));
             }
-            problems.add(NewControlPlaneFacts.createFollowUpWarning(
+            problems.add(NewControlPlaneFacts.createFollowUpNote(
                     source.host()
                             + " remains a Kubernetes node and still holds its data and the private keys of the cluster",
                     "remove the host from the inventory and from the backends of " + endpoint
@@ -324,7 +324,7 @@ final class NewControlPlaneFactCollector {
                 .filter(path -> !template.providesFile(path) && !pods.contains(path))
                 .toList();
         if (!others.isEmpty()) {
-            problems.add(NewControlPlaneFacts.createFollowUpWarning(
+            problems.add(NewControlPlaneFacts.createFollowUpNote(
                     "these files on " + template.host() + " are not copied to the new hosts: " + formatNames(others),
                     "adapt and copy any files that the new hosts need"));
         }
@@ -338,7 +338,7 @@ final class NewControlPlaneFactCollector {
                 || facts.hosts().values().stream()
                         .flatMap(other -> ApiServerFacts.of(other).stream())
                         .anyMatch(api -> api.hasAddress(host));
-        problems.add(NewControlPlaneFacts.createFollowUpWarning(
+        problems.add(NewControlPlaneFacts.createFollowUpNote(
                 "clients connect to the Kubernetes API at " + endpoint,
                 isSingleHost
                         ? "keep the host that serves as the API endpoint running, or point the clients to a DNS name"
@@ -348,7 +348,7 @@ final class NewControlPlaneFactCollector {
 
     private void warnAboutWorkersUsingOldEndpoint(List<String> names, String endpoint) {
         if (!names.isEmpty()) {
-            problems.add(NewControlPlaneFacts.createFollowUpWarning(
+            problems.add(NewControlPlaneFacts.createFollowUpNote(
                     "these worker nodes must be updated to use the new API endpoint: " + formatNames(names),
                     "on each worker that still exists, run `sed -i 's#server: .*#server: https://" + endpoint
                             + "#' /etc/kubernetes/kubelet.conf && systemctl restart kubelet`, then restart its"
@@ -361,7 +361,7 @@ final class NewControlPlaneFactCollector {
             ControlPlaneObjectRewriter.ManualUpdateReason reason, String keys) {
         return switch (reason) {
             case OLD_ADDRESS ->
-                NewControlPlaneFacts.createFollowUpWarning(
+                NewControlPlaneFacts.createFollowUpNote(
                         "these etcd keys still contain the address of an old host: " + keys,
                         "replace the old address in objects that store configuration, such as ConfigMaps. Ignore"
                                 + " Events, which expire, and the pods of removed nodes, which Kubernetes deletes");
@@ -370,7 +370,7 @@ final class NewControlPlaneFactCollector {
                         "these etcd keys were not updated because their values are encrypted or corrupt: " + keys,
                         "set the new API endpoint in the listed objects with `kubectl edit`");
             case LOAD_BALANCER ->
-                NewControlPlaneFacts.createFollowUpWarning(
+                NewControlPlaneFacts.createFollowUpNote(
                         "these load balancers may need to be updated: " + keys,
                         "check the load balancer addresses and the DNS names that point to them");
             case VOLUME ->

@@ -257,7 +257,7 @@ class PlanRejectionTest {
         assertThat(codesForSnapshotLeftovers(Optional.empty(), true, List.of(), List.of()))
                 .containsOnly("snapshot-has-auth");
         assertThat(codesForSnapshotLeftovers(Optional.empty(), false, List.of("http://a:2380"), List.of()))
-                .containsOnly("snapshot-has-learners");
+                .isEmpty();
         assertThat(codesForSnapshotLeftovers(Optional.empty(), false, List.of(), List.of("http://a:2380")))
                 .containsOnly("snapshot-has-removed-members");
         var plans = new SamplePlans(directory, STACKED);
