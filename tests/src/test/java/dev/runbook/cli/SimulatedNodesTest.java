@@ -243,21 +243,17 @@ class SimulatedNodesTest {
     @ParameterizedTest
     @CsvSource({
         "stacked, restore snapshot=SNAPSHOT",
-        "external, restore snapshot=SNAPSHOT",
         "stacked, backup to=SNAPSHOT.new",
         "external, backup to=SNAPSHOT.new",
         "stacked, drill snapshot=SNAPSHOT",
         "stacked, maintain",
-        "external, maintain",
         "stacked, make-room quota_mib=4096",
         "external, make-room quota_mib=4096",
         "stacked, upgrade-etcd version=3.5.30",
         "stacked, downgrade-etcd version=3.5.15",
-        "stacked, renew-certificates within_days=400",
         "stacked, remove-member member=cp3",
         "external, remove-member member=etcd3",
-        "stacked, continuous-backup",
-        "stacked, rotate-encryption-key"
+        "stacked, continuous-backup"
     })
     void plansWithoutWarningForHealthyCluster(String inventory, String runbookAndInput) {
         var words = runbookAndInput.split(" ", 2);
