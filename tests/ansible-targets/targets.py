@@ -140,6 +140,9 @@ def run(root, target):
 def judge(index, log):
     """Returns the verdict and its cause for each assertion. In a loop, every item must pass."""
     events = re.findall(r"^TRACE (\w+) (task \")?[^<\n]*<(\S+)>(.*)", log, re.M)
+    if "Not started." in log:
+        # The conditions of the first stage are evaluated even if the run cannot start.
+        events = []
     refusals = {name: text for _, is_report, name, text in events if is_report}
     verdicts = {}
     obstacle = None
