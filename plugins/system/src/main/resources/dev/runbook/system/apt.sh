@@ -44,7 +44,7 @@ system_apt_is_installed() { # package[=version]
     # A virtual package is present if any package provides it.
     [ "$system_opt_state/$2" = 'present/*' ] &&
         dpkg-query -W -f '${db:Status-Status} ${Provides} \n' | grep '^installed ' | tr , ' ' | grep -qF " $1 " &&
-        [ -z "$(apt-cache madison "$1")" ]
+        [ -z "$(apt-cache ${system_lists:+-o "Dir::State::lists=$system_lists/lists" -o "Dir::Cache::pkgcache=$system_lists/cache" -o Dir::Cache::srcpkgcache=} madison "$1")" ]
 }
 
 # A plan downloads the package lists to a temporary directory. A new host often has no lists at all.

@@ -35,8 +35,13 @@ system_resolve_packages() { # refresh|cached
         [ "$system_state" = "$system_opt_state" ] || system_pending="$system_pending $system_item"
     done
     [ -n "$system_pending${system_opt_global_command-}" ] || return 0
-    [ "$1" = cached ] || system_manager refresh
-    system_transaction=$(system_manager resolve)
+    if [ "$1" = cached ]; then
+        system_transaction=$(system_manager resolve)
+    else
+        system_manager refresh
+        # The new lists may have a package whose name seemed virtual, such as apt-transport-https, which apt also provides.
+        system_resolve_packages cached
+    fi
 }
 
 system_select_packages() { # awk-condition
