@@ -33,7 +33,15 @@ class AnsibleRoleTest {
                 runbook_cache: %3$s/cache
               roles: [runbook]
             """.formatted(archive.file(), sha256, directory));
-        var environment = Map.of("ANSIBLE_ROLES_PATH", ROLES.toString(), "ANSIBLE_LOCAL_TEMP", directory + "/tmp");
+        var environment = Map.of(
+                "ANSIBLE_ROLES_PATH",
+                ROLES.toString(),
+                "ANSIBLE_LOCAL_TEMP",
+                directory + "/tmp",
+                "ANSIBLE_PIPELINING",
+                "1",
+                "ANSIBLE_PYTHON_INTERPRETER",
+                "/usr/bin/python3");
         return StubArchive.run(
                 directory, environment, "ansible-playbook", "-i", "localhost,", "-c", "local", "play.yml");
     }
