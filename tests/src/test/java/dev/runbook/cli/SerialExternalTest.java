@@ -53,7 +53,7 @@ class SerialExternalTest {
                 command:
                   argv: [sh, -c, "echo patch >>/var/lib/history"]
                   undo: [sh, -c, "echo undo >>/var/lib/history"]
-              - reboot:
+              - reboot: {pre_reboot_delay: 1, post_reboot_delay: 1, test_command: "echo try >>/run/tries; sed 1d /run/tries | grep try"}
               - name: Check
                 command: {argv: [test, "!", -e, /var/lib/broken], read_only: true}
               - checkpoint:
@@ -133,6 +133,9 @@ class SerialExternalTest {
                             node.equals(leader)
                                     ? List.of("patch", "boot", "undo", "patch", "boot")
                                     : List.of("patch", "boot"));
+            assertThat(node.exec("cat /run/tries").stdout())
+                    .as("calls of test_command since the last boot")
+                    .startsWith("try\ntry\n");
             assertThat(Files.exists(directory.resolve(node.name())))
                     .as("announced")
                     .isEqualTo(!node.equals(leader));
