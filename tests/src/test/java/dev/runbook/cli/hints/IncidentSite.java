@@ -99,6 +99,9 @@ final class IncidentSite implements AutoCloseable {
                             + "; rm -rf /var/lib/etcd/* /etc/runbook-* /etc/systemd/system/etcd.service.d; cp /root/etcd /etc/default/etcd; systemctl daemon-reload");
             runOn(HOSTS, "systemctl start etcd");
             cluster.putKey("/registry/configmaps/default/later", "{}");
+        } else {
+            // A playbook needs no etcd, and the members that an earlier case has separated would reconnect constantly.
+            runOn(HOSTS, KILL_ETCD);
         }
     }
 
@@ -152,7 +155,10 @@ final class IncidentSite implements AutoCloseable {
 
     /** Starts the services that the lost hosts would start at boot. */
     void bringHostsBack() {
-        runOn(listLostHosts(), "systemctl reset-failed; systemctl start ssh && systemctl start --no-block etcd");
+        runOn(
+                listLostHosts(),
+                "systemctl reset-failed; systemctl start ssh"
+                        + (job == Job.RESTORE ? " && systemctl start --no-block etcd" : ""));
         lost.clear();
     }
 
