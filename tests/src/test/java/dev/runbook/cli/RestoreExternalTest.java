@@ -84,7 +84,7 @@ class RestoreExternalTest {
 
     private void assertRestoresAndReverts(DebianSuite suite, LoginAccount login) {
         var members = ControlPlanes.external(suite);
-        var program = new CliRunner(directory.resolve("state"));
+        var program = CliRunner.resident(directory.resolve("state"));
         members.awaitHealthy();
         var before = members.writeUniqueObject("before");
         var snapshot = directory.resolve("backup.db");
@@ -99,8 +99,9 @@ class RestoreExternalTest {
         writer.exec("(" + START_WRITER + ")").requireSuccess("start the writer");
 
         long startTime = Instant.now().getEpochSecond();
-        var restored = program.run(
-                        members.applyArguments(CliRunner.shippedRunbook("restore.yml"), login, "snapshot=" + snapshot))
+        // A new process shows that a restore depends on no state that an earlier command has left in memory.
+        var restored = new CliRunner(program.state())
+                .run(members.applyArguments(CliRunner.shippedRunbook("restore.yml"), login, "snapshot=" + snapshot))
                 .expect(ExitCode.DONE);
 
         assertThat(members.objectPresence(before)).isEqualTo(members.sameForAllNodes(true));

@@ -46,7 +46,7 @@ record Operator(ControlPlane cluster, LoginAccount login, Path directory) {
     }
 
     CliRunner program() {
-        return new CliRunner(directory.resolve("state"));
+        return CliRunner.resident(directory.resolve("state"));
     }
 
     /** Runs the command without the latency measurement, unless the arguments set a duration. */

@@ -51,8 +51,7 @@ class PointInTimeExternalTest {
         var fleet = cluster.fleet();
         var first = fleet.nodes().getFirst();
         cluster.awaitHealthy();
-        var shell = new OperatorShell(directory);
-        shell.expectLargeTransfers();
+        var shell = OperatorShell.resident(directory);
         shell.define("HOSTS", String.join(" ", cluster.connectionArguments(LoginAccount.ROOT)));
         fleet.putKey("point/in-backup", "value");
         shell.writeFile(
