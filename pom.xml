@@ -52,6 +52,8 @@
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
     <!-- Options for the JVM that runs the tests. A module's tests end before the optimizing compiler pays off. -->
     <test.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC</test.jvm>
+    <!-- Huge pages save CPU time in a virtual machine. Only a JVM for Linux has the option. -->
+    <test.pages>-XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off</test.pages>
     <!-- The number of test classes that run in parallel. Many tests wait for external processes. -->
     <test.parallelism>2</test.parallelism>
     <!-- A module builds a test jar only if the tests of other modules use its fixtures. -->
@@ -607,7 +609,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.6.1</version>
         <configuration>
-          <argLine>@{argLine} ${test.jvm} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+EnableDynamicAgentLoading</argLine>
+          <argLine>@{argLine} ${test.pages} ${test.jvm} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+EnableDynamicAgentLoading</argLine>
           <trimStackTrace>true</trimStackTrace>
           <groups>${test.groups}</groups>
           <excludedGroups>${test.excludedGroups}</excludedGroups>

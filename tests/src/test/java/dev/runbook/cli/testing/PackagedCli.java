@@ -20,8 +20,11 @@ import java.util.spi.ToolProvider;
  */
 final class PackagedCli {
     /** The JVM options: those in {@code java.options}, followed by options for tests. */
-    private static final List<String> OPTIONS =
-            List.of("@" + CliRunner.home().resolve("src/dist/java.options"), "-XX:TieredStopAtLevel=1");
+    private static final List<String> OPTIONS = List.of(
+            "@" + CliRunner.home().resolve("src/dist/java.options"),
+            "-XX:TieredStopAtLevel=1",
+            "-XX:+UseTransparentHugePages",
+            "-Xlog:pagesize=off");
 
     /** The option for a process that runs long enough for the optimizing compiler to pay off. */
     static final String OPTIMIZING_COMPILER = "-XX:TieredStopAtLevel=4";
