@@ -22,6 +22,7 @@ steps:
   - name: Compact the history unless it is compacted automatically
     id: history
     hosts: etcd:kube_control_plane
+    if_present: true
     compact:
       keep: '{{ inputs.keep }}'
       allow: '{{ inputs.allow }}'
