@@ -103,6 +103,12 @@ public record ShellLauncher(String host, String login, PrivilegeEscalation becom
             if (output.contains("password is required") || output.contains("authentication is required")) {
                 return createMissingPasswordError();
             }
+            if (output.contains("sent no response")) {
+                // Debian's sudo resolves the hostname before it runs anything (sudoers(5), "fqdn").
+                return new NodeUnreachableException(
+                        "sudo failed to start a shell on " + host + ": " + output,
+                        "run `sudo -v` on the host as the SSH login user. If that is slow, add the current hostname to /etc/hosts, because sudo waits for DNS after a host is renamed");
+            }
             return new NodeUnreachableException(
                     "sudo failed to start a shell on " + host + ": " + output,
                     "run `sudo -v` on the host as the SSH login user, and check the sudoers configuration");
