@@ -247,6 +247,8 @@ class SimulatedNodesTest {
         "external, backup to=SNAPSHOT.new",
         "stacked, drill snapshot=SNAPSHOT",
         "stacked, maintain",
+        "external, maintain",
+        "stacked, renew-certificates",
         "stacked, make-room quota_mib=4096",
         "external, make-room quota_mib=4096",
         "stacked, upgrade-etcd version=3.5.30",
