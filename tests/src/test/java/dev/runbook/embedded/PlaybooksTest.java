@@ -3,6 +3,7 @@ package dev.runbook.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.SensitiveString;
 import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.engine.controller.PlanResult;
 import dev.runbook.engine.controller.testing.LocalShellsTestBase;
@@ -105,6 +106,31 @@ class PlaybooksTest extends LocalShellsTestBase {
     }
 
     @Test
+    void writesSecretOnImplicitLocalhostOnlyWithPrivateMode() throws Exception {
+        vaultPasswords.add(new SensitiveString("pw"));
+        write("vault.yml", """
+                $ANSIBLE_VAULT;1.1;AES256
+                36626361343630313433396539333339636635383039326233393035633130376231303365646630
+                3833323031633139353833346365663735666435636537660a343961343463326338393430323963
+                33353532306666386161656231396466616438643231316438643538393166356530343861366631
+                6265333337643033620a346234383031656565303630623363313833316539643534666230333032
+                64386232623532396662666162616663633037353063336136643666356532333566
+                """);
+        var playbook = PLAY + """
+                    - include_vars: vault.yml
+                    - {copy: {content: "{{ pw }}", dest: DIR/secret MODE}, delegate_to: localhost}
+                """;
+
+        assertThat(plan(playbook.replace(" MODE", ""))).isNotInstanceOf(PlanResult.PreparedPlan.class);
+        assertThat(problems.toString()).contains("readable by everyone");
+
+        problems.clear();
+        succeed(playbook.replace(" MODE", ", mode: 0600"));
+        assertThat(Files.getPosixFilePermissions(directory.resolve("secret")))
+                .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+    }
+
+    @Test
     void joinsPrivateAddresses() throws Exception {
         succeed(PLAY + """
                     - copy:
@@ -128,6 +154,29 @@ class PlaybooksTest extends LocalShellsTestBase {
 
         assertThat(directory.resolve("etcd")).hasContent("binary");
         assertThat(directory.resolve("README")).doesNotExist();
+    }
+
+    @Test
+    void forecastsTheRandomValueOfTheRun() throws Exception {
+        succeed(PLAY + """
+                    - set_fact: {number: "{{ 1000000000 | random }}"}
+                    - {command: 'true', ignore_errors: true, changed_when: false}
+                    - {name: "drew {{ number }}.", shell: "printf {{ number }} >DIR/number"}
+                """);
+
+        // The warning about the missing undo names the task of the forecast.
+        assertThat(problems.toString()).contains("drew " + Files.readString(directory.resolve("number")) + ".");
+    }
+
+    @Test
+    void linksToTargetsThatDifferForEachProcess() throws Exception {
+        succeed(PLAY + """
+                    - file: {src: /proc/self/mounts, path: DIR/mtab, state: link}
+                    - file: {src: /dev/stdout, path: DIR/log, state: link}
+                """);
+
+        assertThat(directory.resolve("mtab")).isSymbolicLink();
+        assertThat(directory.resolve("log")).isSymbolicLink();
     }
 
     @Test
@@ -559,6 +608,7 @@ class PlaybooksTest extends LocalShellsTestBase {
             {group_by: {key: ../other}}                              | name of a host or a group
             {pause: {}, register: r, failed_when: r.user_input == 1} | user_input
             {command: 'true', async: 5, poll: 0}                     | async
+            {command: shutdown -r +60, async: 5, poll: 0}            | async
             {shell: 'echo reboot', async: 5, poll: 0}                | async
             "{ping: {}, delegate_to: '{{ groups.all | random }}'}"   | seed
             {copy: {content: x, dest: DIR/x, colour: red}}           | colour

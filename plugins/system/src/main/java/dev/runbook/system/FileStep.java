@@ -161,7 +161,7 @@ public final class FileStep extends FileStepType<FileStep.Parameters> {
 
     @Override
     public StepPlan plan(Parameters parameters, StepContext context) {
-        if (parameters.requireTarget() && isTargetMissing(parameters, context.predictedHostState())) {
+        if (checksTarget(parameters) && isTargetMissing(parameters, context.predictedHostState())) {
             return context.createPlanningFailure(
                     "no-such-path",
                     "cannot link " + parameters.path() + " to "
@@ -197,10 +197,16 @@ public final class FileStep extends FileStepType<FileStep.Parameters> {
     @Override
     public List<FactRequest> listFactRequests(Parameters parameters, String host, Facts facts) {
         var requests = new ArrayList<>(listFactRequests(parameters));
-        if (parameters.requireTarget() && !locateTarget(parameters).equals("/")) {
+        if (checksTarget(parameters)) {
             requests.add(new FactRequest.PathRequest(locateTarget(parameters), false));
         }
         return requests;
+    }
+
+    /** A target such as /proc/mounts or /dev/stdout leads to another path for each process, so a plan cannot check it. */
+    private static boolean checksTarget(Parameters parameters) {
+        return parameters.requireTarget()
+                && !locateTarget(parameters).matches("/|(.*/\\.\\.)?/(proc/|dev/std|dev/fd).*");
     }
 
     private static String locateTarget(Parameters parameters) {

@@ -12,9 +12,13 @@ import java.util.regex.Pattern;
  * with {@code poll: 0} would continue during a rollback, so only a reboot is accepted, whose end the run can observe.
  */
 record AsyncTask(TaskScope scope) {
-    private static final String SLEEP = "(sleep \\d+s? *(&&|;) *)?";
-    private static final String REBOOT =
-            "(sudo )?((/usr)?/s?bin/)?(reboot( now)?|systemctl reboot|shutdown -r( [\\w +.,!:'\"-]*)?)";
+    private static final String SLEEP = "(sleep \\d{1,2}s? *(&&|;) *)?";
+
+    /** A reboot at a time such as {@code +60} or {@code 2:00} would come after the step has timed out. */
+    private static final String NOT_SCHEDULED = "(?! +['\"]?\\+?\\d[\\d:])";
+
+    private static final String REBOOT = "(sudo )?((/usr)?/s?bin/)?(reboot( now)?|systemctl reboot|shutdown -r"
+            + NOT_SCHEDULED + "( [\\w +.,!:'\"-]*)?)";
 
     /** A line that only reboots, as playbooks did before Ansible had a module for that. */
     private static final Pattern REBOOT_LINE = Pattern.compile("\\(? *" + SLEEP + REBOOT + "[ &)]*");

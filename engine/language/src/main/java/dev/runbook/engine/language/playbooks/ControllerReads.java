@@ -36,14 +36,19 @@ record ControllerReads(TaskScope scope, Optional<Path> template) implements Cont
 
     @Override
     public String drawRandomSeed() {
-        scope.expansion.randomDraws++;
-        scope.expansion.hasEstimates |= !scope.expansion.stages.isUpToDate();
+        var expansion = scope.expansion;
+        expansion.hasEstimates |= !expansion.stages.isUpToDate();
+        var seed = expansion.randomSeeds.computeIfAbsent(expansion.randomDraws++, _ -> createSeed());
+        return expansion
+                .reader
+                .readOnController("random seed", () -> List.of(seed))
+                .getFirst();
+    }
+
+    private static String createSeed() {
         var seed = new byte[32];
         new SecureRandom().nextBytes(seed);
-        return scope.expansion
-                .reader
-                .readOnController("random seed", () -> List.of(HexFormat.of().formatHex(seed)))
-                .getFirst();
+        return HexFormat.of().formatHex(seed);
     }
 
     @Override

@@ -55,6 +55,9 @@ final class Expansion {
     /** Counts the random values without a seed. */
     int randomDraws;
 
+    /** The seed of each draw. The forecast shares them with the run, so that both choose the same hosts and tasks. */
+    final Map<Integer, String> randomSeeds;
+
     /** Whether a forecast has used a value that may be different in the run. It then cannot predict a failure. */
     boolean hasEstimates;
 
@@ -85,12 +88,14 @@ final class Expansion {
             RunIdentity run,
             HostReader reader,
             HostReads.FirstStage firstReads,
+            Map<Integer, String> randomSeeds,
             Optional<Stages.Engine> engine,
             IntConsumer taskListener) {
         this.catalog = catalog;
         this.loaded = loaded;
         this.reader = reader;
         this.run = run;
+        this.randomSeeds = randomSeeds;
         this.taskListener = taskListener;
         inventory = loaded.inventory();
         options = loaded.options();

@@ -4,6 +4,7 @@ import dev.runbook.api.step.RunIdentity;
 import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.language.RunbookLoadResult;
 import dev.runbook.engine.language.catalog.Catalog;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,6 +32,8 @@ public final class Interpreter implements AutoCloseable {
 
     /** The forecast reuses the reads of the first stage, so that it starts from the same steps. */
     private final HostReads.FirstStage firstReads = new HostReads.FirstStage();
+
+    private final Map<Integer, String> randomSeeds = new HashMap<>();
 
     private volatile CompletableFuture<Progress> progress = new CompletableFuture<>();
     private volatile boolean isWaiting;
@@ -141,6 +144,14 @@ public final class Interpreter implements AutoCloseable {
 
     private Expansion createExpansion(HostReader reader, Optional<Stages.Engine> engine) {
         return new Expansion(
-                catalog, request, loaded, run, reader, firstReads, engine, hosts -> taskListener.accept(hosts));
+                catalog,
+                request,
+                loaded,
+                run,
+                reader,
+                firstReads,
+                randomSeeds,
+                engine,
+                hosts -> taskListener.accept(hosts));
     }
 }

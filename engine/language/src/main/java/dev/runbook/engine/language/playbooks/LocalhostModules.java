@@ -4,6 +4,7 @@ import dev.runbook.api.action.CommandOptions;
 import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.action.RunCommandAction.CommandSideEffect;
 import dev.runbook.api.action.ShellScript;
+import dev.runbook.api.model.RequestedFileAttributes;
 import dev.runbook.api.model.SecretText;
 import dev.runbook.api.step.ModuleArguments;
 import dev.runbook.engine.jinja.JinjaValue;
@@ -84,14 +85,15 @@ record LocalhostModules(TaskScope scope, ModuleArguments arguments) {
             }
         }
         var path = new HostPaths(scope).resolve(arguments.ignore("content").takeText("dest"));
+        var mode = takeMode();
+        if (content.streamSecretNames().anyMatch(SecretText::requiresPrivateFile)
+                && RequestedFileAttributes.parse(mode, Optional.empty(), Optional.empty())
+                        .mayBeWorldReadable()) {
+            throw new IllegalArgumentException(
+                    "a file that contains a secret must not be readable by everyone; set mode: \"0600\"");
+        }
         var action = new RunCommandAction(
-                List.of(
-                        "sh",
-                        "-c",
-                        CommandModules.readScript("content"),
-                        "content",
-                        path,
-                        takeMode().orElse("")),
+                List.of("sh", "-c", CommandModules.readScript("content"), "content", path, mode.orElse("")),
                 Optional.of(scope.play.directory.toString()),
                 Duration.ofMinutes(1),
                 new CommandSideEffect.PermanentSideEffect(),
