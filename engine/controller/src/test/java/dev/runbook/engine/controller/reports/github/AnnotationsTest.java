@@ -56,7 +56,7 @@ class AnnotationsTest {
         var parts = line.split("::", 3);
         assertThat(parts[0]).isEmpty();
         assertThat(List.of(parts[1].split(",")))
-                .allMatch(part -> part.matches("(error |warning )?(file|line|col|endColumn|title)=[^,]*"));
+                .allMatch(part -> part.matches("(error |warning |notice )?(file|line|col|endColumn|title)=[^,]*"));
         var message = parts[2].replace("%0A", "\n").replace("%0D", "\r").replace("%25", "%");
         assertThat(message).contains(problem.summary());
     }
