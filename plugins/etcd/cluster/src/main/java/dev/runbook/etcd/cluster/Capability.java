@@ -9,6 +9,7 @@ import dev.runbook.engine.controller.RevertPlan;
 import dev.runbook.engine.runtime.facts.FactProvider.FactSources;
 import dev.runbook.engine.runtime.facts.FactProvider.HostFactRequest;
 import dev.runbook.engine.runtime.facts.FactProvider.UnfulfilledRequestException;
+import dev.runbook.engine.runtime.journal.RunPlan;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -37,6 +38,11 @@ public interface Capability {
     /** Returns a warning if one of this capability's actions succeeded, but took long enough to affect clients. */
     default Optional<Problem> checkActionDuration(String host, Action action, Duration took) {
         return Optional.empty();
+    }
+
+    /** Returns the lines of a plan that say how to take back this capability's steps after the run, if it has any. */
+    default List<String> describeWayBack(RunPlan plan) {
+        return List.of();
     }
 
     /** Returns a way to revert a committed run that loses no writes. If no capability has one, the data is restored. */

@@ -13,7 +13,6 @@ import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.model.ControlPlaneRoles;
 import dev.runbook.etcd.cluster.model.DowntimeCodes;
 import dev.runbook.etcd.operations.restore.ReplacedDataFinder;
-import dev.runbook.etcd.operations.upgrade.PreviousEtcdVersion;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -184,7 +183,11 @@ final class EtcdPlanAssessment {
                         plan.withoutDiffs(), plan.run().planned())
                 .plan();
         if (!restores) {
-            return PreviousEtcdVersion.describeWayBack(recorded.steps());
+            var lines = new ArrayList<String>();
+            for (var capability : EtcdPlugin.CAPABILITIES) {
+                lines.addAll(capability.describeWayBack(recorded));
+            }
+            return lines;
         }
         boolean keepsData = hasRole(ControlPlaneRoles.SAVES_SNAPSHOT)
                 || !ReplacedDataFinder.findReplacedData(recorded).isEmpty();

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  * @param image the container image, if the members run as static pods
  * @param upgraded whether the run installed a later version
  */
-public record PreviousEtcdVersion(String version, Optional<String> image, boolean upgraded) {
+record PreviousEtcdVersion(String version, Optional<String> image, boolean upgraded) {
     /**
      * Returns the etcd version from before a run. Returns empty if the run did not change the version, or if the
      * members had different versions.
@@ -54,7 +54,7 @@ public record PreviousEtcdVersion(String version, Optional<String> image, boolea
     }
 
     /** Describes for a plan how to return to the current version. Returns no lines if that version is unknown. */
-    public static List<String> describeWayBack(List<RunPlan.Step> steps) {
+    static List<String> describeWayBack(List<RunPlan.Step> steps) {
         if (of(steps).isEmpty()) {
             return List.of();
         }

@@ -6,6 +6,7 @@ import dev.runbook.engine.controller.PreviousRun;
 import dev.runbook.engine.controller.RevertPlan;
 import dev.runbook.engine.runtime.facts.FactProvider.FactSources;
 import dev.runbook.engine.runtime.facts.FactProvider.HostFactRequest;
+import dev.runbook.engine.runtime.journal.RunPlan;
 import dev.runbook.etcd.cluster.Capability;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import java.util.List;
@@ -47,6 +48,11 @@ public final class UpgradeCapability implements Capability {
             }
         }
         return gathered.with(withKubelets ? VersionFactCollector.addVersionFacts(facts, sources.fleet()) : facts);
+    }
+
+    @Override
+    public List<String> describeWayBack(RunPlan plan) {
+        return PreviousEtcdVersion.describeWayBack(plan.steps());
     }
 
     @Override
