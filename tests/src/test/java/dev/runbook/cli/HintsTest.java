@@ -51,6 +51,9 @@ class HintsTest {
     /** The options of other tools, such as etcd, Kubernetes, kubectl, k3s, crictl, sops and shell commands. */
     private static final Set<String> THIRD_PARTY_OPTIONS = Set.of(
             "--print-architecture",
+            "--service-account-key-file",
+            "--service-account-private-key-file",
+            "--service-account-signing-key-file",
             "--property",
             "--strip",
             "--strip-components",

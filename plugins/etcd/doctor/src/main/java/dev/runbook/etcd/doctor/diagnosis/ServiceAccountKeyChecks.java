@@ -20,7 +20,8 @@ record ServiceAccountKeyChecks(ClusterView cluster, ShellCommandBuilder commands
     private static final String PUBLIC_KEY = "the content of --service-account-key-file";
 
     static boolean isKey(String setting) {
-        return setting.matches("the content of --service-account-.*key-file");
+        return setting.matches(
+                "the content of (--service-account-key-file|--service-account-signing-key-file|--service-account-private-key-file)");
     }
 
     Optional<Cause> findCause() {
@@ -74,7 +75,7 @@ record ServiceAccountKeyChecks(ClusterView cluster, ShellCommandBuilder commands
         if (files.stream().anyMatch(this::hasOtherUse)) {
             return NextStep.createManualStep("Another setting uses the same file. Copy the service account keys of "
                     + findSource(differences.getFirst()).host()
-                    + " to new files, point the --service-account flags to those files" + restart + "." + tokens);
+                    + " to new files, point the service account flags to those files" + restart + "." + tokens);
         }
         var lines = new LinkedHashSet<String>();
         for (var difference : differences) {
