@@ -6,14 +6,14 @@
 #
 #   * List the members in the etcd group and all API server hosts in the kube_control_plane group, which may be empty. The plan is
 #     rejected if an API server holds a lease in this etcd cluster but is not in the inventory.
-#   * Any failure before the commit step (step 10) rolls back every host. Pressing Ctrl-C once also rolls back.
+#   * Any failure before the commit step rolls back every host. Pressing Ctrl-C once also rolls back.
 #   * Nothing is deleted. Each host retains its old data in <data-dir>.runbook-<run>/old, from which `runbook revert RUN` restores it.
-#   * The API is unavailable from step 4 until step 12.
+#   * The API is unavailable from the stop-apiserver step until the start-apiserver step.
 name: Restore etcd on every member
 hosts: etcd
 
 inputs:
-  snapshot: {type: path, from: replay.yml, from_if: until, description: 'Local snapshot file, as created by `etcdctl snapshot save`'}
+  snapshot: {type: path, from: replay, from_if: until, description: 'Local snapshot file, as created by `etcdctl snapshot save`'}
   until: {type: string, default: '', description: 'Also restore the writes after the snapshot, up to a revision, a time with an offset, or `latest`'}
   allow: {type: list, default: [], description: 'Codes of pre-flight problems to accept, as shown in the error messages'}
   skip_hash_check: {type: bool, default: false, description: 'Accept a copy of member/snap/db, which has no checksum and may lack the latest writes'}
@@ -41,6 +41,7 @@ steps:
       snapshot: '{{ inputs.snapshot }}'
       skip_hash_check: '{{ inputs.skip_hash_check }}'
       share: '{{ inputs.share }}'
+  # Manifests are moved away and systemd units get a drop-in, so that the components stay stopped if a host reboots.
   # The kubelets stay stopped until the members start, which avoids waiting for their 20 s directory scan. The grace period is
   # short because an API server waits for open watches until it is killed, and the restore discards in-flight writes anyway.
   - name: Stop every API server, controller-manager and scheduler
@@ -92,5 +93,6 @@ steps:
   # The API is already available. This step only reports problems, such as restored Node objects whose machines no longer exist.
   - name: Run post-restore checks
     post-restore-checks:
+  # While the NOSPACE alarm is active, /readyz passes even though etcd rejects every write.
   - name: Verify that etcd accepts writes
     verify: {etcd: false, writes: true}
