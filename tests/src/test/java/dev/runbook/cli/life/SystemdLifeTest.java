@@ -271,7 +271,17 @@ class SystemdLifeTest implements CompletionCheck.Subject {
     @Order(7)
     @Completes("rejoin")
     void rejoinsMemberThatLostItsData() {
-        run(last, "systemctl stop etcd; rm -rf /var/lib/etcd/default; systemctl start etcd || :");
+        // The empty member never becomes ready, and systemd would wait 90 s for it.
+        run(last, """
+                systemctl stop etcd
+                rm -rf /var/lib/etcd/default
+                mkdir -p /run/systemd/system/etcd.service.d
+                printf '[Service]\\nTimeoutStartSec=10\\n' >/run/systemd/system/etcd.service.d/impatient.conf
+                systemctl daemon-reload
+                systemctl start etcd || :
+                rm /run/systemd/system/etcd.service.d/impatient.conf
+                systemctl daemon-reload
+                """);
 
         apply("rejoin", "member=" + last.name());
 
