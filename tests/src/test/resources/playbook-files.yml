@@ -32,6 +32,16 @@
         msg: >-
           a: {{ 'checksum' in written }} {{ mistake.msg }} {{ found.files | map(attribute='checksum') | list }}
           {{ found.examined }} {{ found.skipped_paths | length }} {{ unpacked.files }} {{ last }}
+    - {file: {path: out/links, src: out/target, state: hard, modification_time: "200102030405.06", mode: 0640}}
+    - {file: {path: out/target, modification_time: "2001-02-03 4:05:06", modification_time_format: "%Y-%m-%d %H:%M:%S", mode: g+w}, diff: true, register: dated}
+    - {stat: {path: out/links/target}, register: linked}
+    - {file: {path: out/none, owner: no-such-user}, check_mode: true, ignore_errors: true, register: ghost}
+    - {lineinfile: {path: out/vars/b.yml, line: added}, diff: true, register: edited}
+    - debug:
+        msg: >-
+          a: {{ dated.diff.after | sort }} {{ dated.diff.before.mode }} {{ dated.diff.after.mode }} {{ linked.stat.nlink }} {{ linked.stat.mtime | int }}
+          {{ linked.stat.mimetype }} {{ linked.stat.attributes }} {{ ghost.state }} {{ ghost.warnings | length }}
+          {{ edited.diff[0].before.split() }} {{ edited.diff[0].after.split() }} {{ edited.diff[1] | sort }}
     - shell: >
         find out \
         -printf '%p:%y:%l\n' | sort; cksum out/conf out/target; rm -r out

@@ -307,6 +307,12 @@ public final class CopyFileStep extends AbstractStepType<CopyFileStep.Parameters
 
     @Override
     public Map<String, Consumer<ModuleArguments>> ansibleModules() {
-        return Map.of("copy", PathSteps::adaptCommonArguments);
+        return Map.of("copy", arguments -> {
+            var values = PathSteps.adaptCommonArguments(arguments).values();
+            if (values.containsKey("content") && PRESERVE.equals(values.get("mode"))) {
+                // Ansible preserves the mode of the private temporary file into which it has written the content.
+                arguments.put("mode", PathAttributes.PRIVATE_FILE.mode());
+            }
+        });
     }
 }

@@ -2,17 +2,16 @@ package dev.runbook.system;
 
 import dev.runbook.api.action.PathAction;
 import dev.runbook.api.action.PathAction.ExpectedPath;
+import dev.runbook.api.action.PathAction.Times;
 import dev.runbook.api.facts.Facts;
 import dev.runbook.api.model.PathResolution;
 import dev.runbook.api.model.PathState;
 import dev.runbook.api.model.PredictedHostState;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.RequestedFileAttributes;
-import dev.runbook.api.model.SecretText;
 import dev.runbook.api.step.Default;
 import dev.runbook.api.step.Doc;
 import dev.runbook.api.step.FactRequest;
-import dev.runbook.api.step.FilePlanner;
 import dev.runbook.api.step.FileStepType;
 import dev.runbook.api.step.ModuleArguments;
 import dev.runbook.api.step.OctalMode;
@@ -28,10 +27,14 @@ import java.util.function.Consumer;
 
 /** Creates a directory, a symbolic link or an empty file, removes a path, or sets the owner and mode of a path. */
 public final class FileStep extends FileStepType<FileStep.Parameters> {
+    private static final Times PRESERVED_TIMES = new Times(Times.PRESERVE, Times.PRESERVE);
+    private static final Times CURRENT_TIMES = new Times(Times.NOW, Times.NOW);
+
     public enum DesiredState {
         FILE,
         DIRECTORY,
         LINK,
+        HARD,
         TOUCH,
         ABSENT
     }
@@ -40,7 +43,7 @@ public final class FileStep extends FileStepType<FileStep.Parameters> {
             @Doc("Absolute path on the host.") String path,
 
             @Doc("Desired state of the path. `directory` creates the directory and its missing parents, all with the"
-                    + " given owner and mode. `link` creates a symbolic link or changes its target. `touch` creates an"
+                    + " given owner and mode. `link` creates a symbolic link or changes its target. `hard` creates a hard link. `touch` creates an"
                     + " empty file, or updates the timestamps of an existing path. `absent` removes the path with its"
                     + " contents. `file` requires an existing file. By default, the step only sets the owner and mode"
                     + " of an existing file or directory. Except for `link` and `absent`, a symbolic link is followed.")
@@ -48,7 +51,7 @@ public final class FileStep extends FileStepType<FileStep.Parameters> {
 
             @Doc("The target of the link, for `state: link`. A relative target starts in the directory of the link."
                     + " The target does not have to exist. If it exists, `mode`, `owner` and `group` apply to the"
-                    + " target.")
+                    + " target. For `state: hard`, the absolute path of a regular file on the same mount.")
             Optional<String> src,
 
             @Doc("Mode, in octal or symbolic as in `u=rwX,go=rX`. By default, an existing path keeps its mode. The"
@@ -65,13 +68,22 @@ public final class FileStep extends FileStepType<FileStep.Parameters> {
             @Default("false")
             boolean recurse,
 
-            @Doc("Whether `state: link` may replace a file.") @Default("false")
+            @Doc("Whether `state: link` and `state: hard` may replace a file.") @Default("false")
             boolean force,
 
-            @Doc("Whether `state: touch` leaves the timestamps of an existing file as they are.") @Default("false")
-            boolean keepTimes,
+            @Doc(
+                    "Time of the last access: `now`, `preserve`, or a time such as `2024-12-31 23:59:00` in the host's time"
+                            + " zone. The default is `now` for `state: touch`, and otherwise `preserve`.")
+            Optional<String> accessTime,
 
-            @Doc("Whether `state: link` fails if the plan knows that the target does not exist.") @Default("false")
+            @Doc("Time of the last modification, in the same form as `access_time`.")
+            Optional<String> modificationTime,
+
+            @Doc("If false, `owner` and `group` apply to the symbolic link at `path` itself, and `mode` has no effect.")
+            @Default("true")
+            boolean follow,
+
+            @Doc("Whether `state: link` fails if the target does not exist.") @Default("false")
             boolean requireTarget) {
         public Parameters {
             PathSteps.validatePath("path", path);
@@ -87,8 +99,22 @@ public final class FileStep extends FileStepType<FileStep.Parameters> {
             if (desired == DesiredState.LINK && src.orElse("").isEmpty()) {
                 throw new IllegalArgumentException("`state: link` requires `src`, which is the target of the link");
             }
-            if (desired != DesiredState.LINK && src.isPresent()) {
-                throw new IllegalArgumentException("`src` can be used only with `state: link`");
+            if (desired == DesiredState.HARD) {
+                PathSteps.validatePath(
+                        "src",
+                        src.orElseThrow(() -> new IllegalArgumentException(
+                                "`state: hard` requires `src`, which is the existing file")));
+            } else if (desired != DesiredState.LINK && src.isPresent()) {
+                throw new IllegalArgumentException("`src` can be used only with `state: link` or `state: hard`");
+            }
+            if (!follow && state.orElse(DesiredState.LINK) != DesiredState.LINK) {
+                throw new IllegalArgumentException(
+                        "`follow: false` can be used only with `state: link`, or without `state`");
+            }
+            if (!toTimes(desired, accessTime, modificationTime).equals(PRESERVED_TIMES)
+                    && (recurse || !follow || desired == DesiredState.ABSENT)) {
+                throw new IllegalArgumentException(
+                        "a time cannot be set with `recurse`, `follow: false` or `state: absent`");
             }
             if (desired == DesiredState.ABSENT && !attributes.isEmpty()) {
                 throw new IllegalArgumentException("`mode`, `owner` and `group` cannot be used with `state: absent`");
@@ -100,7 +126,7 @@ public final class FileStep extends FileStepType<FileStep.Parameters> {
             if (desired == DesiredState.LINK && PathSteps.namesDirectory(path)) {
                 throw new IllegalArgumentException("the path of a link must end with a name, but is " + path);
             }
-            if (state.isEmpty() && attributes.isEmpty()) {
+            if (state.isEmpty() && attributes.isEmpty() && accessTime.isEmpty() && modificationTime.isEmpty()) {
                 throw new IllegalArgumentException(
                         "specify `mode`, `owner` or `group`, or set `state` to `directory`, `link`, `touch` or"
                                 + " `absent`");
@@ -124,39 +150,44 @@ public final class FileStep extends FileStepType<FileStep.Parameters> {
         // A trailing slash becomes "/.", which only a directory has.
         var path = PathResolution.tidy(parameters.path())
                 + (PathSteps.namesDirectory(parameters.path()) && state != DesiredState.DIRECTORY ? "/." : "");
-        if (state == DesiredState.TOUCH && parameters.keepTimes()) {
-            var creation = new PathAction(path, new PathAction.Text(Optional.empty(), SecretText.of("")))
-                    .withAttributes(attributes)
-                    .keepingExisting(true);
-            return List.of(
-                    creation,
-                    new PathAction(path, new PathAction.Attributes(ExpectedPath.FILE_OR_DIRECTORY))
-                            .withAttributes(attributes));
+        var times = toTimes(state, parameters.accessTime(), parameters.modificationTime());
+        boolean isPlainTouch = state == DesiredState.TOUCH && times.equals(CURRENT_TIMES);
+        var changes = new ArrayList<PathAction>();
+        if (state == DesiredState.LINK) {
+            var requiresTarget = checksTarget(parameters) ? Optional.of(true) : Optional.<Boolean>empty();
+            changes.add(new PathAction(
+                    path, new PathAction.Link(parameters.src().orElseThrow(), parameters.force(), requiresTarget)));
+        } else if (state == DesiredState.HARD) {
+            var source = PathResolution.tidy(parameters.src().orElseThrow());
+            changes.add(new PathAction(path, new PathAction.HardLink(source, parameters.force())));
+            // The link may be inside the path, but it shares its attributes with the source.
+            path = source;
         }
-        var goal = switch (state) {
-            case FILE ->
+        PathAction.Goal goal = switch (state) {
+            case FILE, HARD ->
                 new PathAction.Attributes(
                         parameters.state().isPresent() ? ExpectedPath.FILE : ExpectedPath.FILE_OR_DIRECTORY);
             case DIRECTORY -> new PathAction.Directory(/* updatesExisting= */ true);
-            case LINK -> new PathAction.Link(parameters.src().orElseThrow(), parameters.force());
-            case TOUCH -> new PathAction.Touch();
+            case LINK -> new PathAction.Attributes(ExpectedPath.OPTIONAL_TARGET);
+            case TOUCH -> new PathAction.Touch(isPlainTouch ? Optional.empty() : Optional.of(true));
             case ABSENT -> new PathAction.Absent();
         };
-        var change = new PathAction(path, goal);
-        if (attributes.isEmpty()) {
-            return List.of(change);
+        if (changes.isEmpty() || !attributes.isEmpty()) {
+            changes.add(new PathAction(path, parameters.follow() ? goal : new PathAction.LinkOwner())
+                    .withAttributes(attributes));
         }
-        if (state == DesiredState.LINK) {
-            return List.of(
-                    change,
-                    new PathAction(path, new PathAction.Attributes(ExpectedPath.OPTIONAL_TARGET))
-                            .withAttributes(attributes));
+        if (parameters.recurse() && !attributes.isEmpty()) {
+            changes.add(new PathAction(path, new PathAction.TreeAttributes()).withAttributes(attributes));
         }
-        return parameters.recurse()
-                ? List.of(
-                        change.withAttributes(attributes),
-                        new PathAction(path, new PathAction.TreeAttributes()).withAttributes(attributes))
-                : List.of(change.withAttributes(attributes));
+        if (!isPlainTouch && !times.equals(PRESERVED_TIMES)) {
+            changes.add(new PathAction(path, times));
+        }
+        return changes;
+    }
+
+    private static Times toTimes(DesiredState state, Optional<String> accessed, Optional<String> modified) {
+        var fallback = state == DesiredState.TOUCH ? Times.NOW : Times.PRESERVE;
+        return new Times(accessed.orElse(fallback), modified.orElse(fallback));
     }
 
     @Override
@@ -168,12 +199,7 @@ public final class FileStep extends FileStepType<FileStep.Parameters> {
                             + parameters.src().orElse("") + ", because the target does not exist",
                     "create the target first. In a playbook, `force: true` accepts a missing target");
         }
-        if (parameters.keepTimes()
-                && parameters.state().equals(Optional.of(DesiredState.TOUCH))
-                && PathResolution.isDirectory(context.predictedHostState(), parameters.path())) {
-            // There is no file to create, so only the attributes remain.
-            return FilePlanner.plan(List.of(listChanges(parameters).getLast()), context);
-        }
+
         var plan = super.plan(parameters, context);
         if (parameters.state().equals(Optional.of(DesiredState.ABSENT))
                 && parameters.path().contains("//")
@@ -226,22 +252,21 @@ public final class FileStep extends FileStepType<FileStep.Parameters> {
     public Map<String, Consumer<ModuleArguments>> ansibleModules() {
         return Map.of("file", arguments -> {
             PathSteps.adaptCommonArguments(arguments).alias("path", "dest", "name");
-            if ("preserve".equals(arguments.values().get("access_time"))
-                    && "preserve".equals(arguments.values().get("modification_time"))) {
-                arguments.ignore("access_time", "modification_time").put("keep_times", true);
-            }
+
             var state = arguments.values().get("state");
             if ("absent".equals(state)) {
-                arguments.ignore("mode", "owner", "group", "src", "recurse", "follow");
+                arguments.ignore(
+                        "mode", "owner", "group", "src", "recurse", "follow", "access_time", "modification_time");
             } else if ("link".equals(state)) {
                 boolean isForced = arguments.takeFlag("force", false);
                 arguments.put("force", isForced).put("require_target", !isForced);
-            } else {
+            } else if (!"hard".equals(state)) {
                 arguments.ignore("force");
             }
             if (state == null
                     && Collections.disjoint(
-                            arguments.values().keySet(), List.of("mode", "owner", "group", "recurse"))) {
+                            arguments.values().keySet(),
+                            List.of("mode", "owner", "group", "recurse", "access_time", "modification_time"))) {
                 arguments.put("state", "file");
             }
         });

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Steps and their undo actions on a host where the account 65534 owns {@code home}, and root owns {@code vault}. */
@@ -54,6 +55,9 @@ class PlantedLinksTest extends LocalShellsTestBase {
                 "file: {path: DIR/home/dangling-link, state: directory}",
                 "file: {path: DIR/home/link/f, state: absent}",
                 "file: {path: DIR/home/link/new, state: touch}",
+                "file: {path: DIR/home/copy, src: DIR/home/file-link, state: hard}",
+                "file: {path: DIR/home/link, src: DIR/source.tar, state: hard}",
+                "file: {path: DIR/home/file-link, modification_time: now}",
                 "file: {path: DIR/root-link/f, mode: '0666'}",
                 "unarchive: {src: DIR/source.tar, dest: DIR/home/link, remote_src: true}"
             })
@@ -253,6 +257,67 @@ class PlantedLinksTest extends LocalShellsTestBase {
             assertThat(directory.resolve("disk/home/f")).hasContent("old");
         } finally {
             shell("umount disk; losetup -d $(cat loop)");
+        }
+    }
+
+    @Test
+    void refusesToChangeOwnerOfPlantedLink() throws Exception {
+        shell(AS_ACCOUNT + " ln -s ../vault home/link");
+
+        var result = run("file: {path: DIR/home/link, owner: root, follow: false}");
+
+        assertThat(getFailure(result).summary()).contains("may have planted it");
+        assertThat(shell("stat -c %u home/link")).isEqualTo("65534\n");
+    }
+
+    @Test
+    void restoresTimesHardLinksAndOwnersOfLinks() throws Exception {
+        shell("ln -s none home/link");
+        var listing = "stat -c '%n %i %h %u %y' home/link home/d/f source/f";
+        var before = shell(listing);
+
+        var result = run(
+                "file: {path: DIR/home/link, owner: '65534', follow: false}",
+                "file: {path: DIR/home/d/f, src: DIR/source/f, state: hard, force: true, modification_time: '2001-02-03 04:05:06'}",
+                asRoot("stat -c %u home/link >seen; date -r home/d/f +%FT%T >>seen"),
+                FAIL);
+
+        assertThat(getFailure(result).summary()).contains("false");
+        assertThat(directory.resolve("seen")).hasContent("65534\n2001-02-03T04:05:06");
+        assertThat(shell(listing)).isEqualTo(before);
+    }
+
+    /** The kernel is the oracle: the task must succeed exactly if the account can run the command. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            copy: {dest: DIR/home/new, content: ""}                              | touch home/new
+            copy: {dest: DIR/source/new, content: ""}                            | touch source/new
+            copy: {dest: DIR/home/new, src: DIR/source/f, remote_src: true}      | cp source/f home/new
+            copy: {dest: DIR/home/new, src: DIR/vault/sub/f, remote_src: true}   | cp vault/sub/f home/new
+            lineinfile: {path: DIR/home/private, line: a}                        | sed -i 1aa home/private
+            file: {path: DIR/home/a/b, state: directory}                         | mkdir -p home/a/b
+            file: {path: DIR/home/link, src: d, state: link}                     | ln -s d home/link
+            file: {path: DIR/home/private, mode: a+r}                            | chmod a+r home/private
+            file: {path: DIR/home/d/f, group: root}                              | chgrp root home/d/f
+            file: {path: DIR/home/private, state: touch}                         | touch home/private
+            file: {path: DIR/home/foreign, state: absent}                        | rm -rf home/foreign
+            file: {path: DIR/sticky/f, state: absent}                            | rm -f sticky/f
+            """)
+    void givesTaskOfAccountOnlyItsPermissions(String task, String command) throws Exception {
+        shell("""
+                cp -r source home/foreign; cp source/f vault/sub; cp -p vault/f home/private
+                cp -r source sticky; chmod 1777 sticky; mkdir twin; cp -a home source sticky vault twin
+                """);
+        var listing = "find home source sticky vault -printf '%p %y %m %U %G\\n' | sort";
+        boolean isAllowed = shell("cd twin; " + AS_ACCOUNT + " " + command + " || echo denied")
+                .isEmpty();
+
+        var result =
+                apply("- {hosts: a, gather_facts: false, become: true, become_user: nobody, tasks: [" + task + "]}");
+
+        assertThat(shell(listing)).isEqualTo(shell("cd twin; " + listing));
+        if (!isAllowed) {
+            assertThat(getFailure(result).summary()).contains("user nobody cannot", "permission denied");
         }
     }
 

@@ -23,6 +23,7 @@ class SystemStepContractTest {
                 "- file: {path: $DIR/a/b, state: directory}",
                 "- file: {path: $DIR/link, src: app.conf, state: link}",
                 "- file: {path: $DIR/app.conf, state: absent}",
+                "- file: {path: $DIR/app.tmpl, src: $DIR/app.conf, state: hard, force: true, mode: '0640'}",
                 "- confirm: {question: Really?}\n- copy: {dest: $DIR/new, content: new}\n- checkpoint: {}",
                 "- copy: {dest: $DIR/new, content: new}\n- commit: {}"
             })

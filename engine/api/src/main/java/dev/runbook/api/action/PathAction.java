@@ -44,6 +44,16 @@ public record PathAction(String path, Goal goal, RequestedFileAttributes attribu
 
     private static final Duration VALIDATION_TIMEOUT = Duration.ofMinutes(2);
 
+    public PathAction {
+        if (options.user().isPresent()
+                && (options.validator().isPresent()
+                        || options.workPath().isPresent()
+                        || goal instanceof Archive
+                        || goal instanceof HardLink)) {
+            throw new IllegalArgumentException("this change of " + path + " cannot be made as another user");
+        }
+    }
+
     public PathAction(String path, Goal goal) {
         this(path, goal, RequestedFileAttributes.NONE, WriteOptions.NONE);
     }
@@ -104,7 +114,12 @@ public record PathAction(String path, Goal goal, RequestedFileAttributes attribu
     public PathAction withAttributes(RequestedFileAttributes other) {
         requireSupport(
                 "an owner or a mode",
-                other.isEmpty() || !(goal instanceof Link || goal instanceof Absent || goal instanceof WorkFile));
+                other.isEmpty()
+                        || !(goal instanceof Link
+                                || goal instanceof HardLink
+                                || goal instanceof Times
+                                || goal instanceof Absent
+                                || goal instanceof WorkFile));
         var owner = other.formatOwner().isPresent() ? other : attributes;
         var group = other.formatGroup().isPresent() ? other : attributes;
         var merged = new RequestedFileAttributes(
@@ -138,7 +153,8 @@ public record PathAction(String path, Goal goal, RequestedFileAttributes attribu
                 options.expectedSha256(),
                 options.workPath(),
                 options.permanentChange(),
-                options.concealed()));
+                options.concealed(),
+                options.user()));
     }
 
     /**
@@ -159,7 +175,8 @@ public record PathAction(String path, Goal goal, RequestedFileAttributes attribu
                 options.expectedSha256(),
                 options.workPath(),
                 options.permanentChange(),
-                options.concealed()));
+                options.concealed(),
+                options.user()));
     }
 
     /**
@@ -175,7 +192,8 @@ public record PathAction(String path, Goal goal, RequestedFileAttributes attribu
                 Optional.of(sha256),
                 options.workPath(),
                 options.permanentChange(),
-                options.concealed()));
+                options.concealed(),
+                options.user()));
     }
 
     /**
@@ -192,7 +210,8 @@ public record PathAction(String path, Goal goal, RequestedFileAttributes attribu
                 options.expectedSha256(),
                 Optional.of(workPath),
                 options.permanentChange(),
-                options.concealed()));
+                options.concealed(),
+                options.user()));
     }
 
     /** Makes a rollback keep the change, and report it as a {@link RollbackStrategy.PermanentChange}. */
@@ -203,7 +222,23 @@ public record PathAction(String path, Goal goal, RequestedFileAttributes attribu
                 options.expectedSha256(),
                 options.workPath(),
                 Optional.of(difference),
-                options.concealed()));
+                options.concealed(),
+                options.user()));
+    }
+
+    /**
+     * Limits the action to what a user may do, and gives new paths to that user. The connection must have root's privileges.
+     * Archives, hard links, work files and validators are not supported, and the host refuses to copy a directory.
+     */
+    public PathAction asUser(String name) {
+        return with(new WriteOptions(
+                options.keepsExisting(),
+                options.validator(),
+                options.expectedSha256(),
+                options.workPath(),
+                options.permanentChange(),
+                options.concealed(),
+                Optional.of(name)));
     }
 
     @Override
@@ -214,7 +249,8 @@ public record PathAction(String path, Goal goal, RequestedFileAttributes attribu
                 options.expectedSha256(),
                 options.workPath(),
                 options.permanentChange(),
-                Optional.of(true)));
+                Optional.of(true),
+                options.user()));
     }
 
     @Override
@@ -255,6 +291,12 @@ public record PathAction(String path, Goal goal, RequestedFileAttributes attribu
                     case TreeAttributes _ -> "set the attributes of everything in " + subject;
                     case Directory _ -> "ensure that directory " + path + " exists" + attributes.describe();
                     case Link link -> "link " + path + " to " + link.target();
+                    case HardLink link -> "create the hard link " + path + " to " + link.source();
+                    case LinkOwner _ -> "set the owner of the symbolic link " + subject;
+                    case Times(var accessed, var modified) ->
+                        "set the times of " + path + " (access: " + accessed + ", modification: " + modified + ")";
+                    case Touch touch
+                    when touch.keepsTimes().orElse(false) -> "ensure that " + path + " exists" + attributes.describe();
                     case Touch _ -> "touch " + subject;
                     case Attributes _ when attributes.isEmpty() -> "check that " + path + " exists";
                     case Attributes(var expected) ->
@@ -300,18 +342,28 @@ public record PathAction(String path, Goal goal, RequestedFileAttributes attribu
                     case Text text -> new Effect.OverwritesPath(path, Optional.of(text.content()), Optional.empty());
                     case Upload upload ->
                         new Effect.OverwritesPath(path, Optional.empty(), Optional.of(upload.sha256()));
-                    case Copy _, WorkFile _, Link _ -> new Effect.OverwritesPath(path);
+                    case Copy _, WorkFile _, Link _, HardLink _ -> new Effect.OverwritesPath(path);
                     case Absent _ -> new Effect.RemovesPath(path);
-                    case Edit _, TreeAttributes _, Directory _, Touch _, Attributes _, Archive _ ->
-                        new Effect.ChangesPath(path);
+                    case Edit _,
+                            TreeAttributes _,
+                            Directory _,
+                            Touch _,
+                            Attributes _,
+                            Archive _,
+                            LinkOwner _,
+                            Times _ -> new Effect.ChangesPath(path);
                 });
         if (goal instanceof Archive archive) {
             effects.add(new Effect.WritesIntoDirectory(path, "", Optional.of(archive.source())));
         }
         var fileName = findFileName();
         if (fileName.isPresent()) {
-            effects.add(new Effect.WritesIntoDirectory(
-                    path, fileName.get(), goal instanceof Copy copy ? Optional.of(copy.source()) : Optional.empty()));
+            Optional<String> source = switch (goal) {
+                case Copy copy -> Optional.of(copy.source());
+                case HardLink link -> Optional.of(link.source());
+                case Goal _ -> Optional.empty();
+            };
+            effects.add(new Effect.WritesIntoDirectory(path, fileName.get(), source));
         }
         var retained = options.findRetainedPath();
         if (retained.isPresent()) {
@@ -329,6 +381,7 @@ public record PathAction(String path, Goal goal, RequestedFileAttributes attribu
             case Text text -> text.fileName();
             case Upload upload -> Optional.of(upload.fileName());
             case Copy copy -> Optional.of(copy.fileName());
+            case HardLink link -> Optional.of(link.fileName());
             case Goal _ -> Optional.empty();
         };
     }
@@ -339,7 +392,16 @@ public record PathAction(String path, Goal goal, RequestedFileAttributes attribu
             case Upload upload -> Duration.ofSeconds(60 + upload.size() / TransferAction.SLOWEST_BYTES_PER_SECOND);
             case Archive archive -> archive.deadline();
             case Copy _, TreeAttributes _, Absent _ -> SLOW_DEADLINE;
-            case Text _, Edit _, WorkFile _, Directory _, Link _, Touch _, Attributes _ -> FileAction.super.deadline();
+            case Text _,
+                    Edit _,
+                    WorkFile _,
+                    Directory _,
+                    Link _,
+                    Touch _,
+                    Attributes _,
+                    HardLink _,
+                    LinkOwner _,
+                    Times _ -> FileAction.super.deadline();
         };
         return deadline.plus(
                 options.validator().map(WriteOptions.Validator::timeout).orElse(Duration.ZERO));
@@ -488,13 +550,65 @@ public record PathAction(String path, Goal goal, RequestedFileAttributes attribu
     @StoredName("path.ensure-directory")
     public record Directory(boolean updatesExisting) implements Goal {}
 
-    /** A symbolic link. It takes the place of a file only if {@code replacesFile} is true. */
+    /**
+     * A symbolic link. It takes the place of a file only if {@code replacesFile} is true.
+     *
+     * @param requiresTarget true if the host must refuse a target that does not exist, and otherwise empty
+     */
     @StoredName("path.ensure-link")
-    public record Link(String target, boolean replacesFile) implements Goal {}
+    public record Link(String target, boolean replacesFile, Optional<Boolean> requiresTarget) implements Goal {
+        public Link(String target, boolean replacesFile) {
+            this(target, replacesFile, Optional.empty());
+        }
+    }
 
-    /** An empty file, or an existing path with updated timestamps. Follows a symbolic link. */
+    /** The owner and group of a symbolic link itself. The mode is ignored, because a link has none on Linux. */
+    @StoredName("path.set-link-owner")
+    public record LinkOwner() implements Goal {}
+
+    /**
+     * Another name of a regular file. It takes the place of a symbolic link, and of a file only if {@code replacesFile} is true.
+     *
+     * @param source an absolute path on the same mount. A symbolic link is followed.
+     */
+    @StoredName("path.ensure-hard-link")
+    public record HardLink(String source, boolean replacesFile) implements Goal {
+        /** Returns the name that the link gets if the path is a directory. */
+        public String fileName() {
+            return source.substring(source.lastIndexOf('/') + 1);
+        }
+    }
+
+    /**
+     * An empty file, or an existing path with updated timestamps. Follows a symbolic link.
+     *
+     * @param keepsTimes true to leave the timestamps of an existing path as they are, and otherwise empty
+     */
     @StoredName("path.touch")
-    public record Touch() implements Goal {}
+    public record Touch(Optional<Boolean> keepsTimes) implements Goal {
+        public Touch() {
+            this(Optional.empty());
+        }
+    }
+
+    /**
+     * The timestamps of an existing path. Follows a symbolic link. Each time is {@link #NOW}, {@link #PRESERVE}, or a time
+     * such as {@code 2024-12-31 23:59:00} in the host's time zone. Any other text causes an IllegalArgumentException.
+     */
+    @StoredName("path.set-times")
+    public record Times(String accessed, String modified) implements Goal {
+        public static final String NOW = "now";
+        public static final String PRESERVE = "preserve";
+
+        public Times {
+            for (var time : List.of(accessed, modified)) {
+                if (!time.matches("now|preserve|\\d{4}-\\d\\d-\\d\\d \\d\\d:\\d\\d:\\d\\d")) {
+                    throw new IllegalArgumentException(
+                            "a time must be `now`, `preserve`, or have the form 2024-12-31 23:59:00, but is " + time);
+                }
+            }
+        }
+    }
 
     /** The attributes of an existing path, but not of the contents of a directory. Follows a symbolic link. */
     @StoredName("path.set-attributes")

@@ -45,8 +45,12 @@ record PathPredictor(PredictedHostState host, String path) {
             case PathAction.WorkFile _ -> predictPlannedWrite(action);
             case PathAction.TreeAttributes _ -> predictTreeAttributes(requested);
             case PathAction.Directory(var updatesExisting) -> predictDirectory(requested, updatesExisting);
-            case PathAction.Link(var target, var replacesFile) -> predictLink(target, replacesFile);
-            case PathAction.Touch _ -> predictTouch(requested);
+            case PathAction.Link link -> predictLink(link.target(), link.replacesFile());
+            case PathAction.HardLink link ->
+                new PathPredictor(host, isDirectory() ? path + "/" + link.fileName() : path).predictHardLink(link);
+            case PathAction.LinkOwner _ -> predictLinkOwner();
+            case PathAction.Times _ -> predictTimes();
+            case PathAction.Touch(var keepsTimes) -> predictTouch(requested, keepsTimes.orElse(false));
             case PathAction.Attributes(var expected) -> predictAttributes(requested, expected);
             case PathAction.Absent _ -> predictRemoval();
             case PathAction.Archive archive -> predictExtraction(archive);
@@ -115,7 +119,7 @@ record PathPredictor(PredictedHostState host, String path) {
                     .map(old -> replace(
                             found.path(),
                             file.withAttributes(requested.applyTo(old)),
-                            isGuessedAfter(found, requested)))
+                            options.user().isPresent() || isGuessedAfter(found, requested)))
                     .orElseGet(() -> replace(found.path(), created, !requested.isComplete()));
         });
     }
@@ -324,11 +328,69 @@ record PathPredictor(PredictedHostState host, String path) {
         });
     }
 
-    private PathPrediction predictTouch(RequestedFileAttributes requested) {
+    private PathPrediction predictHardLink(PathAction.HardLink link) {
+        var problem = PathResolution.findReasonWhyNotFile(host, link.source());
+        if (problem.isPresent()) {
+            return new Refusal(
+                    "no-such-path",
+                    "cannot create a hard link to " + link.source() + ", because " + problem.get(),
+                    "correct `src`, or create the file in an earlier step");
+        }
+        var unknown = toFile(Optional.empty());
+        return resolve("create the link", false, unknown, found -> {
+            if (!(PathResolution.resolve(host, link.source(), true) instanceof Resolved source)
+                    || source.state() instanceof PathState.AbsentPath) {
+                return assumeChange(found.path(), unknown);
+            }
+            if (host.files().listNamesOf(source.path()).contains(found.path())) {
+                return new NoChange(found.path(), path + " is already a hard link to " + link.source());
+            }
+            if (found.state() instanceof PathState.Directory
+                    || (found.state().findAttributes().isPresent() && !link.replacesFile())) {
+                return new Refusal(
+                        "wrong-file-type",
+                        path + " exists and is not a hard link to " + link.source(),
+                        "remove the path in an earlier step with `state: absent`");
+            }
+            boolean isGuessed = host.files().guessedAttributes().contains(source.path());
+            var after = replace(found.path(), source.state(), isGuessed).after();
+            return new Change(
+                    found.path(),
+                    false,
+                    after.withFileDetails(after.files().withHardLink(source.path(), found.path())));
+        });
+    }
+
+    private PathPrediction predictLinkOwner() {
+        return resolve(
+                "set the owner of",
+                false,
+                toFile(Optional.empty()),
+                found -> found.state() instanceof PathState.SymbolicLink
+                        ? new Change(found.path(), true, host)
+                        : new Refusal("wrong-file-type", path + " is not a symbolic link", "remove `follow: false`"));
+    }
+
+    private PathPrediction predictTimes() {
+        return resolve(
+                "set the times of",
+                true,
+                toFile(Optional.empty()),
+                found -> found.state() instanceof PathState.AbsentPath
+                        ? new Refusal(
+                                "no-such-path",
+                                "cannot set the times of " + found.path() + ", because it does not exist",
+                                "create the path with `state: touch`")
+                        : new Change(found.path(), true, host));
+    }
+
+    private PathPrediction predictTouch(RequestedFileAttributes requested, boolean keepsTimes) {
         var empty = new PathState.TextFile("", requested.applyTo(NEW_FILE));
         return resolve("touch", true, empty, found -> {
             if (!(found.state() instanceof PathState.AbsentPath)) {
-                return setAttributes(found, requested);
+                return keepsTimes
+                        ? changeAttributes(found, requested, "owner and mode")
+                        : setAttributes(found, requested);
             }
             return isLink()
                     ? new Refusal(

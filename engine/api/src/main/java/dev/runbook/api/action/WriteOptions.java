@@ -10,6 +10,7 @@ import java.util.Optional;
  *
  * @param permanentChange the sentence with which a rollback reports that it keeps the change
  * @param concealed true after {@link Action#conceal}, and otherwise empty
+ * @param user the name of the user whose permissions limit the action, or empty for the user of the connection
  */
 public record WriteOptions(
         boolean keepsExisting,
@@ -17,7 +18,8 @@ public record WriteOptions(
         Optional<String> expectedSha256,
         Optional<String> workPath,
         Optional<String> permanentChange,
-        Optional<Boolean> concealed) {
+        Optional<Boolean> concealed,
+        Optional<String> user) {
     public static final WriteOptions NONE =
             new WriteOptions(false, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
 
@@ -31,6 +33,16 @@ public record WriteOptions(
             Optional<String> workPath,
             Optional<String> permanentChange) {
         this(keepsExisting, validator, expectedSha256, workPath, permanentChange, Optional.empty());
+    }
+
+    public WriteOptions(
+            boolean keepsExisting,
+            Optional<Validator> validator,
+            Optional<String> expectedSha256,
+            Optional<String> workPath,
+            Optional<String> permanentChange,
+            Optional<Boolean> concealed) {
+        this(keepsExisting, validator, expectedSha256, workPath, permanentChange, concealed, Optional.empty());
     }
 
     /**
@@ -51,7 +63,8 @@ public record WriteOptions(
 
     /** Returns a suffix for the description of an action, which may be empty. */
     String describe() {
-        return (keepsExisting ? ", unless it exists" : "")
+        return user.map(name -> ", as user " + name).orElse("")
+                + (keepsExisting ? ", unless it exists" : "")
                 + validator
                         .map(check -> ", validated by `" + CommandText.formatCommandLine(check.argv()) + "`")
                         .orElse("")

@@ -60,6 +60,19 @@ public record PredictedFileDetails(
         return new PredictedFileDetails(hardLinks, mounts, guessed, changedPaths, isStale);
     }
 
+    /** Returns the details after a file has got another name. */
+    public PredictedFileDetails withHardLink(String file, String newName) {
+        int number = 1;
+        while (hardLinks.containsValue("planned-" + number)) {
+            number++;
+        }
+        var inode = hardLinks.getOrDefault(file, "planned-" + number);
+        var links = new HashMap<>(hardLinks);
+        links.put(file, inode);
+        links.put(newName, inode);
+        return new PredictedFileDetails(links, mounts, guessedAttributes, changedPaths, isStale);
+    }
+
     /** Returns the known names of a file, including the given path. */
     public Set<String> listNamesOf(String path) {
         var names = new HashSet<>(Set.of(path));

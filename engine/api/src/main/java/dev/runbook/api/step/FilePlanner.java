@@ -223,8 +223,8 @@ public final class FilePlanner {
         BiConsumer<String, String> listener =
                 (link, target) -> notes.add("follows the symbolic link " + link + " to " + target);
         boolean followsLastLink = switch (change.goal()) {
-            case PathAction.Link _, PathAction.Absent _, PathAction.WorkFile _ -> false;
-            case PathAction.Text _, PathAction.Upload _, PathAction.Copy _ ->
+            case PathAction.Link _, PathAction.Absent _, PathAction.LinkOwner _, PathAction.WorkFile _ -> false;
+            case PathAction.Text _, PathAction.Upload _, PathAction.Copy _, PathAction.HardLink _ ->
                 PathResolution.isDirectory(state, change.path());
             case PathAction.Goal _ -> true;
         };

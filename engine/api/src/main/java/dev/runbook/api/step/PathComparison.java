@@ -73,11 +73,27 @@ final class PathComparison {
         }
     }
 
+    /** Asks whether a path has properties that the predicted state lacks. The answer is then {@code same}. */
+    private record InodeQuery(ShellCall call) implements PluginQuery {
+        @Override
+        public HostQueryResult simulate(SimulatedHost host) {
+            return new HostQueryResult.NotFoundResult();
+        }
+    }
+
     /** Returns the query that a change needs in addition to the state of its path. */
     static Optional<PluginQuery> of(PathAction change) {
         var path = change.path();
         return switch (change.goal()) {
             case PathAction.Edit edit -> Optional.of(new EditQuery(path, edit));
+            case PathAction.Times(var accessed, var modified) ->
+                Optional.of(new InodeQuery(SCRIPT.call("compare_times", path, accessed, modified)));
+            case PathAction.LinkOwner _ ->
+                Optional.of(new InodeQuery(SCRIPT.call(
+                        "compare_link_owner",
+                        path,
+                        change.attributes().formatOwner().orElse(""),
+                        change.attributes().formatGroup().orElse(""))));
             case PathAction.Text(var name, var content)
             when content.findPlainText().isEmpty() ->
                 Optional.of(new ContentQuery(
@@ -103,6 +119,15 @@ final class PathComparison {
             return Optional.empty();
         }
         var initial = context.facts().createInitialState(context.host());
+        if (query instanceof InodeQuery) {
+            // Almost any earlier change can affect a time, so the answer counts only if there is no such change.
+            boolean isCurrent = state.hasReliableFiles()
+                    && state.files().changedPaths().isEmpty()
+                    && state.paths().equals(initial.paths());
+            return isCurrent && result.text().equals("same")
+                    ? Optional.of(change.path() + " is up to date")
+                    : Optional.empty();
+        }
         var named = query instanceof TreeQuery tree ? tree.path() : change.path();
         var path = query instanceof ContentQuery && PathResolution.isDirectory(state, named)
                 ? named + "/" + change.findFileName().orElse("")

@@ -42,3 +42,13 @@ compare_print_copy_attributes() { # source target keep|replace
             fi && stat -c "%f %u %g" "$copy" || exit 1
         done' compare "$2" "$3"
 }
+
+compare_times() { # path accessed modified
+    rb_has_time "$1" %.9X "$2" && rb_has_time "$1" %.9Y "$3" && printf same
+}
+
+compare_link_owner() { # path owner group
+    [ -L "$1" ] || return 1
+    case $2 in '' | "$(stat -c %u -- "$1")" | "$(stat -c %U -- "$1")") ;; *) return 1 ;; esac
+    case $3 in '' | "$(stat -c %g -- "$1")" | "$(stat -c %G -- "$1")") printf same ;; esac
+}

@@ -63,8 +63,8 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
                                 .alias("checksum_algorithm", "checksum", "checksum_algo")
                                 .takeText("path");
                         var algorithm = arguments
-                                .ignore("get_mime", "mime", "mime_type", "mime-type")
-                                .ignore("get_attributes", "attr", "attributes")
+                                .alias("get_mime", "mime", "mime_type", "mime-type")
+                                .alias("get_attributes", "attr", "attributes")
                                 .ignoreIf("get_selinux_context", "false", "no")
                                 .takeText("checksum_algorithm", "sha1");
                         yield createRead(
@@ -73,7 +73,9 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
                                 "stat",
                                 new HostPaths(scope).resolve(path),
                                 arguments.takeFlag("follow", false) ? "-L" : "",
-                                arguments.takeFlag("get_checksum", true) ? algorithm : "");
+                                arguments.takeFlag("get_checksum", true) ? algorithm : "",
+                                selectStatFields("get_mime", "mimetype", "charset"),
+                                selectStatFields("get_attributes", "attributes", "attr_flags", "version"));
                     }
                     case "slurp" -> {
                         var path = arguments.alias("src", "path").takeText("src");
@@ -104,6 +106,13 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
                     }
                     default -> null;
                 });
+    }
+
+    /** Returns whether stat.sh must start another program, which it does only for fields that the playbook names. */
+    private String selectStatFields(String flag, String... fields) {
+        boolean isNamed =
+                Stream.of(fields).anyMatch(field -> scope.expansion.files.mentionsField(scope.task, "stat", field));
+        return Boolean.toString(arguments.takeFlag(flag, true) && isNamed);
     }
 
     /** Returns the result of slurp. Playbooks search Ansible's messages to tell a missing file from other failures. */

@@ -1,13 +1,18 @@
 package dev.runbook.engine.language.playbooks;
 
+import dev.runbook.api.action.PathAction;
 import dev.runbook.api.model.CommandResult;
 import dev.runbook.api.step.ModuleArguments;
+import dev.runbook.engine.jinja.JinjaTemplate;
+import dev.runbook.engine.jinja.Values;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /** Handles the arguments of file modules whose meaning depends on what is at a path. The paths are already absolute. */
 record FileArguments(TaskScope scope, ModuleArguments arguments) {
-    /** Removes {@code follow}, after it has been applied to the other arguments. */
+    /** Applies {@code follow} to the other arguments, and keeps it only if the task changes a link itself. */
     void applyFollow(String module) {
         var values = arguments.values();
         if (!module.matches("copy|template|file") || !values.containsKey("follow")) {
@@ -26,24 +31,74 @@ record FileArguments(TaskScope scope, ModuleArguments arguments) {
                         "following the symbolic links in a directory",
                         "name the targets of the links in tasks of their own");
             }
-        } else if ("link".equals(values.get("state")) && !values.containsKey("owner") && !values.containsKey("group")) {
-            // On Linux, a link has no mode of its own.
-            arguments.ignore("mode");
-        } else if ("link".equals(values.get("state"))
-                || !query("is-link", "path").isEmpty()) {
-            throw Refusals.unsupported("changing the attributes of a symbolic link itself", "run chown with `command`");
+        } else if ("link".equals(values.get("state")) || query("state", "path").equals("link")) {
+            arguments.put("follow", false);
         }
     }
 
-    /** Only a plan notices that the target of a link is missing, so a task that handles this failure begins a stage. */
-    void awaitLinkTarget() {
-        if (Boolean.TRUE.equals(arguments.values().get("require_target"))
-                && scope.expansion.writer.hasPendingChanges()
-                && (scope.findFlag("ignore_errors").orElse(false)
-                        || scope.task.find("failed_when").isPresent()
-                        || scope.state.rescueDepth > 0)) {
-            throw MissingValueException.pending("the target of the link");
+    /** Without {@code src}, a task can change only the attributes of an existing link. Returns the failure if there is none. */
+    Optional<Outcome> adaptLinkWithoutSource(String module) {
+        var state = String.valueOf(arguments.values().get("state"));
+        if (!module.equals("file")
+                || !state.matches("link|hard")
+                || arguments.values().containsKey("src")) {
+            return Optional.empty();
         }
+        var found = query("state", "path");
+        if (!found.isEmpty() && !found.equals(state)) {
+            return Optional.of(new Outcome.Failure(
+                    "src is required for creating new " + (state.equals("link") ? "symlinks" : "hardlinks")));
+        }
+        arguments.ignore("state", "force", "require_target");
+        // A step without a state must name at least one attribute.
+        arguments.values().putIfAbsent("access_time", PathAction.Times.PRESERVE);
+        return Optional.empty();
+    }
+
+    /** Returns the failure for a mode that Ansible rejects too. */
+    Optional<Outcome> checkMode(String module) {
+        if (!module.matches("file|copy|template|unarchive|lineinfile|blockinfile|replace")
+                || !(arguments.values().get("mode") instanceof String mode)
+                || mode.matches("preserve|(0o)?\\d+")) {
+            return Optional.empty();
+        }
+        for (var clause : mode.split(",", -1)) {
+            if (!clause.matches("(a|[ugo]*)([-+=][-+=rwxXstugo]*)?")) {
+                return Optional.of(new Outcome.Failure(
+                        "the file mode must be three or four octal digits, or symbolic as in u=rw,g=r,o=, not " + mode,
+                        Map.of(
+                                "msg",
+                                "mode must be in octal or symbolic form",
+                                "details",
+                                "bad symbolic permission for mode: " + clause)));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Removes the formats of the times, and returns them by the name of their time. */
+    Map<String, String> takeTimeFormats(String module) {
+        var formats = new TreeMap<String, String>();
+        if (module.equals("file")) {
+            for (var name : List.of("access_time", "modification_time")) {
+                formats.put(name, arguments.takeText(name + "_format", "%Y%m%d%H%M.%S"));
+            }
+        }
+        return formats;
+    }
+
+    /** Gives the times the form of {@link PathAction.Times}. Like Ansible, this drops a fraction of a second and a zone. */
+    void convertTimes(Map<String, String> formats) {
+        formats.forEach((name, format) -> {
+            var time = Values.toText(arguments.values().getOrDefault(name, PathAction.Times.PRESERVE));
+            if (!time.matches("now|preserve")) {
+                var expression = JinjaTemplate.parseExpression(scope.task
+                        .getCall()
+                        .key()
+                        .withText("(time | to_datetime(format)).strftime('%Y-%m-%d %H:%M:%S')"));
+                arguments.put(name, expression.evaluate(scope.with(Map.of("time", time, "format", format))::lookUp));
+            }
+        });
     }
 
     private void followDestination() {

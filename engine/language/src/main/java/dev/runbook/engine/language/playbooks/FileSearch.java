@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 
 /** Ansible's find module. The host lists the candidates, and the controller applies what find(1) defines differently. */
 final class FileSearch {
+    private static final String INCOMPLETE = "Not all paths examined, check warnings for details";
     private static final Map<String, Long> AGE_UNITS =
             Map.of("", 1L, "s", 1L, "m", 60L, "h", 3600L, "d", 86_400L, "w", 604_800L);
     private static final Map<String, Long> SIZE_UNITS =
@@ -190,10 +191,12 @@ final class FileSearch {
         var skipped = new TreeMap<String, Object>();
         var checksum = new HashMap<String, Object>();
         var message = "All paths examined";
+        boolean isDecodable = true;
         for (int index = 2; index < lines.size() && files.size() < maxMatches; index++) {
             var parts = lines.get(index).split(":", 2);
             switch (parts[0]) {
                 case "checksum" -> checksum.put("checksum", Values.parseJson(parts[1]));
+                case "undecodable" -> isDecodable = false;
                 case "unreadable" -> {
                     var path = Values.parseJson(parts[1]).toString();
                     skipped.put(path, "[Errno 13] Permission denied: '" + path + "'");
@@ -201,15 +204,27 @@ final class FileSearch {
                 case "missing" -> {
                     var path = Values.parseJson(parts[1]).toString();
                     skipped.put(path, "'" + path + "' is not a directory");
-                    message = "Not all paths examined, check warnings for details";
+                    message = INCOMPLETE;
                 }
                 default -> {
                     var file = parseFile(lines.get(index));
                     file.putAll(checksum);
                     checksum.clear();
-                    if (isSelected(file, Double.parseDouble(lines.getFirst()))) {
+                    boolean isCandidate = isSelected(file, Double.parseDouble(lines.getFirst()));
+                    if (isCandidate && isDecodable) {
                         files.add(file);
+                    } else if (isCandidate) {
+                        var path = String.valueOf(file.get("path"));
+                        skipped.put(
+                                paths.stream()
+                                        .filter(path::startsWith)
+                                        .findFirst()
+                                        .orElse(path),
+                                "Failed to read the file " + path + " due to an encoding error. current encoding: "
+                                        + encoding);
+                        message = INCOMPLETE;
                     }
+                    isDecodable = true;
                 }
             }
         }

@@ -555,9 +555,14 @@ final class ItemRun {
         }
         var fields = TaskResults.ofStep(evaluated.outcome(), written.getResult());
         findModuleResult(evaluated).ifPresent(source -> {
-            if (!TaskResults.isSet(fields, "failed") && !TaskResults.isSet(fields, "skipped")) {
+            int privateReads = expansion.privateReads;
+            if (TaskResults.isSet(fields, "failed")) {
+                source.addFailureFields(fields);
+            } else if (!TaskResults.isSet(fields, "skipped")) {
                 source.addFields(before, fields);
             }
+            // A diff may contain a private file.
+            hasPrivateInput |= expansion.privateReads > privateReads;
             source.findBackupRemoval(before, fields).ifPresent(removal -> writeAddedStep(evaluated, removal));
         });
         if (typed.isPresent()

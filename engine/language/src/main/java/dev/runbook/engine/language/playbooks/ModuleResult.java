@@ -38,8 +38,8 @@ record ModuleResult(
     private static final String PATH_FIELDS = "uid gid owner group mode size state";
 
     /** The state of the subject before the step, and the path of its backup. */
-    record Before(Map<String, String> state, Optional<String> backup) {
-        static final Before UNKNOWN = new Before(Map.of(), Optional.empty());
+    record Before(Map<String, String> state, Optional<String> backup, Optional<FileReport.Snapshot> snapshot) {
+        static final Before UNKNOWN = new Before(Map.of(), Optional.empty(), Optional.empty());
     }
 
     static Optional<ModuleResult> find(
@@ -53,6 +53,9 @@ record ModuleResult(
         }
         var module = scope.task.getModule();
         var observed = new TreeSet<>(List.of(listObservableFields(module).split(" ", -1)));
+        if (module.matches("file|copy|template|lineinfile|blockinfile|replace")) {
+            observed.add("diff");
+        }
         observed.removeIf(
                 field -> field.isEmpty() || !scope.expansion.files.mentionsField(scope.task, register.get(), field));
         var subject = paths.getOrDefault(
@@ -64,7 +67,12 @@ record ModuleResult(
             // The host does not keep an archive that the step has transferred.
             observed.remove("files");
         }
-        return Optional.of(new ModuleResult(scope, listConstants(module, all), observed, all, subject));
+        var constants = listConstants(module, all);
+        if (module.equals("file") && written.get("src") instanceof String source) {
+            // The step has the absolute source of a hard link, but Ansible does not report that.
+            constants.put("src", new HostPaths(scope).expand(source));
+        }
+        return Optional.of(new ModuleResult(scope, constants, observed, all, subject));
     }
 
     private static boolean isSet(Map<String, Object> arguments, String flag) {
@@ -75,7 +83,8 @@ record ModuleResult(
         return switch (module) {
             case "copy", "template" -> PATH_FIELDS + " checksum md5sum backup_file";
             case "get_url" -> PATH_FIELDS + " checksum_src md5sum backup_file";
-            case "file", "tempfile" -> PATH_FIELDS;
+            case "file" -> PATH_FIELDS + " warnings";
+            case "tempfile" -> PATH_FIELDS;
             case "unarchive" -> PATH_FIELDS + " files";
             case "fetch" -> "checksum remote_checksum md5sum";
             case "lineinfile" -> "msg backup found";
@@ -122,7 +131,7 @@ record ModuleResult(
 
     /** Returns whether the stage must end before the step too. */
     boolean needsEarlierState() {
-        return !Collections.disjoint(observed, List.of("msg", "found", "status", "backup", "backup_file"));
+        return !Collections.disjoint(observed, List.of("msg", "found", "status", "diff", "backup", "backup_file"));
     }
 
     Before readBefore() {
@@ -130,10 +139,12 @@ record ModuleResult(
             return Before.UNKNOWN;
         }
         var state = readState();
+        Optional<FileReport.Snapshot> snapshot =
+                observed.contains("diff") ? Optional.of(createFileReport().takeSnapshot()) : Optional.empty();
         boolean needsBackup =
                 isSet(parameters, "backup") && !Collections.disjoint(observed, List.of("backup", "backup_file"));
         if (!needsBackup || !state.containsKey("checksum")) {
-            return new Before(state, Optional.empty());
+            return new Before(state, Optional.empty(), snapshot);
         }
         // The kubelet would start a backup in its directory of manifests, unless the name begins with a dot.
         var path = subject.get();
@@ -142,7 +153,8 @@ record ModuleResult(
         return new Before(
                 state,
                 Optional.of(path.substring(0, name) + "." + path.substring(name) + "." + scope.expansion.run.id() + "."
-                        + number + "~"));
+                        + number + "~"),
+                snapshot);
     }
 
     Outcome.Change createBackupStep(Before before) {
@@ -201,7 +213,32 @@ record ModuleResult(
         values.keySet().retainAll(after.isEmpty() ? Set.of() : observed);
         result.putAll(values);
         // An observed field without a value is undefined in Ansible too.
-        markUndefined(result, observed);
+        var known = new TreeSet<>(observed);
+        if (before.snapshot().isEmpty()
+                || !createFileReport().addDiff(before.snapshot().get(), result)) {
+            known.remove("diff");
+        }
+        addFileWarnings(result);
+        markUndefined(result, known);
+    }
+
+    /** Adds the fields of a step that has just failed. */
+    void addFailureFields(Map<Object, Object> result) {
+        if (scope.task.getModule().matches("file|copy") && scope.expansion.stages.isUpToDate()) {
+            result.putAll(constants);
+            createFileReport().explainFailure(result);
+            addFileWarnings(result);
+        }
+    }
+
+    private void addFileWarnings(Map<Object, Object> result) {
+        if (scope.task.getModule().equals("file") && observed.contains("warnings")) {
+            createFileReport().addWarnings(result);
+        }
+    }
+
+    private FileReport createFileReport() {
+        return new FileReport(scope, parameters, subject.get());
     }
 
     private static void markUndefined(Map<Object, Object> result, Set<String> names) {

@@ -68,7 +68,7 @@ record StepModules(TaskScope scope, ModuleArguments arguments) {
         var header = module.equals("template") ? takeTemplateHeader() : "";
         var fileArguments = new FileArguments(scope, arguments);
         fileArguments.applyFollow(module);
-        fileArguments.awaitLinkTarget();
+        var timeFormats = fileArguments.takeTimeFormats(module);
         var withoutSource = fileArguments.findMissingSource(module);
         var values = new HashMap<String, Object>();
         var fields = ParameterSchemaFactory.ofRecord(type.parameters()).fields();
@@ -76,6 +76,11 @@ record StepModules(TaskScope scope, ModuleArguments arguments) {
         fields.forEach(field -> unknown.remove(field.name()));
         if (!unknown.isEmpty()) {
             throw TaskScope.refuseArguments(module, unknown);
+        }
+        fileArguments.convertTimes(timeFormats);
+        var decided = fileArguments.checkMode(module).or(() -> fileArguments.adaptLinkWithoutSource(module));
+        if (decided.isPresent()) {
+            return decided.get();
         }
         var destination = Optional.ofNullable(arguments
                         .values()
@@ -113,18 +118,21 @@ record StepModules(TaskScope scope, ModuleArguments arguments) {
             }
             return toRequest(type, parameters);
         }
-        if (otherUser.isPresent()
+        var planner = type;
+        if (otherUser.isPresent() && OtherUserStep.supports(module, values)) {
+            planner = new OtherUserStep<>(type, otherUser.get());
+        } else if (otherUser.isPresent()
                 && type.declarePreAndPostconditions(new RawStepParameter.AbsentValue())
                                 .nature()
                         == StepConditions.StepCategory.CHANGES) {
             throw Refusals.unsupported(
-                    "running " + module + " as " + otherUser.get() + " in a run that has root's privileges",
+                    "running this " + module + " task as " + otherUser.get() + " in a run that has root's privileges",
                     "set `become: true` without `become_user` on the task, and set the `owner` and `group` of a file");
         }
 
         var paths = describeResultPaths(module, values);
         return new Outcome.Change(
-                type,
+                planner,
                 parameters,
                 arguments.flags(),
                 destination,
@@ -244,7 +252,7 @@ record StepModules(TaskScope scope, ModuleArguments arguments) {
             replacePath("src", paths::resolve);
         }
         if (module.equals("file")) {
-            replacePath("src", paths::expand);
+            replacePath("src", "hard".equals(arguments.values().get("state")) ? paths::resolve : paths::expand);
             if ("absent".equals(arguments.values().get("state")) && !hasComputedLastName()) {
                 replacePath("path", path -> path.replaceFirst("(?<=[^/])/$", ""));
             }

@@ -14,7 +14,8 @@ if [ -n "$pattern" ]; then
     set -- "$@" -exec sh -c '
         if [ "$3" = true ]; then split=; else split="1!s/^/\x00/"; fi
         if [ -n "$2" ]; then iconv -f "$2" -t UTF-8; else cat; fi <"$4" | tr "\000" "\001" |
-            LC_ALL=C sed "s/\r\$//; $split" | LC_ALL=C.UTF-8 grep -qazP -- "$1"' sh "$pattern" "$encoding" "$is_whole" {} ';'
+            LC_ALL=C sed "s/\r\$//; $split" | LC_ALL=C.UTF-8 grep -qazP -- "$1" ||
+            { [ -n "$2" ] && [ -r "$4" ] && ! iconv -f "$2" -t UTF-8 <"$4" >/dev/null && printf "undecodable:\"\000"; }' sh "$pattern" "$encoding" "$is_whole" {} ';'
 fi
 if [ -n "$algorithm" ]; then
     # shellcheck disable=SC2016 # expanded by the inner shell

@@ -3,7 +3,15 @@
 set -eu
 path=$2
 case $1 in
-    is-link) [ ! -L "$path" ] || echo yes ;;
+    state)
+        if [ -L "$path" ]; then
+            echo link
+        elif [ -f "$path" ] && [ "$(stat -c %h -- "$path")" != 1 ]; then
+            echo hard
+        else
+            echo other
+        fi
+        ;;
     has-links) [ ! -d "$path" ] || find -H "$path" -mindepth 1 -type l -printf yes -quit ;;
     type) if [ -d "$path" ]; then echo directory; elif [ ! -e "$path" ]; then echo missing; fi ;;
     target)

@@ -40,13 +40,16 @@ template:
   limits:
     trim_blocks lstrip_blocks: another value than the default acts as a header, so `include` is refused and errors count one more line
 file:
-  arguments:
-    access_time modification_time access_time_format modification_time_format: a plan does not know the times of a file, so only `preserve` for both times is accepted. Run touch with `command`
   limits:
-    follow: "`false` is refused where it would change a link itself. `recurse` never follows the links in a directory, whose owner could direct the change to any file, and refuses them with an explicit `true`"
-    state: "`hard` is refused, because no file action creates and undoes a hard link. Run ln with `command` and `creates`"
+    access_time modification_time: "a time is refused together with `recurse`, and for a symbolic link itself"
+    follow: "`recurse` never follows the links in a directory, whose owner could direct the change to any file, and refuses them with an explicit `true`"
+    force: does not replace an empty directory with a link
   fields:
     path src: always
+    diff warnings: on demand
+copy template lineinfile blockinfile replace:
+  fields:
+    diff: "on demand, with `diff: true`, for up to 102 KiB of text, and not in check mode"
 lineinfile:
   fields:
     msg backup found: on demand
@@ -231,19 +234,16 @@ find:
   arguments:
     follow: find(1) would report the targets of links, but Ansible reports the links. Add the linked directories to `paths`
   limits:
-    contains encoding: the host's grep matches the content with PCRE. Bytes that cannot be decoded do not end the search
+    contains encoding: the host's grep matches the content with PCRE. A file that cannot be decoded does not end the search, and is reported only if `encoding` is set
     limit: the files are found in another order, and `examined` counts all paths
   fields:
     files matched examined skipped_paths msg: always
 stat:
   arguments:
     get_selinux_context: no step reads or changes SELinux labels. Run stat with `command`
-  limits:
-    get_mime get_attributes: has no effect
   fields:
     stat: always
-  results:
-    stat.mimetype stat.charset stat.attributes stat.version: needs file(1) or lsattr(1), which a host may lack
+    stat.mimetype stat.charset stat.attributes stat.attr_flags stat.version: on demand
 slurp:
   fields:
     content encoding source: always

@@ -1,5 +1,6 @@
 # shellcheck shell=sh
-# Prints the result of Ansible's stat module as JSON. The arguments are the path, "-L" or "", and a hash algorithm or "".
+# Prints the result of Ansible's stat module as JSON. The arguments are the path, "-L" or "", a hash algorithm or "",
+# and whether to add the media type and the attributes. As in Ansible, those have defaults if file or lsattr fails.
 set -eu
 quote() { sed -z 's/[\\"]/\\&/g; s/\n/\\n/g; s/\t/\\t/g; s/\r/\\r/g'; }
 flag() { if "$@"; then echo true; else echo false; fi; }
@@ -23,5 +24,22 @@ if [ $((bits >> 12)) = 10 ]; then
     printf ', "lnk_source": "%s", "lnk_target": "%s"' "$(readlink -mn -- "$path" | quote)" "$(readlink -n -- "$path" | quote)"
 elif [ $((bits >> 12)) = 8 ] && [ -r "$path" ]; then
     case $3 in md5 | sha1 | sha224 | sha256 | sha384 | sha512) printf ', "checksum": "%s"' "$("$3sum" <"$path" | cut -d ' ' -f 1)" ;; esac
+fi
+if [ "$4" = true ]; then
+    mime=$(file -b --mime -- "$path" 2>/dev/null) || mime=
+    case $mime in *'; charset='*) ;; *) mime='unknown; charset=unknown' ;; esac
+    printf ', "mimetype": "%s", "charset": "%s"' "$(printf %s "${mime%%;*}" | quote)" "$(printf %s "${mime##*=}" | quote)"
+fi
+if [ "$5" = true ]; then
+    { lsattr -vd -- "$path" 2>/dev/null || echo; } | {
+        read -r version flags _
+        flags=$(printf %s "$flags" | tr -d -) names=
+        for pair in s:zero u:undelete S:synchronous D:dirsync i:immutable a:append d:nodump A:noatime c:compressed E:encrypted \
+            j:journalled I:indexed t:notail T:blockroot e:extents C:nocow N:inline; do
+            case $flags in *"${pair%:*}"*) names="$names, \"${pair#*:}\"" ;; esac
+        done
+        [ -z "$version" ] || version="\"$version\""
+        printf ', "version": %s, "attr_flags": "%s", "attributes": [%s]' "${version:-null}" "$flags" "${names#, }"
+    }
 fi
 echo ', "_unavailable": ["mimetype", "charset", "attributes", "attr_flags", "version", "blocks", "block_size", "device_type"]}'

@@ -62,6 +62,10 @@ final class SimulatedPathActions {
         if (partial || records.containsKey(toRetainedPath())) {
             return createSuccessResult();
         }
+        action.options()
+                .user()
+                .ifPresent(user ->
+                        node.commands.recordAssumption("assuming that user " + user + " may change " + action.path()));
         var result = findUnexpectedContent(action).orElseGet(() -> change(action));
         if (!result.succeeded()) {
             var _ = restore(false);
@@ -97,6 +101,20 @@ final class SimulatedPathActions {
             case PathAction.TreeAttributes _ -> setTreeAttributes(action);
             case PathAction.Directory(var updatesExisting) -> ensureDirectory(action, updatesExisting);
             case PathAction.Link link -> ensureLink(action, link);
+            case PathAction.HardLink link -> ensureHardLink(action, link);
+            case PathAction.LinkOwner _ ->
+                tree.findLinkTarget(action.path()).isPresent()
+                        ? changeInPlace(
+                                tree.resolveParents(action.path()),
+                                action.attributes().withMode(Optional.empty()))
+                        : refuseUnlessCommandMayHaveHelped(action, action.path() + " is not a symbolic link");
+            case PathAction.Times _ ->
+                hasTarget(action.path())
+                        ? touch(action)
+                        : refuseUnlessCommandMayHaveHelped(action, action.path() + " does not exist");
+            case PathAction.Touch(var keepsTimes)
+            when keepsTimes.orElse(false) && hasTarget(action.path()) ->
+                changeInPlace(tree.resolve(action.path()), action.attributes());
             case PathAction.Touch _ -> touch(action);
             case PathAction.Attributes(var expected) -> setAttributes(action, expected);
             case PathAction.Archive archive -> extract(action, archive);
@@ -350,6 +368,28 @@ final class SimulatedPathActions {
         return old.flatMap(FileEntry::findLinkTarget).equals(Optional.of(link.target()))
                 ? createUnchangedResult()
                 : replace(action, path, SimulatedFileSystem.LINK + link.target());
+    }
+
+    private ActionResult ensureHardLink(PathAction action, PathAction.HardLink link) {
+        if (!hasTarget(link.source()) || tree.isDirectory(link.source())) {
+            return refuseUnlessCommandMayHaveHelped(action, link.source() + " is not a regular file");
+        }
+        var source = tree.findEntry(link.source()).orElseThrow();
+        var path = tree.resolveParents(
+                tree.isDirectory(action.path()) ? action.path() + "/" + link.fileName() : action.path());
+        var old = tree.findEntryAt(path).filter(entry -> entry.findLinkTarget().isEmpty());
+        if (old.isPresent() && old.get().inode() == source.inode()) {
+            return createUnchangedResult();
+        }
+        if (old.isPresent() && (old.get().isDirectory() || !link.replacesFile())) {
+            return refuseUnlessCommandMayHaveHelped(
+                    action, path + " exists and is not a hard link to " + link.source());
+        }
+        var result = replace(action, path, source.content());
+        if (result instanceof ActionResult.SuccessResult) {
+            tree.putHardLink(path, source);
+        }
+        return result;
     }
 
     private ActionResult touch(PathAction touch) {

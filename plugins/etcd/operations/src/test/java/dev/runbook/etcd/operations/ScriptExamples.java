@@ -258,6 +258,9 @@ public final class ScriptExamples {
                 PathAction.directory("/opt/releases/2"),
                 PathAction.link("/opt/current", "releases/2"),
                 new PathAction("/run/flag", new PathAction.Touch()).withAttributes(PRIVATE),
+                new PathAction("/run/flag", new PathAction.Times("preserve", "2024-12-31 23:59:00")).asUser("app"),
+                new PathAction("/etc/b", new PathAction.HardLink("/etc/a", false)),
+                new PathAction("/opt/current", new PathAction.LinkOwner()).withAttributes(PRIVATE),
                 new PathAction("/srv", new PathAction.TreeAttributes())
                         .withAttributes(RequestedFileAttributes.parse(
                                 Optional.of("go-w"), Optional.of("app"), Optional.empty())),

@@ -65,6 +65,10 @@ public record PathScriptRenderer(PathAction action, String record, Secrets secre
             case PathAction.TreeAttributes _ -> renderCallWithAttributes("rb_set_tree_attributes");
             case PathAction.Directory(var updatesExisting) ->
                 renderCallWithAttributes("rb_ensure_directory", updatesExisting ? "update" : "keep");
+            case PathAction.Times(var accessed, var modified) ->
+                renderCall("rb_set_times", List.of(accessed, modified));
+            case PathAction.Touch(var keepsTimes)
+            when keepsTimes.orElse(false) -> renderCallWithAttributes("rb_touch_path", "keep");
             case PathAction.Touch _ -> renderCallWithAttributes("rb_touch_path");
             case PathAction.Attributes(var expected) ->
                 renderCallWithAttributes(
@@ -74,8 +78,13 @@ public record PathScriptRenderer(PathAction action, String record, Secrets secre
                             case FILE_OR_DIRECTORY -> "any";
                             case OPTIONAL_TARGET -> "optional";
                         });
-            case PathAction.Link(var target, var replacesFile) ->
-                renderCall("rb_ensure_link", replacesFile ? List.of(target, "replace") : List.of(target));
+            case PathAction.HardLink(var source, var replacesFile) ->
+                renderCall("rb_ensure_hard_link", List.of(normalizePath(source), replacesFile ? "replace" : "keep"));
+            case PathAction.LinkOwner _ -> renderCallWithAttributes("rb_set_link_attributes");
+            case PathAction.Link(var target, var replacesFile, var requiresTarget) ->
+                renderCall(
+                        requiresTarget.orElse(false) ? "rb_ensure_link_to_existing_target" : "rb_ensure_link",
+                        replacesFile ? List.of(target, "replace") : List.of(target));
             case PathAction.Archive(var source, var options, var creates, var receipt, var deadline) -> {
                 options.validate();
                 yield renderCallWithAttributes(
@@ -147,6 +156,7 @@ public record PathScriptRenderer(PathAction action, String record, Secrets secre
     private List<String> renderCall(String function, List<String> arguments) {
         var options = action.options();
         var call = new ArrayList<String>();
+        options.user().ifPresent(name -> call.addAll(List.of("rb_as_user", name)));
         if (action.isConcealed() && options.validator().isPresent()) {
             call.add("rb_with_concealed_content");
         }

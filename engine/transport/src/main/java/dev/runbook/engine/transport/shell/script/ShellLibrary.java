@@ -25,6 +25,7 @@ public final class ShellLibrary {
                     "path-staging.sh",
                     "path-attributes.sh",
                     "path-actions.sh",
+                    "path-users.sh",
                     "path-undo.sh",
                     "path-undo-attributes.sh",
                     "path-retention.sh",

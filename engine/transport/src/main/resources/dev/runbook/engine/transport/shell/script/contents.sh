@@ -233,6 +233,7 @@ rb_copy_host_path() { # record path mode|preserve uid gid name-in-directory sour
 rb_copy_host_file() { # record path mode|preserve uid gid name-in-directory source [sha256]
     [ -f "$7" ] || rb_refuse "the source $7 is not a regular file"
     rb_open_source "$7"
+    rb_require_user_can_read "$rb_source"
     rb_source_details=$(rb_stat_entry '%a %s' "$rb_source")
     rb_mode=$3
     [ "$3" != preserve ] || rb_mode=${rb_source_details% *}

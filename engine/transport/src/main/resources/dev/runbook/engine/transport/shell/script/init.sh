@@ -19,6 +19,7 @@ rb_work_path=
 rb_secrecy=public
 rb_is_tree_member=
 rb_follows_links=
+rb_user=
 rb_has_changed=
 rb_own_mount=
 rb_terminal=

@@ -15,19 +15,30 @@ rb_set_path_attributes() { # record path mode uid gid file|any|optional
 
 # Reads: rb_edited_sum, rb_is_tree_member, rb_keeps_used_directory, rb_other, rb_other_parent, rb_secrecy, rb_work_path
 # Sets: nothing
-rb_touch_path() { # record path mode uid gid
+rb_touch_path() { # record path mode uid gid [keep]
     rb_begin_path_change "$1"
     if [ -e "$2" ]; then
-        rb_change_target_in_place "$2" "$3" "$4" "$5" touch
+        rb_change_target_in_place "$2" "$3" "$4" "$5" "${6:-touch}"
         return 0
     fi
     [ ! -L "$2" ] || rb_refuse "$2 is a symbolic link whose target does not exist"
     rb_require_parent "$2"
+    rb_require_user_can_replace "$4" "$5"
     rb_create_holding
     rb_write_source=public rb_write_content='' rb_write_size=0 rb_write_mode=$3 rb_write_owner=$4 rb_write_group=$5
     rb_plan_new_file default
     rb_stage_files entered
+    rb_give_staged_file_to_user
     rb_install_staged_path public
+}
+
+# Reads: rb_is_tree_member, rb_keeps_used_directory
+# Sets: nothing
+rb_set_times() { # record path accessed modified
+    rb_begin_path_change "$1"
+    [ -e "$2" ] || rb_refuse "$2 does not exist"
+    if rb_has_time "$2" %.9X "$3" && rb_has_time "$2" %.9Y "$4"; then rb_exit_already_done; fi
+    rb_change_target_in_place "$2" '' '' '' touch "$3" "$4"
 }
 
 # The content is the text itself, its base64 form, the name of an upload in the run's directory, or the path of a file.
@@ -48,6 +59,7 @@ rb_write_file() { # record path mode uid gid name-in-directory public|secret|bas
     if [ -e "$rb_leaf" ] && [ ! -L "$rb_leaf" ]; then
         [ -f "$rb_leaf" ] || rb_refuse "$rb_path is not a regular file"
         rb_open_entry || rb_refuse "cannot read $rb_path: permission denied"
+        rb_require_user_can_read "$rb_pinned"
         rb_require_edited_version "$rb_pinned"
         rb_read_attributes "$rb_pinned"
         rb_seen_attributes="$rb_old_mode $rb_old_uid $rb_old_gid"
@@ -65,8 +77,10 @@ rb_write_file() { # record path mode uid gid name-in-directory public|secret|bas
     else
         rb_plan_new_file private
     fi
+    rb_require_user_can_replace "$4" "$5"
     rb_create_holding
     rb_stage_files entered
+    rb_give_staged_file_to_user
     [ -z "$rb_validator" ] || rb_validate_staged_file
     # Others may have created or restricted the file while the content was copied or validated.
     if [ "$rb_change" = created ]; then
@@ -87,6 +101,7 @@ rb_ensure_link() { # record path target [replace [uid]]
     elif [ -e "$rb_leaf" ] && { [ -z "${4:-}" ] || [ -d "$rb_leaf" ]; }; then
         rb_refuse "$2 exists and is not a symbolic link"
     fi
+    rb_require_user_can_replace '' ''
     rb_create_holding
     rb_require_removable_names
     rb_staged=./${rb_staging_prefix##*/}.link
@@ -94,7 +109,52 @@ rb_ensure_link() { # record path target [replace [uid]]
     rb_rename "$rb_staged" "$rb_held/new"
     [ "$(readlink -n -- "$rb_held/new" && echo .)" = "$3." ] || rb_fail_because_replaced "the temporary link for $rb_path"
     [ -z "${5:-}" ] || chown -h -- "+$5" "$rb_held/new"
+    [ -z "$rb_user" ] || chown -h -- "+$rb_user_uid:+$(rb_print_default_group)" "$rb_held/new"
     rb_install_staged_path public
+}
+
+# Reads: the same as rb_ensure_link
+# Sets: nothing
+rb_ensure_link_to_existing_target() { # record path target [replace]
+    rb_begin_path_change "$1"
+    rb_require_parent "$2"
+    [ -e "$3" ] || rb_refuse "cannot link $2 to $3, because the target does not exist"
+    rb_ensure_link "$@"
+}
+
+# Reads: the same as rb_ensure_link
+# Sets: nothing
+# shellcheck disable=SC3013 # -ef is in dash, bash and busybox
+rb_ensure_hard_link() { # record path source replace|keep
+    rb_begin_path_change "$1"
+    rb_open_source "$3"
+    if [ -d "$2" ]; then rb_require_parent "$2/${3##*/}"; else rb_require_parent "$2"; fi
+    if [ -e "$rb_leaf" ] && [ ! -L "$rb_leaf" ]; then
+        [ ! "$rb_leaf" -ef "$rb_source" ] || rb_exit_already_done
+        if [ "$4" = keep ] || [ -d "$rb_leaf" ]; then rb_refuse "$rb_path exists and is not a hard link to $3"; fi
+    fi
+    rb_is_same_mount "$rb_source" . || rb_refuse "$rb_path and $3 are on different file systems or mounts"
+    rb_require_removable_names
+    rb_create_holding
+    ln -L -T -- "$rb_source" "$rb_held/new"
+    # Some implementations of ln turn the descriptor into a name, which another user may have replaced.
+    if [ -L "$rb_held/new" ] || [ ! "$rb_held/new" -ef "$rb_source" ]; then rb_fail_because_replaced "$3"; fi
+    rb_install_staged_path public
+}
+
+# Reads: rb_is_tree_member, rb_keeps_used_directory
+# Sets: nothing
+rb_set_link_attributes() { # record path ignored-mode uid gid
+    rb_begin_path_change "$1"
+    rb_require_parent "$2"
+    rb_with_pinned_entry rb_change_pinned_link "$4" "$5"
+}
+
+rb_change_pinned_link() { # uid gid
+    rb_is_link "$rb_pinned" || rb_refuse "$rb_path is not a symbolic link"
+    rb_may_give_link_to "$1" ||
+        rb_refuse "the symbolic link $rb_path belongs to user ID $rb_link_owner, who may have planted it. Remove the link first"
+    rb_change_in_place '' "$1" "$2" keep
 }
 
 # Reads: rb_is_tree_member, rb_keeps_used_directory
@@ -119,9 +179,11 @@ rb_ensure_directory() { # record path mode uid gid update|keep
         case ${rb_unwalked##*/} in '' | .) ;; *) rb_remaining=/${rb_unwalked##*/}$rb_remaining ;; esac
         rb_unwalked=${rb_unwalked%/*}
     done
+    rb_require_user_can_replace "$4" "$5"
     rb_require_removable_names
     rb_write_path_record directories "$rb_path$rb_remaining"
     rb_directory_mode=$3 rb_directory_uid=$4 rb_directory_gid=$5 rb_first_version=
+    [ -z "$rb_user" ] || rb_directory_uid=$rb_user_uid rb_directory_gid=${5:-$(rb_print_default_group)}
     set -- "$rb_parent/."
     umask "$rb_umask"
     while :; do
@@ -183,6 +245,7 @@ rb_remove_path() { # record path
     rb_require_parent "$2"
     if rb_contains_mount "$rb_path"; then rb_refuse "cannot remove $2, because a file system is mounted on $rb_item"; fi
     case $(cd -P -- "$rb_run" && pwd)/ in "$rb_path"/*) rb_refuse "cannot remove $2, because it contains the directory of this run" ;; esac
+    rb_require_user_can_replace '' ''
     rb_retain_removed_entry
 }
 

@@ -60,7 +60,7 @@ rb_apply_attributes_to_new_path() { # path mode uid gid
 # Changes the attributes of the pinned entry in place.
 # Reads: rb_leaf, rb_parent, rb_path, rb_pinned, rb_record
 # Sets: nothing
-rb_change_in_place() { # mode uid gid touch|keep
+rb_change_in_place() { # mode uid gid touch|keep [accessed modified]
     if [ -n "$1" ] || [ "$4" = touch ]; then ! rb_is_link "$rb_pinned" || rb_fail_because_replaced "$rb_path"; fi
     rb_read_attributes "$rb_pinned"
     rb_compare_attributes "$rb_pinned" "$1" "$2" "$3"
@@ -74,12 +74,26 @@ rb_change_in_place() { # mode uid gid touch|keep
             *) rb_refuse "only a member of group $rb_old_gid or root could restore the group and setgid bit of $rb_path" ;;
         esac
     fi
+    rb_require_user_can_change "$2" "$3" "${5:-now}" "${6:-now}"
     rb_record_attributes "$4"
     rb_apply_attributes "$rb_pinned"
-    [ "$4" = keep ] || touch -c -- "$rb_pinned"
+    if [ $# = 6 ]; then
+        [ "$5" = preserve ] || touch -c -a -d "$5" -- "$rb_pinned"
+        [ "$6" = preserve ] || touch -c -m -d "$6" -- "$rb_pinned"
+    elif [ "$4" = touch ]; then
+        touch -c -- "$rb_pinned"
+    fi
     rb_sync_attributes
     rb_read_version "$rb_pinned"
     rb_finish_path_change "$rb_version"
+}
+
+# Succeeds if a time of a path needs no change.
+# Reads: nothing
+# Sets: nothing
+rb_has_time() { # path stat-format now|preserve|local-time
+    case $3 in preserve) return 0 ;; now) return 1 ;; esac
+    [ "$(stat -L -c "$2" -- "$1")" = "$(date -d "$3" +%s).000000000" ]
 }
 
 # Writes the record for the pinned entry, after rb_read_attributes and rb_compare_attributes.
@@ -151,7 +165,7 @@ rb_sync_attributes() {
 
 # Reads: rb_is_tree_member, rb_record
 # Sets: nothing
-rb_change_target_in_place() { # path mode uid gid touch|keep
+rb_change_target_in_place() { # path mode uid gid touch|keep [accessed modified]
     rb_require_target "$1"
     shift
     rb_with_pinned_entry rb_change_in_place "$@"

@@ -102,14 +102,16 @@ rb_set_link_owner() { # record path [uid]
 
 # The owner of a link decides whether a later step follows it. Another user's link therefore gets a new owner only if the
 # link cannot lead out of its directory.
+rb_may_give_link_to() { # uid
+    rb_link_owner=$(rb_stat_entry %u "$rb_pinned") || rb_fail_because_replaced "$rb_path"
+    if [ "${1:-$rb_link_owner}" = "$rb_link_owner" ] || rb_is_trusted_user "$rb_link_owner"; then return 0; fi
+    case /$(readlink -- "$rb_pinned" || echo ..)/ in //* | */../*) return 1 ;; esac
+}
+
 rb_set_pinned_link_owner() { # uid
-    rb_link_owner=$(rb_stat_entry %u "$rb_pinned")
-    if [ "${1:-$rb_link_owner}" != "$rb_link_owner" ] && ! rb_is_trusted_user "$rb_link_owner"; then
-        case /$(readlink -- "$rb_pinned" || echo ..)/ in //* | */../*)
-            rb_send_message note "The symbolic link $rb_path still belongs to user ID $rb_link_owner, who may have planted it."
-            set -- ''
-            ;;
-        esac
+    if ! rb_may_give_link_to "$1"; then
+        rb_send_message note "The symbolic link $rb_path still belongs to user ID $rb_link_owner, who may have planted it."
+        set -- ''
     fi
     rb_change_in_place '' "$1" "$rb_tree_gid" keep
 }
@@ -117,6 +119,7 @@ rb_set_pinned_link_owner() { # uid
 # Merges the contents of a directory into another, after rb_begin_path_change. Written files and new directories get
 # the modes of their sources. As in Ansible, the given mode applies only to the destination itself.
 rb_copy_tree() { # record path mode uid gid source
+    [ -z "$rb_user" ] || rb_refuse "directory $6 cannot be copied as user $rb_user. Copy it as root, and set the owner and group"
     rb_require_target "$6/."
     rb_tree_source=$rb_path
     # The destination need not exist yet.
