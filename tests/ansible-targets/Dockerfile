@@ -1,8 +1,8 @@
-# The tools that Ansible's integration targets call.
+# The tools that Ansible's integration targets call, and the libraries of Ansible itself.
 FROM runbook-base:trixie
 RUN apt-get update -q \
  && DEBIAN_FRONTEND=noninteractive apt-get install -q -y --no-install-recommends -o Dpkg::Options::=--force-unsafe-io \
-    acl python3-yaml sudo unzip zip zstd \
+    acl file iproute2 python3-apt python3-jinja2 python3-packaging python3-yaml sudo unzip zip zstd \
  && rm -rf /var/lib/apt/lists/* \
  && useradd -m ansibletest0 \
  && mkdir -p /root/.ssh \

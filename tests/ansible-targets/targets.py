@@ -52,12 +52,13 @@ testhost:
 # No target includes these files.
 UNUSED_FILES = {"link_follow.yml", "link_rewrite.yml"}
 
-# The tasks that Ansible cannot run in this container either, as patterns for FILE:LINE.
-REMOVED = {
-    r"copy/tasks/no_log\.yml": "runs ansible-playbook, which is not installed",
-    r"(copy|file)/tasks/selinux": "needs SELinux",
-    r"unarchive/tasks/test_(download|different_language_var|missing_binaries)": "needs the network",
-}
+# These tasks need SELinux or the network. They are run with Ansible only, and an assertion is removed from the score if
+# Ansible does not pass it in the same container. The patterns match FILE:LINE.
+OBSERVED = r"(copy|file)/tasks/selinux|unarchive/tasks/test_(download|different_language_var|missing_binaries)"
+OBSERVED_SETUP = r"unarchive/tasks/prepare_tests"
+
+# These tasks run ansible-playbook, so a success would say nothing about runbook. Their assertions count as failures.
+NOT_RUN = r"copy/tasks/no_log\.yml"
 
 
 def instrument(root, output):
@@ -76,7 +77,7 @@ def to_mapping(keys):
     return yaml.MappingNode("tag:yaml.org,2002:map", [(yaml.ScalarNode("tag:yaml.org,2002:str", key), value) for key, value in keys.items()])
 
 
-def rewrite(tasks, file, index, section="tasks"):
+def rewrite(tasks, file, index, keeps, section="tasks"):
     """Names each task by its position, lets the run continue after it, and gives each asserted condition its own task."""
     rewritten = []
     for task in tasks.value:
@@ -85,7 +86,7 @@ def rewrite(tasks, file, index, section="tasks"):
         sections = keys.keys() & {"tasks", "block", "rescue", "always"}
         for name in sections:
             inner = "guarded" if name == "block" and "rescue" in keys else name if name == "always" else section
-            rewrite(keys[name], file, index, inner)
+            rewrite(keys[name], file, index, keeps, inner)
         if sections or any(re.fullmatch("hosts|meta|(import|include)_(tasks|role)", key) for key in keys):
             rewritten.append(task)
             continue
@@ -100,17 +101,14 @@ def rewrite(tasks, file, index, section="tasks"):
             }
         for name, (variant, entry) in variants.items():
             index[name] = entry
-            if not is_removed(name):
+            if keeps(name):
                 added = {} if may_fail else {"ignore_errors": yaml.compose("true")}
                 rewritten.append(to_mapping(variant | added | {"name": yaml.compose(f"<{name}>")}))
     tasks.value = rewritten
 
 
-def is_removed(name):
-    return any(re.match(pattern, name) for pattern in REMOVED)
-
-
-def run(root, target):
+def prepare(target, keeps):
+    """Copies a target with the tasks that `keeps` selects by name. Returns the arguments for the playbook and the inventory."""
     directory = Path("/work/roles", target)
     shutil.copytree(f"/source/{target}", directory, symlinks=True)
     os.mkdir("/work/output")
@@ -125,16 +123,46 @@ def run(root, target):
         if file.name in UNUSED_FILES:
             continue
         document = yaml.compose(file.read_text(), yaml.CSafeLoader)
-        rewrite(document, os.path.relpath(file, "/work/roles"), index)
+        rewrite(document, os.path.relpath(file, "/work/roles"), index, keeps)
+        if target == "fetch" and file == playbook:
+            # The setup role of this target would gather the facts.
+            read_keys(document.value[0])["gather_facts"].value = "true"
         file.write_text(yaml.serialize(document, Dumper=yaml.CSafeDumper, allow_unicode=True, width=100000))
     Path(f"/output/{target}.json").write_text(json.dumps(index))
+    return [playbook, "-i", *(inventory or ["/work/hosts.yml"])]
+
+
+def observe(ansible, target):
+    arguments = prepare(target, lambda name: re.match(f"{OBSERVED}|{OBSERVED_SETUP}", name))
+    execute([ansible, *arguments], f"{target}.ansible")
+
+
+def run(root, target):
+    arguments = prepare(target, lambda name: not re.match(f"{OBSERVED}|{NOT_RUN}", name))
     built = f"{root}/src/target"
     command = ["/jdk/bin/java", f"@{built}/java.options", "-XX:TieredStopAtLevel=1", "-cp", f"/output/classes:{built}/runbook.jar"]
-    command += ["dev.runbook.cli.Main", "apply", "-y", playbook, "-i", *(inventory or ["/work/hosts.yml"])]
+    execute([*command, "dev.runbook.cli.Main", "apply", "-y", *arguments], target)
+
+
+def execute(command, name):
     environment = os.environ | {"LC_ALL": "C.UTF-8", "OUTPUT_DIR": "/work/output", "XDG_STATE_HOME": "/state"}
-    with open(f"/output/{target}.log", "w") as log:
+    with open(f"/output/{name}.log", "w") as log:
         status = subprocess.call(command, cwd="/work", env=environment, stdout=log, stderr=log)
-    print(f"{target}: status {status}", file=sys.stderr)
+    print(f"{name}: status {status}", file=sys.stderr)
+
+
+def list_removed(index, file):
+    """Returns the observed assertions that Ansible has not passed. Nothing is removed unless Ansible has reached the end."""
+    log = file.read_text() if file.exists() else ""
+    if not re.search(r"unreachable=0 +failed=0", log):
+        return set()
+    events = []
+    for name, text in re.findall(r"^TASK \[[^<\n]*(<\S+>)(.*?)(?=^TASK |\Z)", log, re.M | re.S):
+        status = "failed" if "...ignoring" in text else "ok" if re.search("^(ok|changed): ", text, re.M) else "skipped"
+        if status == "failed" and re.match(OBSERVED_SETUP, name[1:]):
+            sys.exit(f"the setup task {name} has failed under Ansible. See {file}")
+        events.append(f"TRACE {status} {name}\n")
+    return {name for name, (verdict, _) in judge(index, "".join(events)).items() if verdict != "passed" and re.match(OBSERVED, name)}
 
 
 def judge(index, log):
@@ -165,7 +193,7 @@ def judge(index, log):
             verdicts[name] = ("passed" if status == "ok" else "false", text)
         previous = kind
     return {
-        name: ("removed", "") if is_removed(name) else verdicts.get(name, ("unreached", ""))
+        name: verdicts.get(name, ("unreached", ""))
         for name, entry in index.items()
         if entry["kind"] == "assertion"
     }
@@ -178,7 +206,9 @@ def score(output):
     tasks = {}
     with open(f"{output}/causes.txt", "w") as causes:
         for file in sorted(Path(output).glob("*.json")):
-            verdicts = judge(json.loads(file.read_text()), file.with_suffix(".log").read_text())
+            index = json.loads(file.read_text())
+            verdicts = judge(index, file.with_suffix(".log").read_text())
+            verdicts |= dict.fromkeys(list_removed(index, file.with_suffix(".ansible.log")), ("removed", ""))
             counts = collections.Counter(verdict for verdict, _ in verdicts.values())
             total += counts
             print(f"{file.stem:14}", *(f"{counts[column]:9}" for column in columns))
@@ -194,4 +224,4 @@ def score(output):
 
 
 if __name__ == "__main__":
-    {"instrument": instrument, "run": run, "score": score}[sys.argv[1]](*sys.argv[2:])
+    {"instrument": instrument, "observe": observe, "run": run, "score": score}[sys.argv[1]](*sys.argv[2:])
