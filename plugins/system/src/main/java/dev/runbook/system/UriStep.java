@@ -48,6 +48,9 @@ public final class UriStep extends AbstractStepType<UriStep.Parameters> {
             @Doc("Private key file of the client certificate.")
             Optional<String> clientKey,
 
+            @Doc("A Unix socket on the host to connect to in place of the server in `url`.")
+            Optional<String> unixSocket,
+
             @Doc("Whether to follow redirects.") @Default("false")
             boolean followRedirects,
 
@@ -140,6 +143,7 @@ public final class UriStep extends AbstractStepType<UriStep.Parameters> {
         parameters.caPath().ifPresent(path -> argv.addAll(List.of("--cacert", path)));
         parameters.clientCert().ifPresent(path -> argv.addAll(List.of("--cert", path)));
         parameters.clientKey().ifPresent(path -> argv.addAll(List.of("--key", path)));
+        parameters.unixSocket().ifPresent(path -> argv.addAll(List.of("--unix-socket", path)));
         return argv;
     }
 

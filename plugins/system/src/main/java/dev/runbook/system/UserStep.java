@@ -6,6 +6,7 @@ import dev.runbook.api.step.Default;
 import dev.runbook.api.step.Doc;
 import dev.runbook.api.step.ModuleArguments;
 import dev.runbook.api.step.OneOrMany;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -46,7 +47,28 @@ public final class UserStep extends SystemChangeStep<UserStep.Parameters> {
             boolean system,
 
             @Doc("The hash of the password, as in /etc/shadow. Pass it as a secret input.")
-            Optional<SecretText> password) {
+            Optional<SecretText> password,
+
+            @Doc("Whether `password` also replaces the password of an existing user.") @Default("true")
+            boolean replacePassword,
+
+            @Doc("Whether the password is locked. A lock does not prevent a login with an SSH key.")
+            Optional<Boolean> passwordLock,
+
+            @Doc("The least number of days between two changes of the password.")
+            Optional<Integer> passwordExpireMin,
+
+            @Doc("The number of days after which the password expires, or -1 for never.")
+            Optional<Integer> passwordExpireMax,
+
+            @Doc("The number of days for which the user is warned before the password expires.")
+            Optional<Integer> passwordExpireWarn,
+
+            @Doc("The number of days after which an expired password disables the account, or -1 for never.")
+            Optional<Integer> passwordExpireAccountDisable,
+
+            @Doc("The day on which the account expires, in days since 1970 as in /etc/shadow, or -1 for never.")
+            Optional<Integer> expiryDay) {
         public Parameters {
             AccountRules.validateName("name", name);
             AccountRules.validateId("uid", uid);
@@ -58,6 +80,16 @@ public final class UserStep extends SystemChangeStep<UserStep.Parameters> {
                     .filter(item -> !item.isEmpty())
                     .toList());
             groups.ifPresent(list -> list.forEach(value -> AccountRules.validateNameOrId("groups", value)));
+            if (Stream.of(
+                            passwordExpireMin,
+                            passwordExpireMax,
+                            passwordExpireWarn,
+                            passwordExpireAccountDisable,
+                            expiryDay)
+                    .flatMap(Optional::stream)
+                    .anyMatch(days -> days < -1)) {
+                throw new IllegalArgumentException("a number of days must be -1 or greater");
+            }
             if (append && groups.isEmpty()) {
                 throw new IllegalArgumentException("`append` needs `groups`");
             }
@@ -95,6 +127,13 @@ public final class UserStep extends SystemChangeStep<UserStep.Parameters> {
                 .withOptional("comment", parameters.comment())
                 .withOptional("home", parameters.home())
                 .withOptional("shell", parameters.shell())
+                .withOptional("lock", parameters.passwordLock())
+                .withOptional("min_days", parameters.passwordExpireMin())
+                .withOptional("max_days", parameters.passwordExpireMax())
+                .withOptional("warn_days", parameters.passwordExpireWarn())
+                .withOptional("inactive_days", parameters.passwordExpireAccountDisable())
+                .withOptional("expiry_day", parameters.expiryDay())
+                .withFlag("keep_password", !parameters.replacePassword())
                 .withFlag("append", parameters.append())
                 .withFlag("create_home", parameters.createHome())
                 .withFlag("system", parameters.system());
@@ -122,6 +161,15 @@ public final class UserStep extends SystemChangeStep<UserStep.Parameters> {
                     .alias("create_home", "createhome")
                     .ignoreIf("update_password", "always")
                     .ignoreIf("group", "");
+            if (arguments.values().remove("update_password", "on_create")) {
+                arguments.put("replace_password", false);
+            }
+            if (arguments.values().containsKey("expires")) {
+                var seconds = Double.parseDouble(arguments.takeText("expires"));
+                arguments.put(
+                        "expiry_day",
+                        seconds < 0 ? -1L : Duration.ofSeconds((long) seconds).toDays());
+            }
             Stream.of("remove", "force", "move_home", "generate_ssh_key", "non_unique", "local")
                     .forEach(name -> arguments.ignoreIf(name, "false", "no"));
             if (!arguments.values().containsKey("groups")) {

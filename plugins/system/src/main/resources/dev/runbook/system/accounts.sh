@@ -249,12 +249,57 @@ system_user_plan() {
         system_print_difference groups "$(system_print_sorted_list $system_current)" \
             "$(system_print_sorted_list $system_groups ${system_opt_append+$system_current})"
     fi
-    if system_password_differs; then echo "set the password"; fi
+    if [ -z "${system_opt_keep_password-}" ] && system_password_differs; then echo "set the password"; fi
+    system_print_lock_difference
+    system_print_expiry_differences
     [ -z "${system_opt_create_home-}" ] || [ -e "${system_opt_home-$system_user_home}" ] || echo "create the home directory"
 }
 
+system_print_shadow_field() { # number
+    getent shadow "$system_opt_name" | cut -d : -f "$1"
+}
+
+# A leading "!" locks a password. Setting the same password again must not unlock it.
 system_password_differs() {
-    [ -n "${system_opt_password+set}" ] && [ "$(getent shadow "$system_opt_name" | cut -d : -f 2)" != "$system_opt_password" ]
+    [ -n "${system_opt_password+set}" ] || return 1
+    case $(system_print_shadow_field 2) in "$system_opt_password" | "!$system_opt_password") return 1 ;; esac
+}
+
+system_print_lock_difference() {
+    [ -n "${system_opt_lock-}" ] || return 0
+    case $system_opt_lock:$(system_print_shadow_field 2) in
+        # usermod does not unlock an account that would then need no password.
+        'true:!'* | 'false:!' | 'false:!!') ;;
+        true:*) echo "lock the password" ;;
+        'false:!'*) echo "unlock the password" ;;
+    esac
+}
+
+system_print_expiry_differences() {
+    set -- 4 password_expire_min "${system_opt_min_days-}" 5 password_expire_max "${system_opt_max_days-}" \
+        6 password_expire_warn "${system_opt_warn_days-}" 7 password_expire_account_disable "${system_opt_inactive_days-}" \
+        8 expiry_day "${system_opt_expiry_day-}"
+    while [ $# != 0 ]; do
+        # chage stores -1 as an empty field.
+        [ -z "$3" ] || system_print_difference "$2" "$(system_print_shadow_field "$1")" "${3#-1}"
+        shift 3
+    done
+}
+
+system_update_shadow_entry() {
+    if system_password_differs; then
+        # A password that must be locked is never valid in between.
+        case ${system_opt_lock-}:$system_opt_password in true:[!!]*) set -- '!' ;; *) set -- '' ;; esac
+        printf '%s\n' "$system_opt_name:$1$system_opt_password" | chpasswd -e
+    fi
+    case $(system_print_lock_difference) in
+        lock*) system_run usermod -L -- "$system_opt_name" ;;
+        unlock*) system_run usermod -U -- "$system_opt_name" ;;
+    esac
+    [ -n "$(system_print_expiry_differences)" ] || return 0
+    system_run chage ${system_opt_min_days+-m "$system_opt_min_days"} ${system_opt_max_days+-M "$system_opt_max_days"} \
+        ${system_opt_warn_days+-W "$system_opt_warn_days"} ${system_opt_inactive_days+-I "$system_opt_inactive_days"} \
+        ${system_opt_expiry_day+-E "$system_opt_expiry_day"} -- "$system_opt_name"
 }
 
 system_print_user_scope() { # home
@@ -294,6 +339,8 @@ system_user_apply() {
     [ -z "${system_opt_comment+set}" ] || set -- "$@" -c "$system_opt_comment"
     [ -z "${system_opt_groups+set}" ] || set -- "$@" -G "$(printf '%s' "$system_opt_groups" | tr ' ' ,)"
     if system_read_user; then
+        # A user that an interrupted attempt of this step has created still needs its password.
+        [ -z "${system_opt_keep_password-}" ] || [ -e "$system_record/new-user" ] || unset system_opt_password
         [ $# = 0 ] || system_run usermod "$@" ${system_opt_append+-a} -- "$system_opt_name"
     else
         # useradd fails if the group that it would create exists.
@@ -304,10 +351,11 @@ system_user_apply() {
         else
             set -- "$@" -M
         fi
+        : >"$system_record/new-user"
         system_run useradd "$@" ${system_opt_system+-r} -- "$system_opt_name"
     fi
     [ -z "${system_opt_create_home-}" ] || [ -e "$system_home" ] || system_create_home "$system_physical_home"
-    if system_password_differs; then printf '%s\n' "$system_opt_name:$system_opt_password" | chpasswd -e; fi
+    system_update_shadow_entry
 }
 
 system_create_home() ( # physical-path

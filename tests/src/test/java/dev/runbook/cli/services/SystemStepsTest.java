@@ -63,7 +63,7 @@ class SystemStepsTest {
         apt    | {'name': 'demo', 'state': 'latest'} | deb demo=1:1; echo edited >/etc/demo.conf
         dnf    | {'name': 'demo', 'state': 'latest'} | yum demo-1; echo edited >/etc/demo.conf
         sysctl | {'name': 'net.ipv4.ip_forward', 'value': 'yes', 'sysctl_file': '/etc/sysctl.d/a.conf'} | sysctl net.ipv4.conf.all.accept_redirects=0 net.ipv4.conf.lo.forwarding=1
-        user   | {'name': 'app', 'groups': 'adm,mail', 'comment': 'An app', 'shell': '/bin/bash'} | :
+        user   | {'name': 'app', 'groups': 'adm,mail', 'comment': 'An app', 'shell': '/bin/bash', 'password_expire_max': 90, 'password_expire_min': 1} | :
         group  | {'name': 'app', 'gid': 2000} | useradd app
         """)
     void matchesAnsible(String module, String parameters, String setup) throws Exception {
@@ -288,6 +288,17 @@ class SystemStepsTest {
     void plansNothingForEmptyList() throws Exception {
         assertThat(apply("- package: {name: []}\n", Ending.SUCCEEDED).plannedActions())
                 .isZero();
+    }
+
+    @Test
+    void locksAndExpiresAccountButKeepsItsPassword() throws Exception {
+        var task =
+                "- ansible.builtin.user: {name: app, password: new, update_password: on_create, password_lock: true, expires: 1900000000}\n";
+        assertRollbackRestoresHost("useradd -p old app", task);
+
+        apply(task + "- user: {name: app, password: old}\n", Ending.SUCCEEDED);
+
+        assertThat(run("getent shadow app | cut -d : -f 2,8")).isEqualTo("!old:21990");
     }
 
     @Test
