@@ -290,6 +290,22 @@ class PlaybookDifferentialTest extends LocalShellsTestBase {
     }
 
     @Test
+    void treatsWaitsConditionsAndInvalidArgumentsTheSameWay() throws Exception {
+        var playbook = Files.readString(Repository.ROOT.resolve("tests/src/test/resources/playbook-control.yml"));
+
+        assertThat(apply(playbook.substring(playbook.indexOf("- hosts"))).outcome())
+                .isInstanceOf(RunOutcome.SuccessOutcome.class);
+
+        assertThat(messages.stream()
+                        .filter(message -> message.startsWith("a: a: "))
+                        .map(message -> message.substring(3)))
+                .hasSize(6)
+                .isEqualTo(runAnsible(playbook).stream()
+                        .filter(line -> line.startsWith("a: "))
+                        .toList());
+    }
+
+    @Test
     void givesModulesTheSamePathsAndResultFields() throws Exception {
         var playbook = Files.readString(Repository.ROOT.resolve("tests/src/test/resources/playbook-results.yml"));
         Files.writeString(

@@ -83,6 +83,43 @@ class PlaybooksTest extends LocalShellsTestBase {
     }
 
     @Test
+    void killsBackgroundCommandAtItsTimeLimit() throws Exception {
+        succeed(PLAY + """
+            - {shell: 'exec 9>lock; flock 9; touch started; sleep 600', async: 3, poll: 0}
+            - {wait_for: {path: started, timeout: 3}, ignore_errors: true}
+            - command: flock -w 120 lock true
+        """);
+    }
+
+    @Test
+    void neverEvaluatesOutputOfHostAsCondition() throws Exception {
+        var result = apply(PLAY + """
+            - {command: {argv: [echo, 1 == 1]}, register: printed}
+            - {command: touch DIR/ran, when: '{{ printed.stdout }}'}
+        """);
+
+        assertThat(result.outcome()).asString().contains("does not evaluate to true or false");
+        assertThat(directory.resolve("ran")).doesNotExist();
+    }
+
+    @Test
+    void sendsRequestThroughUnixSocket() throws Exception {
+        write("server.py", """
+        import http.server, socketserver
+        http.server.SimpleHTTPRequestHandler.log_message = lambda *_: None
+        server = socketserver.UnixStreamServer("socket", http.server.SimpleHTTPRequestHandler)
+        open("ready", "w").write("answer")
+        server.handle_request()
+        """);
+
+        succeed(PLAY + """
+            - {command: /usr/bin/python3 server.py, async: 300, poll: 0}
+            - wait_for: {path: ready}
+            - {uri: {url: 'http://localhost:1/ready', unix_socket: DIR/socket}, register: r, failed_when: r.content != 'answer'}
+        """);
+    }
+
+    @Test
     void limitsPolledTaskToItsAsyncTime() throws Exception {
         assertThat(apply(PLAY + "    - {command: sleep 600, async: 1}").outcome())
                 .asString()
@@ -607,7 +644,9 @@ class PlaybooksTest extends LocalShellsTestBase {
             {add_host: {name: b, ansible_host: 192.0.2.1}}           | ansible_host
             {group_by: {key: ../other}}                              | name of a host or a group
             {pause: {}, register: r, failed_when: r.user_input == 1} | user_input
-            {command: 'true', async: 5, poll: 0}                     | async
+            {ping: {}, async: 5, poll: 0}                            | async
+            {command: 'true', async: 5, poll: 0, vars: {runbook_undo: echo}} | runbook_undo
+            {pause: {seconds: soon}}                                 | must be a number
             {command: shutdown -r +60, async: 5, poll: 0}            | async
             {shell: 'echo reboot', async: 5, poll: 0}                | async
             "{ping: {}, delegate_to: '{{ groups.all | random }}'}"   | seed

@@ -9,7 +9,6 @@ import dev.runbook.api.model.UrlHostFormatter;
 import dev.runbook.api.step.AbstractStepType;
 import dev.runbook.api.step.Default;
 import dev.runbook.api.step.Doc;
-import dev.runbook.api.step.ModuleArguments;
 import dev.runbook.api.step.RawStepParameter;
 import dev.runbook.api.step.StepConditions;
 import dev.runbook.api.step.StepConditions.StepCategory;
@@ -19,9 +18,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Waits until a condition on the host is met or the deadline passes. */
@@ -143,41 +140,5 @@ public final class WaitForStep extends AbstractStepType<WaitForStep.Parameters> 
     @Override
     public boolean canContinueAfterFailure(RawStepParameter parameters) {
         return true;
-    }
-
-    @Override
-    public Map<String, Consumer<ModuleArguments>> ansibleModules() {
-        return Map.of("wait_for", arguments -> {
-            var state = arguments
-                    .alias("initial_delay", "delay")
-                    .ignore("timeout", "sleep", "connect_timeout", "msg")
-                    .takeText("state", "started");
-            boolean isPresent = state.matches("started|present");
-            if (!isPresent && !state.matches("stopped|absent")) {
-                throw new IllegalArgumentException("`state: " + state + "` is not supported");
-            }
-            if (arguments.values().containsKey("port")) {
-                var script = (isPresent ? "" : "! ") + "timeout 5 bash -c ': </dev/tcp/$0/$1' \"$0\" \"$1\"";
-                arguments.put(
-                        "command",
-                        List.of(
-                                "sh",
-                                "-c",
-                                script,
-                                arguments.takeText("host", "127.0.0.1"),
-                                arguments.takeText("port")));
-            } else if (isPresent && arguments.values().containsKey("search_regex")) {
-                arguments.put(
-                        "command",
-                        List.of(
-                                "grep",
-                                "-qzP",
-                                "--",
-                                "(?m)" + arguments.takeText("search_regex"),
-                                arguments.takeText("path")));
-            } else {
-                arguments.put("state", isPresent ? "present" : "absent");
-            }
-        });
     }
 }

@@ -74,9 +74,12 @@ public final class JinjaTemplate {
         if (condition.toJavaValue() instanceof Boolean flag) {
             return parseExpression(condition.withText(flag.toString()));
         }
-        // Ansible also evaluates the braces inside a string literal of a condition, but has deprecated that.
         if (!condition.text().contains("{{")) {
             return parseExpression(condition);
+        }
+        var expanded = EmbeddedTemplates.expand(condition.text());
+        if (!expanded.contains("{{")) {
+            return parseExpression(condition.withText(expanded));
         }
         var template = parseVariable(condition);
         if (template.findSoleTerm().isEmpty()) {

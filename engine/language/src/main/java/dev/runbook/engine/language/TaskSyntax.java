@@ -39,7 +39,7 @@ public final class TaskSyntax {
     /** The modules for which no step type stands. */
     private static final List<String> INTERPRETER_MODULES = List.of("""
             set_fact assert debug fail include_tasks include_role include_vars import_tasks import_role meta setup \
-            pause group_by add_host \
+            pause group_by add_host wait_for \
             ping wait_for_connection command shell raw script stat slurp find package_facts service_facts getent""".split(" ", -1));
 
     /** The arguments that select the module where a step type has the same name. */

@@ -58,7 +58,21 @@ final class ArgumentErrors {
                     "",
                     "Unsupported parameters for (shell) module: expand_argument_vars"));
 
+    /** Becomes the result of a task that handles its own failure. For any other task, it rejects the playbook. */
+    static final class InvalidArgumentException extends IllegalArgumentException {
+        private static final long serialVersionUID = 1L;
+
+        private InvalidArgumentException(String message) {
+            super(message);
+        }
+    }
+
     private ArgumentErrors() {}
+
+    /** Creates the error for an argument that Ansible rejects too. Never use it for a limit of this engine. */
+    static InvalidArgumentException fail(String message) {
+        return new InvalidArgumentException(message);
+    }
 
     static Optional<String> find(String module, ModuleArguments arguments) {
         var names = new HashSet<>(arguments.values().keySet());
@@ -68,6 +82,12 @@ final class ArgumentErrors {
         }
         if ("".equals(arguments.values().get("src"))) {
             names.remove("src");
+        }
+        if (module.matches("copy|template|lineinfile|blockinfile|replace")
+                && arguments.values().get("validate") instanceof String command
+                && !command.isEmpty()
+                && !command.contains("%s")) {
+            return Optional.of("validate must contain %s: " + command);
         }
         return RULES.stream()
                 .filter(rule -> rule.appliesTo(module, names))

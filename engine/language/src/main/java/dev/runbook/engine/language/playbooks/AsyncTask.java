@@ -8,8 +8,8 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * The keywords {@code async} and {@code poll}. A task that Ansible polls is an ordinary task with a time limit. A task
- * with {@code poll: 0} would continue during a rollback, so only a reboot is accepted, whose end the run can observe.
+ * The keywords {@code async} and {@code poll}. A task that Ansible polls is an ordinary task with a time limit. A command
+ * with {@code poll: 0} starts in the background and has no undo. A reboot becomes a step, because the run must observe its end.
  */
 record AsyncTask(TaskScope scope) {
     private static final String SLEEP = "(sleep \\d{1,2}s? *(&&|;) *)?";
@@ -22,6 +22,13 @@ record AsyncTask(TaskScope scope) {
 
     /** A line that only reboots, as playbooks did before Ansible had a module for that. */
     private static final Pattern REBOOT_LINE = Pattern.compile("\\(? *" + SLEEP + REBOOT + "[ &)]*");
+
+    /** Any other line with one of these words may take the host down in the middle of a later step. */
+    private static final Pattern SHUTDOWN =
+            Pattern.compile("\\b(reboot|shutdown|poweroff|halt|kexec|(tel)?init [06])\\b");
+
+    /** Precedes the time limit and the command. Like Ansible, timeout kills the whole process group at the limit. */
+    private static final String BACKGROUND = "exec setsid --fork timeout -s KILL \"$0\" \"$@\" >/dev/null 2>&1";
 
     /** Returns the time limit in seconds of a task that Ansible would wait for. */
     Optional<Integer> findTimeLimit() {
@@ -37,24 +44,38 @@ record AsyncTask(TaskScope scope) {
         return TaskEvaluator.findNumber(scope, "async").filter(seconds -> seconds > 0);
     }
 
-    /** Returns the {@code reboot} step for a detached task, or refuses the task. */
-    Outcome evaluateDetached() {
+    /** Returns the words that start the command of a detached task in the background. */
+    List<String> createLauncher() {
+        return List.of("sh", "-c", BACKGROUND, findSeconds().orElseThrow().toString());
+    }
+
+    /** Returns the {@code reboot} step that replaces the task, if any. Refuses a task that cannot be detached. */
+    Optional<Outcome> findOutcome() {
         var module = scope.task.getModule();
+        if (module.equals("script") && findSeconds().isPresent()) {
+            throw ArgumentErrors.fail("This action (script) does not support async.");
+        }
+        if (!isDetached()) {
+            return Optional.empty();
+        }
         if (module.matches("command|shell")
                 && scope.expansion.typedSteps.find(scope.task).isEmpty()) {
             var arguments =
                     scope.evaluateArguments().alias("cmd", FreeForm.TEXT).ignore("warn");
+            if (!SHUTDOWN.matcher(arguments.values().toString()).find()) {
+                return Optional.empty();
+            }
             if (isReboot(arguments) && !scope.hasReadPrivateValue()) {
                 arguments.put(
                         "argv", List.of("sh", "-c", arguments.takeText("cmd").strip()));
                 var reboot = new StepModules(scope, arguments).find("reboot");
                 if (reboot.isPresent()) {
-                    return reboot.get();
+                    return reboot;
                 }
             }
         }
         throw Refusals.unsupported(
-                        "`async` with `poll: 0`",
+                        "`async` with `poll: 0` on this task",
                         "remove `poll` to wait for the task, or use the module `reboot` or a systemd unit")
                 .at(scope.task.findInherited("poll").orElseThrow().position());
     }

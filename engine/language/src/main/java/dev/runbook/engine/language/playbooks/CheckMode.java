@@ -32,7 +32,7 @@ record CheckMode(TaskScope scope) {
                 || (module.equals("copy") && outcome instanceof Outcome.Command)) {
             throw refuse();
         }
-        if (outcome instanceof Outcome.Change change && !module.matches("fetch|tempfile|wait_for")) {
+        if (outcome instanceof Outcome.Change change && !module.matches("fetch|tempfile")) {
             return predictChange(change);
         }
         if (outcome instanceof Outcome.Command command && command.purpose() == Outcome.Purpose.READ) {

@@ -17,8 +17,9 @@ import dev.runbook.engine.jinja.LazyMap;
 import dev.runbook.engine.jinja.Values;
 import dev.runbook.engine.language.expression.ExpressionErrors;
 import java.time.Duration;
-import java.util.Collections;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -41,6 +42,10 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
     /** The value of {@link #UNDO} that runs the command again after the rollback has restored the files. */
     private static final String REPEAT = "repeat";
 
+    /** Ends both outputs of a command with a dot, because a result is recorded without its trailing line breaks. */
+    private static final List<String> MARK_ENDS =
+            List.of("sh", "-c", "(exec \"$@\"); status=$?; printf .; printf . >&2; exit $status", "sh");
+
     private static final Pattern VARIABLE = Pattern.compile("\\$(\\w+)|\\$\\{(\\w+)}|^~(?=/|$)|[^$]+|\\$");
 
     private static final Pattern EXPANDABLE_WORD = Pattern.compile("(?s)~(/.*)?|.*\\$\\{?[A-Za-z_].*");
@@ -51,10 +56,7 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
                 switch (module) {
                     case "command", "shell", "raw" -> createCommand(!module.equals("command"), Optional.empty());
                     case "script" -> createScript();
-                    case "wait_for" ->
-                        Collections.disjoint(arguments.values().keySet(), List.of("port", "path"))
-                                ? createSleep()
-                                : null;
+
                     case "systemd", "systemd_service" ->
                         arguments.values().keySet().equals(Set.of("name")) ? createUnitRead() : null;
                     case "stat" -> {
@@ -93,17 +95,7 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
                         yield createFactRead("list the packages", "packages", "packages");
                     }
                     case "service_facts" -> createFactRead("list the services", "services", "services");
-                    case "getent" -> {
-                        var database = arguments.takeText("database");
-                        yield createFactRead(
-                                "read the database " + database,
-                                "getent_" + database,
-                                "getent",
-                                database,
-                                arguments.takeText("key", ""),
-                                arguments.takeText("split", database.matches("passwd|group|g?shadow") ? ":" : " "),
-                                String.valueOf(arguments.takeFlag("fail_key", true)));
-                    }
+                    case "getent" -> createDatabaseRead();
                     default -> null;
                 });
     }
@@ -148,18 +140,45 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
                 name);
     }
 
-    /** Without a port and a path, {@code wait_for} sleeps until its timeout. */
-    private Outcome createSleep() {
-        arguments.ignore("host", "sleep", "connect_timeout", "msg", "state");
-        long seconds =
-                Long.parseLong(arguments.takeText("delay", "0")) + Long.parseLong(arguments.takeText("timeout", "300"));
-        var action = new RunCommandAction(
-                        List.of("sleep", Long.toString(seconds)),
-                        Optional.empty(),
-                        Duration.ofSeconds(seconds).plusMinutes(1),
-                        new CommandSideEffect.NoSideEffect())
-                .withOptions(CommandOptions.of(Map.of(), List.of(0)));
-        return new Outcome.Command(action, Outcome.Purpose.REQUEST, _ -> Map.of("elapsed", seconds));
+    private Outcome createDatabaseRead() {
+        var database = arguments.takeText("database");
+        var key = arguments.takeText("key", "");
+        var separator = arguments.takeText("split", database.matches("passwd|group|g?shadow") ? ":" : "");
+        var action = createReadAction(
+                "read the database " + database,
+                Optional.empty(),
+                "getent",
+                database,
+                key,
+                arguments.takeText("service", ""),
+                String.valueOf(arguments.takeFlag("fail_key", true)));
+        var fact = "getent_" + database;
+        return new Outcome.Command(
+                action,
+                Outcome.Purpose.READ,
+                output -> switch (output.code()) {
+                    case 0 -> Map.of("ansible_facts", Map.of(fact, parseDatabase(output.stdout(), key, separator)));
+                    case 2 -> Map.of("msg", "One or more supplied key could not be found in the database.");
+                    default -> Map.of();
+                },
+                Optional.of(fact),
+                Optional.empty());
+    }
+
+    /** Parses the output of getent. As in Ansible, a key that has several entries gets a list of them. */
+    private static Map<String, Object> parseDatabase(String text, String key, String separator) {
+        if (text.isEmpty() && !key.isEmpty()) {
+            return Map.of(key, JinjaValue.None.NONE);
+        }
+        var entries = new LinkedHashMap<String, List<List<String>>>();
+        for (var line : text.lines().toList()) {
+            var fields = List.of(
+                    separator.isEmpty() ? line.strip().split("\\s+", -1) : line.split(Pattern.quote(separator), -1));
+            entries.computeIfAbsent(fields.getFirst(), _ -> new ArrayList<>()).add(fields.subList(1, fields.size()));
+        }
+        var database = new LinkedHashMap<String, Object>();
+        entries.forEach((name, found) -> database.put(name, found.size() == 1 ? found.getFirst() : found));
+        return database;
     }
 
     /** A script is a command that gets the file on its standard input. As in Ansible, a shell parses the arguments. */
@@ -245,7 +264,11 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
     }
 
     private Outcome createCommand(boolean usesShell, Optional<String> description) {
-        arguments.alias("cmd", FreeForm.TEXT).ignore("warn").ignoreIf("strip_empty_ends", "true");
+        arguments.alias("cmd", FreeForm.TEXT).ignore("warn");
+        var async = new AsyncTask(scope);
+        boolean isDetached = async.isDetached();
+        boolean keepsEnds = !arguments.takeFlag("strip_empty_ends", true);
+        boolean ignoresShell = !usesShell && arguments.values().containsKey("executable");
         var words = arguments.take("argv").map(Values::toList).map(CommandModules::splitList);
         if (arguments.values().get("cmd") instanceof JinjaValue.Secret) {
             throw JinjaException.of(
@@ -264,6 +287,11 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
         Object written = usesShell ? line + (hadLineBreak ? "\n" : "") : argv;
         if (!usesShell && arguments.takeFlag("expand_argument_vars", true)) {
             argv = expandVariables(argv);
+        }
+        if (isDetached) {
+            argv = prepend(async.createLauncher(), argv);
+        } else if (keepsEnds) {
+            argv = prepend(MARK_ENDS, argv);
         }
         if (arguments.values().containsKey("stdin")) {
             var input = arguments.takeText("stdin") + (arguments.takeFlag("stdin_add_newline", true) ? "\n" : "");
@@ -309,12 +337,20 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
             skipCheck = Optional.of(new Outcome.Command(
                     check, Outcome.Purpose.READ, output -> describeSkippedCommand(written, output)));
         }
-        return new Outcome.Command(
-                action,
-                Outcome.Purpose.PROGRAM,
-                output -> describeCommand(written, output),
-                Optional.empty(),
-                skipCheck);
+        Function<CommandResult, Map<String, Object>> describe = output -> {
+            if (isDetached) {
+                return Map.of("started", output.code() == 0, "finished", false);
+            }
+            var fields = describeCommand(
+                    written, keepsEnds ? output.mapOutput(text -> text.replaceFirst("\\.\\z", "")) : output);
+            if (ignoresShell) {
+                fields.put(
+                        "warnings",
+                        List.of("`executable` is no longer supported by the command module, and has no effect"));
+            }
+            return fields;
+        };
+        return new Outcome.Command(action, Outcome.Purpose.PROGRAM, describe, Optional.empty(), skipCheck);
     }
 
     private static Map<String, Object> describeCommand(Object command, CommandResult output) {
@@ -358,6 +394,11 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
                     "`" + UNDO + "` on a task that uses a value from `no_log` or from a private file",
                     "a rollback does not have that value. Write the value to a private file, and read the file in the command");
         }
+        if (value.isPresent() && new AsyncTask(scope).isDetached()) {
+            throw Refusals.unsupported(
+                    "`" + UNDO + "` on a task with `poll: 0`",
+                    "the undo could run before the command has ended. Remove `poll`, or start a systemd unit");
+        }
         if (value.isEmpty()) {
             boolean mayChange = scope.task.findConstantCondition("changed_when").orElse(true);
             return new CommandSideEffect.PermanentSideEffect(mayChange);
@@ -393,7 +434,7 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
         return prepend(CommandWrappers.EXPANSION, List.of(words.collect(Collectors.joining(" "))));
     }
 
-    private List<String> switchUser(List<String> argv) {
+    List<String> switchUser(List<String> argv) {
         return new TaskUser(scope)
                 .findOtherUser()
                 .map(user -> prepend(List.of("/sbin/runuser", "-u", user, "--"), argv))

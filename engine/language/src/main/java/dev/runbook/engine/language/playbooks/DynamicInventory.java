@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -26,6 +27,8 @@ import java.util.stream.Stream;
 final class DynamicInventory {
     /** A name may come from a host, and selects a file in {@code group_vars} or {@code host_vars}. */
     private static final Pattern NAME = Pattern.compile("\\w[\\w.-]*");
+
+    private static final Pattern HOST_AND_PORT = Pattern.compile("([^:]+):(\\d{1,5})");
 
     private final Expansion expansion;
     private final List<GroupMembership> memberships = new ArrayList<>();
@@ -55,10 +58,6 @@ final class DynamicInventory {
     static Outcome evaluateAddHost(TaskScope scope) {
         var arguments = new ModuleArguments(new LinkedHashMap<>(), Set.of());
         scope.readArguments().forEach((name, written) -> {
-            if (TaskEvaluator.CONNECTION_VARIABLE.matcher(name).matches()) {
-                throw Refusals.unsupported(
-                        "setting " + name + " with add_host", "define the host and its connection in the inventory");
-            }
             try {
                 scope.evaluateArgument(written).ifPresent(value -> arguments.put(name, value));
             } catch (MissingValueException e) {
@@ -68,7 +67,24 @@ final class DynamicInventory {
                 arguments.put(name, Variable.unknown(e.subject(), scope.hasReadPrivateValue()));
             }
         });
-        var host = arguments.alias("name", "host", "hostname").takeText("name");
+        if (!arguments.alias("name", "host", "hostname").values().containsKey("name")) {
+            throw ArgumentErrors.fail("name, host or hostname needs to be provided");
+        }
+        var host = arguments.takeText("name");
+        var address = HOST_AND_PORT.matcher(host);
+        if (address.matches()) {
+            host = address.group(1);
+            arguments.put("ansible_ssh_port", Long.valueOf(address.group(2)));
+        }
+        // The run never connects to a new host, so the connection variables of such a host are only data.
+        boolean isNew = NAME.matcher(host).matches()
+                && scope.expansion.loaded.inventory().findHost(host).isEmpty();
+        for (var name : arguments.values().keySet()) {
+            if (!isNew && TaskEvaluator.CONNECTION_VARIABLE.matcher(name).matches()) {
+                throw Refusals.unsupported(
+                        "setting " + name + " with add_host", "define the host and its connection in the inventory");
+            }
+        }
         var groups = arguments
                 .alias("groups", "group", "groupname")
                 .take("groups")
@@ -80,6 +96,20 @@ final class DynamicInventory {
                 .toList();
         return new Outcome.Membership(
                 new GroupMembership(host, groups, List.of(), scope.task.own().position()), arguments.values());
+    }
+
+    /** Returns the fields of the result of either module. */
+    static Map<String, Object> describe(String module, Outcome.Membership change) {
+        var member = change.member();
+        if (module.equals("group_by")) {
+            return Map.of("add_group", member.groups().getFirst(), "parent_groups", member.parents());
+        }
+        var variables = LazyMap.transform(
+                change.variables(),
+                value -> value instanceof Variable unknown ? unknown.value().get() : value);
+        return Map.of(
+                "add_host",
+                new TreeMap<>(Map.of("host_name", member.host(), "groups", member.groups(), "host_vars", variables)));
     }
 
     /** Returns whether a host pattern may select other hosts than in the loaded inventory. */

@@ -26,8 +26,14 @@ record IncludeVarsModule(TaskScope scope, ModuleArguments arguments) {
             .thenComparing(Path::toString);
 
     Outcome evaluate() {
-        var name =
-                arguments.alias("file", FreeForm.TEXT, "dir").takeText("file").strip();
+        arguments.alias("file", FreeForm.TEXT, "dir");
+        if (List.of().equals(arguments.values().getOrDefault("file", List.of()))) {
+            // A lookup such as first_found has found nothing.
+            arguments.values().clear();
+            var message = "Could not find file on the controller, because the task names no file";
+            return new Outcome.Failure(message, Map.of("msg", message, "message", message));
+        }
+        var name = arguments.takeText("file").strip();
         var extensions = CommandModules.splitList(arguments.take("extensions").orElse("yaml,yml,json"));
         boolean ignoresUnknown = arguments.takeFlag("ignore_unknown_extensions", false);
         int depth = Integer.parseInt(arguments.takeText("depth", "0"));

@@ -375,23 +375,17 @@ final class ItemRun {
                 result = () -> TaskResults.createPartial(fields);
                 doubt.ifPresent(subject -> forgetResult(subject, false));
             }
-            case Outcome.Membership membership ->
-                judge(
-                        evaluated,
-                        TaskResults.createPartial(Map.of(
-                                "changed",
-                                expansion.dynamicInventory.isChangedBy(membership) && !repeatsEarlierItem())));
-            case Outcome.Pause(var duration, var prompt) -> {
+            case Outcome.Membership membership -> {
+                var fields = TaskResults.createPartial(DynamicInventory.describe(task.getModule(), membership));
+                fields.put("changed", expansion.dynamicInventory.isChangedBy(membership) && !repeatsEarlierItem());
+                judge(evaluated, fields);
+            }
+            case Outcome.Pause(var duration, var prompt, var fields) -> {
                 writeMessage("pausing for " + duration.toSeconds() + " s"
                         + prompt.map(text -> ": " + text).orElse(""));
-                continueAfterStage(
-                        duration,
-                        () -> judge(
-                                evaluated,
-                                TaskResults.createPartial(Map.of(
-                                        "rc", 0L, "stderr", "", "user_input", "", "delta", duration.toSeconds()))));
+                continueAfterStage(duration, () -> judge(evaluated, TaskResults.createPartial(fields)));
             }
-            case Outcome.Message(var text) -> printMessage(evaluated, text);
+            case Outcome.Message message -> printMessage(evaluated, message);
             case Outcome.Change bound -> prepareChange(evaluated, bound);
             case Outcome.Command command when command.skipCheck().isPresent() -> checkPaths(evaluated, command);
             case Outcome.Command command -> runCommand(evaluated, command);
@@ -456,9 +450,9 @@ final class ItemRun {
                 StepWriter.Effects.NONE);
     }
 
-    private void printMessage(TaskEvaluator.Evaluation evaluated, String text) {
-        writeMessage(hasPrivateInput ? PrivateValues.HIDDEN_MESSAGE : text);
-        var fields = TaskResults.createPartial(Map.of("msg", text));
+    private void printMessage(TaskEvaluator.Evaluation evaluated, Outcome.Message message) {
+        writeMessage(hasPrivateInput ? PrivateValues.HIDDEN_MESSAGE : message.text());
+        var fields = TaskResults.createPartial(Map.of("msg", message.value()));
         if (isJudged(evaluated)) {
             judge(evaluated, fields);
         } else {
@@ -585,7 +579,8 @@ final class ItemRun {
                 && expansion.reader.allowsCommands()
                 && (command.purpose() == Outcome.Purpose.PROGRAM
                         || (command.purpose() == Outcome.Purpose.REQUEST
-                                && command.action().isObservation()))
+                                && command.action().isObservation()
+                                && !task.getModule().equals("wait_for")))
                 && doubt.isEmpty()
                 && condition.isCertain()
                 && !isPrivate()) {

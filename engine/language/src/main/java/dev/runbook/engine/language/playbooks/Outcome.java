@@ -30,15 +30,16 @@ sealed interface Outcome {
     /** A change of the inventory. {@code variables} belong to the member's host. */
     record Membership(GroupMembership member, Map<String, Object> variables) implements Outcome {}
 
-    /** A wait on the controller. */
-    record Pause(Duration duration, Optional<String> prompt) implements Outcome {}
+    /** A wait on the controller. {@code fields} belong to the result. */
+    record Pause(Duration duration, Optional<String> prompt, Map<String, Object> fields) implements Outcome {}
 
     /** A module that {@code check_mode} keeps from running. No keyword judges its result. */
     record Skipped(Map<String, Object> fields) implements Outcome {}
 
     record Setup() implements Outcome {}
 
-    record Message(String text) implements Outcome {}
+    /** The message of {@code debug}, as it is printed and as the result has it. */
+    record Message(String text, Object value) implements Outcome {}
 
     /** A failure that the author has asked for. {@code text} explains it, and {@code fields} belong to the result. */
     record Failure(String text, Map<String, Object> fields) implements Outcome {
@@ -87,7 +88,7 @@ sealed interface Outcome {
     enum Purpose {
         /** The script of a module that only reads, such as {@code stat}. It needs no step while no change is pending. */
         READ,
-        /** A request or a ping, which runs at its position and reports no change. */
+        /** A request, a wait or a ping, which runs at its position and reports no change. */
         REQUEST,
         /** A command of the author, which may do anything. */
         PROGRAM

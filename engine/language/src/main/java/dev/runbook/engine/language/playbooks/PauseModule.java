@@ -9,24 +9,47 @@ import java.util.Map;
 /** The module {@code pause}. Without a duration, it is the step {@code confirm}. */
 record PauseModule(TaskScope scope, ModuleArguments arguments) {
     Outcome evaluate() {
+        boolean echoes = ModuleArguments.parseBoolean(arguments.take("echo").orElse(true))
+                .orElseThrow(() -> ArgumentErrors.fail("`echo` is not a valid boolean"));
         var prompt = arguments
-                .ignore("echo")
                 .take("prompt")
                 .map(text -> scope.hasReadPrivateValue() ? PrivateValues.HIDDEN_MESSAGE : Values.toText(text));
         boolean hasMinutes = arguments.values().containsKey("minutes");
         if (hasMinutes && arguments.values().containsKey("seconds")) {
-            throw new IllegalArgumentException("`minutes` and `seconds` cannot be combined");
+            throw ArgumentErrors.fail("parameters are mutually exclusive: minutes|seconds");
         }
-        var amount = arguments.take(hasMinutes ? "minutes" : "seconds").map(Values::toText);
+        var unit = hasMinutes ? "minutes" : "seconds";
+        var amount = arguments.take(unit).map(Values::toText).map(String::strip);
+        if (!arguments.values().isEmpty()) {
+            throw ArgumentErrors.fail("Unsupported parameters for (pause) module: "
+                    + String.join(", ", arguments.values().keySet()) + ".");
+        }
         if (amount.isEmpty()) {
             return confirm(prompt.orElse("Continue?"));
         }
-        if (!amount.get().matches("-?\\d{1,6}(\\.\\d+)?")) {
-            throw new IllegalArgumentException("the length of a pause must be a number");
+        if (!amount.get().matches("-?\\d{1,12}(\\.\\d+)?")) {
+            throw ArgumentErrors.fail("the length of a pause must be a number: unable to convert to int");
         }
         // Ansible drops the fraction, and waits for at least a second.
         long count = (long) Double.parseDouble(amount.get());
-        return new Outcome.Pause(Duration.ofSeconds(Math.max(1, hasMinutes ? count * 60 : count)), prompt);
+        long seconds = Math.max(1, hasMinutes ? count * 60 : count);
+        double length = hasMinutes ? Math.round(seconds * 100 / 60.0) / 100.0 : seconds;
+        return new Outcome.Pause(
+                Duration.ofSeconds(seconds),
+                prompt,
+                Map.of(
+                        "rc",
+                        0L,
+                        "stdout",
+                        "Paused for " + length + " " + unit,
+                        "stderr",
+                        "",
+                        "user_input",
+                        "",
+                        "echo",
+                        echoes,
+                        "delta",
+                        seconds));
     }
 
     private Outcome confirm(String question) {

@@ -225,6 +225,17 @@ final class PlaybookFiles {
         }
     }
 
+    /** Returns the untagged scalar of a playbook or a role from which a string has come without any change. */
+    @SuppressWarnings(
+            "ReferenceEquality") // An equal string may come from a host. Only the same instance proves the origin.
+    Optional<Scalar> findSourceOfText(String text) {
+        return Stream.concat(firstVersions.values().stream(), documents.values().stream())
+                .flatMap(YamlValue::streamScalars)
+                .filter(scalar ->
+                        scalar.text() == text && !text.isEmpty() && scalar.tag().isEmpty())
+                .findFirst();
+    }
+
     /** Parses a condition once for all hosts and items. */
     JinjaTemplate parseCondition(Scalar condition) {
         return conditions.computeIfAbsent(condition, JinjaTemplate::parseCondition);

@@ -52,9 +52,6 @@ record StepModules(TaskScope scope, ModuleArguments arguments) {
             encodeAsJson("content");
         } else if (module.equals("template") && "preserve".equals(written.get("mode"))) {
             arguments.put("mode", readTemplateMode(String.valueOf(written.get("src"))));
-        } else if (module.equals("wait_for")) {
-            // The adapter may turn the path into a command.
-            replacePath("path", new HostPaths(scope)::resolve);
         }
         Objects.requireNonNull(type.ansibleModules().get(module)).accept(arguments);
         return bindParameters(type, module, written);

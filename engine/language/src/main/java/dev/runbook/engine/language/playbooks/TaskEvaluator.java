@@ -9,7 +9,6 @@ import dev.runbook.engine.formats.yaml.YamlValue.Scalar;
 import dev.runbook.engine.jinja.JinjaException;
 import dev.runbook.engine.jinja.JinjaTemplate;
 import dev.runbook.engine.jinja.JinjaValue;
-import dev.runbook.engine.jinja.LazyMap;
 import dev.runbook.engine.jinja.Values;
 import dev.runbook.engine.language.TaskSyntax;
 import dev.runbook.engine.language.inventory.InventoryHost;
@@ -19,7 +18,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
@@ -65,8 +63,7 @@ record TaskEvaluator(TaskScope scope) {
 
         try {
             checkKeywords();
-            var async = new AsyncTask(scope);
-            var outcome = async.isDetached() ? async.evaluateDetached() : evaluateModule(task.getModule());
+            var outcome = evaluateCall();
             boolean isInCheckMode = scope.findFlag("check_mode").orElse(false);
             if (isInCheckMode) {
                 outcome = new CheckMode(scope).apply(outcome);
@@ -96,6 +93,23 @@ record TaskEvaluator(TaskScope scope) {
         } catch (JinjaException e) {
             throw e.at(task.getCall().key().position());
         }
+    }
+
+    private Outcome evaluateCall() {
+        try {
+            return new AsyncTask(scope).findOutcome().orElseGet(() -> evaluateModule(scope.task.getModule()));
+        } catch (ArgumentErrors.InvalidArgumentException e) {
+            if (!handlesFailure()) {
+                throw e;
+            }
+            return new Outcome.Failure(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private boolean handlesFailure() {
+        return scope.findFlag("ignore_errors").orElse(false)
+                || scope.state.rescueDepth > 0
+                || scope.task.find("failed_when").isPresent();
     }
 
     /** Returns the names and topics under {@code notify}. */
@@ -179,7 +193,7 @@ record TaskEvaluator(TaskScope scope) {
             default -> {}
         }
         var arguments = scope.evaluateArguments();
-        if (scope.findFlag("ignore_errors").orElse(false) || scope.state.rescueDepth > 0) {
+        if (handlesFailure()) {
             var mistake = ArgumentErrors.find(module, arguments);
             if (mistake.isPresent()) {
                 return new Outcome.Failure(mistake.get());
@@ -189,6 +203,7 @@ record TaskEvaluator(TaskScope scope) {
             case "include_tasks", "include_role" -> new Outcome.Include(Map.copyOf(arguments.values()));
             case "group_by" -> DynamicInventory.evaluateGroupBy(scope, arguments);
             case "pause" -> new PauseModule(scope, arguments).evaluate();
+            case "wait_for" -> new WaitForModule(scope, arguments).evaluate();
             case "include_vars" -> new IncludeVarsModule(scope, arguments).evaluate();
             case "meta" -> new Outcome.Meta(arguments.takeText(FreeForm.TEXT).strip());
             case "setup", "gather_facts" -> {
@@ -223,11 +238,10 @@ record TaskEvaluator(TaskScope scope) {
     private Outcome setFacts() {
         var values = new LinkedHashMap<String, Object>();
         scope.readArguments().forEach((key, argument) -> {
-            var name = scope.evaluateText(
-                    FreeForm.createScalar(scope.task.getCall().key(), key));
-            if (!name.matches("[A-Za-z_]\\w*")
-                    || name.equals(FreeForm.TEXT)
-                    || CONNECTION_VARIABLE.matcher(name).matches()) {
+            var name = toVariableName(
+                    scope.evaluateNow(FreeForm.createScalar(scope.task.getCall().key(), key))
+                            .orElse(""));
+            if (name.equals(FreeForm.TEXT) || CONNECTION_VARIABLE.matcher(name).matches()) {
                 throw Refusals.unsupported(
                         "setting \"" + name + "\"", "use NAME: VALUE. Set connection variables in the inventory");
             }
@@ -237,17 +251,32 @@ record TaskEvaluator(TaskScope scope) {
         return new Outcome.Variables(values, Map.of("ansible_facts", values));
     }
 
+    private static String toVariableName(Object key) {
+        var name = Values.toText(key);
+        if (!name.matches("[A-Za-z_]\\w*") || name.matches("[Tt]rue|[Ff]alse|[Nn]one|not")) {
+            throw ArgumentErrors.fail(
+                    "Invalid variable name '" + name + "'" + (key instanceof Long ? " of type 'int'." : "."));
+        }
+        return name;
+    }
+
     private Outcome checkAssertion() {
         var arguments = scope.readArguments();
-        if (!(arguments.get("that") instanceof YamlValue conditions)) {
-            throw new IllegalArgumentException("`that` is required");
+        Function<String, Optional<Object>> find =
+                name -> Optional.ofNullable(arguments.get(name)).flatMap(scope::evaluateArgument);
+        var conditions = arguments.get("that");
+        if (conditions == null) {
+            throw ArgumentErrors.fail("missing required arguments: that");
         }
-        for (var condition : Task.listItems(Optional.of(conditions))) {
-            if (!scope.holds(List.of(condition))) {
-                var message = Optional.ofNullable(arguments.getOrDefault("fail_msg", arguments.get("msg")))
-                        .flatMap(scope::evaluateArgument)
-                        .map(TaskEvaluator::formatMessage);
-                var assertion = String.valueOf(condition.toJavaValue()).strip();
+        for (var condition : listAssertions(conditions)) {
+            if (condition == JinjaValue.None.NONE) {
+                throw ArgumentErrors.fail("Empty conditional expressions are not allowed.");
+            }
+            if (!scope.holdsComputed(condition)) {
+                var message = find.apply("fail_msg").or(() -> find.apply("msg")).map(TaskEvaluator::formatMessage);
+                var shown = condition instanceof Boolean && conditions instanceof Scalar ? conditions : condition;
+                var assertion = String.valueOf(shown instanceof YamlValue written ? written.toJavaValue() : shown)
+                        .strip();
                 return new Outcome.Failure(
                         message.orElse("`" + assertion + "` is false"),
                         Map.of(
@@ -259,10 +288,22 @@ record TaskEvaluator(TaskScope scope) {
                                 false));
             }
         }
-        return new Outcome.Passed(
-                arguments.containsKey("success_msg")
-                        ? Map.of(LazyMap.UNAVAILABLE_KEYS, List.of("msg"))
-                        : Map.of("msg", "All assertions passed"));
+        // Evaluating a message that nothing can read might end the stage.
+        var message = scope.task.find("register").flatMap(_ -> find.apply("success_msg"));
+        return new Outcome.Passed(Map.of("msg", message.orElse("All assertions passed")));
+    }
+
+    /** Returns the conditions under {@code that}, each as YAML or as a value. One template may supply all of them. */
+    private List<?> listAssertions(Object conditions) {
+        var value = conditions;
+        if (conditions instanceof Scalar text && text.text().startsWith("{{")) {
+            value = scope.expansion.files.parseCondition(text).evaluate(scope::lookUp);
+        }
+        return switch (value) {
+            case YamlValue written -> Task.listItems(Optional.of(written));
+            case List<?> items -> items;
+            case Object single -> List.of(single);
+        };
     }
 
     private Outcome createMessage(boolean fails) {
@@ -288,7 +329,9 @@ record TaskEvaluator(TaskScope scope) {
                 })
                 .or(() -> find.apply("msg"))
                 .orElse(fails ? "Failed as requested from task" : "Hello world!");
-        return fails ? new Outcome.Failure(formatMessage(message)) : new Outcome.Message(formatMessage(message));
+        return fails
+                ? new Outcome.Failure(formatMessage(message))
+                : new Outcome.Message(formatMessage(message), message);
     }
 
     private static String formatMessage(Object message) {
@@ -367,15 +410,14 @@ record TaskEvaluator(TaskScope scope) {
                             .filter(seconds -> seconds > 0)
                             .map(Duration::ofSeconds));
         }
-        // A module that waits has its own argument for the limit.
+        // A reboot has its own argument for the limit.
         var argument = Optional.of(scope.task.getModule())
-                .filter(Set.of("wait_for", "reboot")::contains)
-                .map(module -> Optional.ofNullable(
-                                scope.readArguments().get(module.equals("reboot") ? "reboot_timeout" : "timeout"))
+                .filter("reboot"::equals)
+                .map(_ -> Optional.ofNullable(scope.readArguments().get("reboot_timeout"))
                         .flatMap(scope::evaluateArgument)
                         .map(Values::toText)
                         .map(Integer::valueOf)
-                        .orElse(module.equals("reboot") ? 600 : 300));
+                        .orElse(600));
         return findNumber(scope, "timeout")
                 .or(() -> argument)
                 .or(new AsyncTask(scope)::findTimeLimit)

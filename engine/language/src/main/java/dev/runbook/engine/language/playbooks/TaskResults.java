@@ -32,6 +32,8 @@ final class TaskResults {
             List.of("content", "encoding", "source"),
             "find",
             List.of("files", "matched", "examined", "skipped_paths"),
+            "wait_for",
+            List.of("elapsed", "state", "port", "path", "search_regex", "match_groups", "match_groupdict"),
             "uri",
             List.of("status", "content"));
 
@@ -47,7 +49,7 @@ final class TaskResults {
         if (outcome instanceof Outcome.Command command
                 && command.purpose() == Outcome.Purpose.PROGRAM
                 && !OUTPUT_FIELDS.contains(field)
-                && !field.equals("cmd")
+                && !field.matches("cmd|warnings|started|finished")
                 && !COMMON_FIELD.matcher(field).matches()) {
             hint = SpellingSuggester.buildHint(field, OUTPUT_FIELDS);
         } else if (outcome instanceof Outcome.Change change

@@ -593,12 +593,36 @@ final class TaskScope implements PrivateValues {
             return result.equals(new ParameterBindingResult.BoundValue<>(true));
         }
         var value = expansion.files.parseCondition(scalar).evaluate(this::lookUp);
-        if (!(value instanceof Boolean)) {
-            var problem = ExpressionErrors.createNotBooleanProblem(
-                    scalar.position(), "the condition does not evaluate to true or false");
-            throw JinjaException.of(JinjaException.Kind.INVALID, problem).at(scalar.position());
+        return requireBoolean(scalar.text().startsWith("{{") ? evaluateIfExpression(value) : value, scalar);
+    }
+
+    /** Evaluates a condition that is either YAML or the result of a template. */
+    boolean holdsComputed(Object condition) {
+        if (condition instanceof YamlValue written) {
+            return holds(List.of(written));
         }
-        return Values.isTrue(value);
+        return requireBoolean(evaluateIfExpression(condition), task.getCall().value());
+    }
+
+    /** As in Ansible, a template may select an expression that the author has written. Text from a host is never evaluated. */
+    private Object evaluateIfExpression(Object value) {
+        if (!(value instanceof String text)) {
+            return value;
+        }
+        return expansion
+                .files
+                .findSourceOfText(text)
+                .map(source -> expansion.files.parseCondition(source).evaluate(this::lookUp))
+                .orElse(value);
+    }
+
+    private static boolean requireBoolean(Object value, YamlValue condition) {
+        if (value instanceof Boolean flag) {
+            return flag;
+        }
+        var problem = ExpressionErrors.createNotBooleanProblem(
+                condition.position(), "the condition does not evaluate to true or false");
+        throw JinjaException.of(JinjaException.Kind.INVALID, problem).at(condition.position());
     }
 
     /** Returns the arguments of the task's module as YAML, or as values if a template has supplied all of them. */

@@ -1,14 +1,8 @@
 # shellcheck shell=sh
-# Prints the fact of Ansible's getent module as JSON. The arguments are the database, the key or "", the separator, and
-# whether a missing key is an error.
+# Prints the entries of a database. The arguments are the database, the key or "", the service or "", and whether a
+# missing key is an error.
 set -eu
 case $1 in *shadow) printf private >&2 ;; esac
-if ! entries=$(getent "$1" ${2:+"$2"}); then
-    [ -n "$2" ] && [ "$4" = false ] || exit 2
-    printf '%s\n' "$2" | sed 's/[\\"]/\\&/g; s/.*/{"&": null}/'
-    exit
-fi
-printf '%s\n' "$entries" | sed 's/[\\"]/\\&/g' | awk -F "$3" '
-    BEGIN { printf "{" }
-    NF { printf "%s\"%s\": [", (count++ ? ", " : ""), $1; for (i = 2; i <= NF; i++) printf "%s\"%s\"", (i > 2 ? ", " : ""), $i; printf "]" }
-    END { print "}" }'
+status=0
+getent ${3:+-s "$3"} -- "$1" ${2:+"$2"} || status=$?
+[ "$status $4" = '2 false' ] || exit "$status"

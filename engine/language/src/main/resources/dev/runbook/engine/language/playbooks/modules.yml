@@ -70,7 +70,7 @@ fetch:
     checksum remote_checksum md5sum: on demand
 get_url uri:
   arguments:
-    url_username url_password username user password force_basic_auth use_netrc use_gssapi: negotiating authentication is not implemented. Set Authorization in `headers`
+    url_username url_password username user password force_basic_auth use_netrc use_gssapi: a request passes secrets to curl only in its URL, headers and body. Set Authorization in `headers`
     http_agent: is only another way to set a header. Set User-Agent in `headers`
     ciphers decompress unredirected_headers: configures the HTTP client of Python. The defaults of the host's curl apply
   limits:
@@ -79,7 +79,7 @@ get_url uri:
     msg: is defined only after a failure, because the status line and the headers are not recorded
 get_url:
   arguments:
-    client_cert client_key: not implemented. Run curl with `command`
+    client_cert client_key: a download authenticates only through its URL and `headers`. Run curl with `command`
     use_proxy: curl takes its proxy from the environment. Set no_proxy in `environment`
   limits:
     tmp_dest: has no effect, because the download goes to the run's directory
@@ -93,8 +93,7 @@ uri:
     dest mode owner group seuser serole setype selevel attributes attr unsafe_writes force: a request has no undo, so it writes no file. Use `get_url`
     src remote_src: a request transfers no file. Put the content into `body`
     creates removes: a request does not look at files. Use `stat` and `when`
-    body_format: only `json` and `raw` are implemented. Encode the body with a filter, and set Content-Type in `headers`
-    unix_socket: not implemented. Run curl with `command`
+    body_format: only `json` and `raw` are accepted, because a secret is inserted into the body after the form would have been encoded. Encode the body with a filter, and set Content-Type in `headers`
   limits:
     return_content: the content is always returned
     body: the default Content-Type is application/json
@@ -103,7 +102,7 @@ uri:
   results:
     cookies cookies_string redirected url: the headers of a response are not recorded
     path: a request writes no file
-get_url uri reboot wait_for wait_for_connection:
+get_url uri reboot wait_for_connection:
   results:
     elapsed: results do not record times
 unarchive:
@@ -117,7 +116,7 @@ unarchive:
     handler: names a Python class of Ansible
 apt:
   arguments:
-    dpkg_options: only the default, which keeps changed configuration files, is implemented
+    dpkg_options: only the default is accepted. Other options let dpkg overwrite files of other packages or break dependencies, which reinstalling the old version does not undo
   limits:
     upgrade autoremove: "a task without `name` cannot be rolled back, because repositories drop superseded versions. aptitude is never used"
     purge: the task cannot be rolled back
@@ -127,63 +126,65 @@ apt:
     lock_timeout: has no effect. apt waits for half of the task's timeout
     auto_install_module_deps force_apt_get: has no effect, because only apt-get is used
     policy_rc_d: any value keeps new services from starting. An upgrade never restarts a service
-    state: "`build-dep` and `fixed` are not implemented"
-    deb: a URL is not implemented. Use `get_url` first
+    state: "`build-dep` and `fixed` are refused, because the step manages the packages that it names, and a rollback cannot return to broken dependencies"
+    deb: a URL is refused, because the plan reads the name and the version from the file. Use `get_url` first
   results:
     cache_updated cache_update_time: the lists are updated when a task next looks up a package
     stdout stderr: is undefined, because the output of apt is not recorded
 dnf yum:
   arguments:
-    enablerepo disablerepo conf_file installroot releasever exclude disable_excludes enable_plugin disable_plugin disable_gpg_check sslverify validate_certs cacheonly: overriding the configuration of dnf is not implemented
-    allowerasing best nobest skip_broken security bugfix update_only: options for the resolver of dnf are not implemented
-    download_only download_dir list install_repoquery: not implemented. Use `command` or `package_facts`
+    enablerepo disablerepo conf_file installroot releasever exclude disable_excludes enable_plugin disable_plugin disable_gpg_check sslverify validate_certs cacheonly: the plan, the installation and the rollback all use the host's configuration of dnf. Change that configuration with `ini_file`
+    allowerasing best nobest skip_broken security bugfix update_only: the step succeeds only if every named package has the requested state, and these options let dnf skip packages or choose others. Name the packages and their versions
+    download_only download_dir list install_repoquery: the step records only changes of installed packages, so it has no undo for a download and no result for a query. Use `command` or `package_facts`
   limits:
-    autoremove: is implemented only for apt, so the host refuses it
-    name: groups, URLs and `*` are not implemented
+    autoremove: is refused on the host, because the step for dnf changes only the packages that it names and their dependencies
+    name: groups, URLs and `*` are refused, because the plan looks up each name as one package
     lock_timeout use_backend: has no effect
 apt_repository:
   limits:
-    repo codename validate_certs: a PPA is not implemented
+    repo codename validate_certs: a PPA is refused, because its key would come from Launchpad without a review. Use `deb822_repository` with the URL and the key
     update_cache update_cache_retries update_cache_retry_max_delay: the lists are updated when a task next looks up a package
     install_python_apt: has no effect, because hosts need no Python
   fields:
     repo state: always
   results:
-    sources_added sources_removed: not implemented
+    sources_added sources_removed: the step edits one line, and does not compare the lists of source files. Set `filename` to know the path
 deb822_repository:
   limits:
     signed_by: the host needs curl for a URL
   results:
-    repo dest key_filename: not implemented
+    repo dest key_filename: the paths and the content are chosen while the step is planned, and only the plan shows them. Use `find` and `slurp`
 service systemd systemd_service:
   fields:
     name state enabled: always
     status: on demand
 service:
   arguments:
-    use: only systemd is implemented
+    use: a rollback restores the state that systemd has reported, so no other service manager can be used
   limits:
     sleep pattern runlevel arguments: has no effect, as in Ansible under systemd
 systemd systemd_service:
   arguments:
-    force: overwriting existing links is not implemented. Remove the link with `file`
+    force: systemctl would overwrite a link of another unit without keeping a copy. Remove the link with `file`
     no_block: a run must know whether the unit has started, so it always waits
-    scope: only system units are implemented
+    scope: a user's service manager may end with the user's session, so a later rollback could not reach it. Run systemctl with `command`
   limits:
     daemon_reexec: counts as a change
 user group:
   arguments:
-    local non_unique force uid_min uid_max gid_min gid_max: not implemented. Run the tool with `command`
+    local: selects the tools of libuser, whose changes may lie outside the files that a rollback restores
+    non_unique: a rollback finds the files and the processes of an account by its ID, so the ID must be unique
+    force: would remove an account that is in use, and the next account with that ID would get its processes and files
+    uid_min uid_max gid_min gid_max: only overrides /etc/login.defs for one call. Set `uid` or `gid`, or edit that file
   fields:
     name state: always
 user:
   arguments:
     hidden login_class profile authorization role: applies only to systems other than Linux
-    remove move_home: removing or moving a home directory is not implemented. Use `file`
-    generate_ssh_key ssh_key_bits ssh_key_type ssh_key_file ssh_key_comment ssh_key_passphrase: not implemented. Run ssh-keygen with `command` and `creates`
-    expires password_lock password_expire_max password_expire_min password_expire_warn password_expire_account_disable: not implemented. Run chage or usermod with `command`
-    seuser skeleton umask: not implemented. Run useradd with `command`
-    update_password: only `always` is implemented
+    remove move_home: userdel and usermod keep no copy of the home directory for a rollback. Use `file`, which retains a removed directory
+    generate_ssh_key ssh_key_bits ssh_key_type ssh_key_file ssh_key_comment ssh_key_passphrase: a rollback of this step restores the account files, but not the files in an existing home directory. Run ssh-keygen with `command` and `creates`
+    seuser: a rollback cannot restore the login mappings of SELinux. Run semanage with `command`
+    skeleton umask: only overrides the host's defaults for a new home directory. Use `copy` and `file` after this task
   fields:
     uid group comment home shell: on demand
   results:
@@ -213,20 +214,19 @@ command shell:
   results:
     start end delta: results do not record times
 command:
-  arguments:
-    strip_empty_ends: the output is always recorded without its trailing line breaks
+  limits:
+    strip_empty_ends: with `false`, a shell starts the command, so `rc` is 127 for a missing binary and above 128 after a signal
 script:
   limits:
     cmd: the script must be text. It has no terminal, and its output has no trailing line breaks
 wait_for:
-  arguments:
-    active_connection_states exclude_hosts state: "`drained` is not implemented"
-    search_regex: is implemented only for a path that must be present
   limits:
-    sleep connect_timeout: has no effect, because polling has its own intervals
-    msg: has no effect. The error names the condition
-  results:
-    match_groups match_groupdict: the match is not recorded. Use `slurp`
+    port: the host needs bash, or ss for `drained`
+    search_regex: the host's grep matches with PCRE, and a match in a file cannot span a NUL byte. A port gets two connections for each attempt
+    timeout: the condition is checked at least once, even if `delay` is longer
+  fields:
+    elapsed path port search_regex: always
+    match_groups match_groupdict: on demand
 wait_for_connection:
   limits:
     connect_timeout sleep timeout: has no effect. The settings of the connection apply
@@ -247,9 +247,6 @@ stat:
 slurp:
   fields:
     content encoding source: always
-getent:
-  arguments:
-    service: only the sources in nsswitch.conf are queried. Run getent with `command`
 getent package_facts service_facts:
   fields:
     ansible_facts: always
@@ -258,7 +255,7 @@ package_facts:
     manager strategy: has no effect. dpkg is queried if it has a database, and otherwise rpm
 setup:
   arguments:
-    fact_path: another directory of local facts is not implemented
+    fact_path: one fixed query gathers all facts. Read other files with `slurp`
   limits:
     gather_subset gather_timeout filter: has no effect, because one query gathers all facts
 ping:
@@ -273,7 +270,7 @@ include_vars:
     ansible_facts: a variable is evaluated only when a task uses it. Use `name`
 assert:
   limits:
-    success_msg quiet: has no effect, because an assertion that holds prints nothing
+    success_msg quiet: an assertion that holds prints nothing. `success_msg` is only the `msg` of the result
 set_fact:
   limits:
     cacheable: has no effect, because facts are not kept between runs
@@ -281,9 +278,9 @@ pause:
   limits:
     prompt echo: a prompt asks only for a confirmation
   fields:
-    delta user_input: after a timed pause
+    delta user_input stdout echo: after a timed pause
   results:
-    start stop stdout echo: a resumed run does not repeat the wait, and nothing is typed
+    start stop: a resumed run does not repeat the wait
 apt_key:
   limits:
     keyring: on a host without apt-key, the default is /etc/apt/trusted.gpg.d/runbook.gpg
@@ -300,10 +297,10 @@ cron ini_file mount pam_limits:
     backup: has no effect, because the run always retains the original
 hostname:
   arguments:
-    use: only `systemd`, `debian` and `alpine` are implemented, which all use /etc/hostname
+    use: only `systemd`, `debian` and `alpine` are accepted. The other values are for systems that keep the name outside /etc/hostname
 ini_file:
   arguments:
-    section_has_values: choosing among sections with the same name is not implemented. Use `blockinfile` or `template`
+    section_has_values: the edit identifies a section only by its name, so it cannot choose among sections with the same name. Use `blockinfile` or `template`
 ini_file tempfile:
   fields:
     path: always

@@ -58,8 +58,8 @@ class PlaybookExpansionTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
-            {group_by: {key: '{{ ran.stdout }}'}}                 | {command: echo, async: 5, poll: 0} | async
-            {add_host: {name: '{{ ran.stdout }}', groups: later}} | {command: echo, async: 5, poll: 0} | async
+            {group_by: {key: '{{ ran.stdout }}'}}                 | {ping: {}, async: 5, poll: 0} | async
+            {add_host: {name: '{{ ran.stdout }}', groups: later}} | {ping: {}, async: 5, poll: 0} | async
             {add_host: {name: new, groups: later}}                | {command: echo}           | only add_host defines
             {group_by: {key: moved}}                              | {command: echo}           | ansible_port
             """)
