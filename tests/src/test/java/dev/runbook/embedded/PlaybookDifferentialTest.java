@@ -340,6 +340,43 @@ class PlaybookDifferentialTest extends LocalShellsTestBase {
                         .toList());
     }
 
+    @Test
+    void rendersEditsAndFetchesTheSameTexts() throws Exception {
+        var playbook = Files.readString(Repository.ROOT.resolve("tests/src/test/resources/playbook-texts.yml"));
+        Files.writeString(directory.resolve("main.j2"), """
+                <% set local = 1 %>
+                <% import 'macros.j2' as plain %>
+                <% from 'macros.j2' import show as shown, seen with context %>
+                <% set local = 2 %>
+                [[ plain.show('é€') ]] [[ shown([[3]][0]) ]] [[ seen ]] [[ plain._hidden is defined ]] {{ kept }}
+                  <% include 'part.j2' without context +%>
+                [[ template_destpath ]]
+                """);
+        Files.writeString(directory.resolve("macros.j2"), """
+                <% set seen, _hidden = colour | default('none'), 1 %>discarded
+                <% macro show(x) %>[[ x ]]/[[ local | default(0) ]]/[[ seen ]]/[[ lookup('items', ['i']) ]]<% endmacro %>
+                """);
+        Files.writeString(directory.resolve("part.j2"), "[[ colour is defined ]]\n[[ local is defined ]]\n");
+        Files.writeString(directory.resolve("lines.j2"), """
+                #jinja2: line_statement_prefix: '%', line_comment_prefix: '%%'
+                  % for n in [1,
+                       last]:
+                {{ n }} % kept  %% dropped
+                % endfor
+                """);
+
+        assertThat(apply(playbook.substring(playbook.indexOf("- hosts"))).outcome())
+                .isInstanceOf(RunOutcome.SuccessOutcome.class);
+
+        assertThat(messages.stream()
+                        .filter(message -> message.startsWith("a: a: "))
+                        .map(message -> message.substring(3)))
+                .hasSize(4)
+                .isEqualTo(runAnsible(playbook).stream()
+                        .filter(line -> line.startsWith("a: "))
+                        .toList());
+    }
+
     /** Groups the messages and the lines of the written files by keys such as "a: p7_", and deletes the files. */
     private Map<String, List<String>> groupByPlayAndHost(List<String> printed) throws IOException {
         var lines = new ArrayList<>(printed);

@@ -657,7 +657,7 @@ class PlaybooksTest extends LocalShellsTestBase {
             {include_tasks: other.yml, become_user: daemon}          | become_user
             {file: {path: 'DIR/x/{{ item }}', state: absent}, loop: ['']} | variable at its end is empty
             {debug: {var: '{{ item }}'}, loop: [1 + 1]}              | computed
-            {command: 'true', vars: {ansible_user: daemon}}          | ansible_user
+            {command: 'true', vars: {ansible_ssh_user: daemon}}      | ansible_ssh_user
             {command: 'true', vars: {ansible_connection: ssh}}       | ansible_connection
             {lineinfle: {path: DIR/x, line: x}}                      | did you mean lineinfile?
             {command: 'true', become_flags: -i}                                                | become_flags

@@ -53,8 +53,10 @@ public final class BlockInFileStep extends FileStepType<BlockInFileStep.Paramete
             @Doc(PathSteps.OWNER_DOC) Optional<String> owner,
             @Doc(PathSteps.GROUP_DOC) Optional<String> group,
             @Doc(PathSteps.VALIDATE_DOC) Optional<String> validate,
-            @Doc(PathSteps.BACKUP_DOC) @Default("false") boolean backup) {
+            @Doc(PathSteps.BACKUP_DOC) @Default("false") boolean backup,
+            @Doc(Encodings.DOC) @Default("utf-8") String encoding) {
         public Parameters {
+            var _ = Encodings.findCharset(encoding);
             PathSteps.checkEditParameters(path, insertafter, insertbefore, validate);
             var attributes = RequestedFileAttributes.parse(mode, owner, group);
             var text = SecretText.of("");
@@ -84,7 +86,7 @@ public final class BlockInFileStep extends FileStepType<BlockInFileStep.Paramete
                     isPresent && prependNewline,
                     isPresent && appendNewline);
             var ifMissing = !create ? IfMissing.FAIL : isPresent ? IfMissing.CREATE : IfMissing.SKIP;
-            return PathAction.edit(path, edit, ifMissing)
+            return PathAction.edit(path, EncodedEdit.of(edit, encoding), ifMissing)
                     .withAttributes(RequestedFileAttributes.parse(mode, owner, group))
                     .validatedBy(validate);
         }
@@ -109,7 +111,6 @@ public final class BlockInFileStep extends FileStepType<BlockInFileStep.Paramete
                 "blockinfile",
                 arguments -> PathSteps.adaptCommonArguments(arguments)
                         .alias("path", "dest", "destfile", "name")
-                        .ignoreIf("encoding", "utf-8")
                         .alias("block", "content"));
     }
 }

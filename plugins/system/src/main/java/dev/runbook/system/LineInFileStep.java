@@ -54,8 +54,10 @@ public final class LineInFileStep extends FileStepType<LineInFileStep.Parameters
             @Doc(PathSteps.OWNER_DOC) Optional<String> owner,
             @Doc(PathSteps.GROUP_DOC) Optional<String> group,
             @Doc(PathSteps.VALIDATE_DOC) Optional<String> validate,
-            @Doc(PathSteps.BACKUP_DOC) @Default("false") boolean backup) {
+            @Doc(PathSteps.BACKUP_DOC) @Default("false") boolean backup,
+            @Doc(Encodings.DOC) @Default("utf-8") String encoding) {
         public Parameters {
+            var _ = Encodings.findCharset(encoding);
             PathSteps.checkEditParameters(path, insertafter, insertbefore, validate);
             var attributes = RequestedFileAttributes.parse(mode, owner, group);
             if (regexp.isPresent() && searchString.isPresent()) {
@@ -110,7 +112,7 @@ public final class LineInFileStep extends FileStepType<LineInFileStep.Parameters
         var ifMissing = !isPresent || (parameters.create() && parameters.backrefs())
                 ? IfMissing.SKIP
                 : parameters.create() ? IfMissing.CREATE : IfMissing.FAIL;
-        return List.of(PathAction.edit(parameters.path(), edit, ifMissing)
+        return List.of(PathAction.edit(parameters.path(), EncodedEdit.of(edit, parameters.encoding()), ifMissing)
                 .withAttributes(
                         RequestedFileAttributes.parse(parameters.mode(), parameters.owner(), parameters.group()))
                 .validatedBy(parameters.validate()));
@@ -124,7 +126,6 @@ public final class LineInFileStep extends FileStepType<LineInFileStep.Parameters
                 "lineinfile",
                 arguments -> PathSteps.adaptCommonArguments(arguments)
                         .alias("path", "dest", "destfile", "name")
-                        .ignoreIf("encoding", "utf-8")
                         .alias("regexp", "regex")
                         .alias("line", "value"));
     }

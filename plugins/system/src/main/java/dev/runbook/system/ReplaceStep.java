@@ -39,8 +39,10 @@ public final class ReplaceStep extends FileStepType<ReplaceStep.Parameters> {
             @Doc(PathSteps.OWNER_DOC) Optional<String> owner,
             @Doc(PathSteps.GROUP_DOC) Optional<String> group,
             @Doc(PathSteps.VALIDATE_DOC) Optional<String> validate,
-            @Doc(PathSteps.BACKUP_DOC) @Default("false") boolean backup) {
+            @Doc(PathSteps.BACKUP_DOC) @Default("false") boolean backup,
+            @Doc(Encodings.DOC) @Default("utf-8") String encoding) {
         public Parameters {
+            var _ = Encodings.findCharset(encoding);
             PathSteps.checkEditParameters(path, Optional.empty(), Optional.empty(), validate);
             if (regexp.isEmpty()) {
                 throw new IllegalArgumentException("`regexp` is empty, so it would match between all characters");
@@ -91,7 +93,7 @@ public final class ReplaceStep extends FileStepType<ReplaceStep.Parameters> {
     @Override
     protected List<PathAction> listChanges(Parameters parameters) {
         var edit = new Edit(parameters.regexp(), parameters.replace(), parameters.after(), parameters.before());
-        return List.of(PathAction.edit(parameters.path(), edit)
+        return List.of(PathAction.edit(parameters.path(), EncodedEdit.of(edit, parameters.encoding()))
                 .withAttributes(
                         RequestedFileAttributes.parse(parameters.mode(), parameters.owner(), parameters.group()))
                 .validatedBy(parameters.validate()));
@@ -104,7 +106,6 @@ public final class ReplaceStep extends FileStepType<ReplaceStep.Parameters> {
                 arguments -> PathSteps.adaptCommonArguments(arguments)
                         .alias("path", "dest", "destfile", "name")
                         .ignoreIf("after", "")
-                        .ignoreIf("before", "")
-                        .ignoreIf("encoding", "utf-8"));
+                        .ignoreIf("before", ""));
     }
 }

@@ -27,6 +27,7 @@ public final class SystemPlugin implements Plugin {
                 LineEdit.class,
                 BlockEdit.class,
                 ReplaceStep.Edit.class,
+                EncodedEdit.class,
                 CronEdit.class,
                 IniEdit.class,
                 AuthorizedKeyStep.Edit.class,

@@ -34,10 +34,12 @@ public final class TemplateStep extends FileStepType<TemplateStep.Parameters> {
             @Doc(PathSteps.GROUP_DOC) Optional<String> group,
             @Doc(PathSteps.VALIDATE_DOC) Optional<String> validate,
             @Doc(PathSteps.BACKUP_DOC) @Default("false") boolean backup,
-            @Doc(PathSteps.FORCE_DOC) @Default("true") boolean force) {
+            @Doc(PathSteps.FORCE_DOC) @Default("true") boolean force,
+            @Doc(Encodings.DOC) @Default("utf-8") String outputEncoding) {
         public Parameters {
             PathSteps.validatePath("dest", dest);
             var attributes = RequestedFileAttributes.parse(mode, owner, group);
+            var _ = Encodings.findCharset(outputEncoding);
             PathSteps.checkValidator(validate);
             PathSteps.requirePrivateModeForSecrets(src.text(), attributes);
         }
@@ -64,11 +66,16 @@ public final class TemplateStep extends FileStepType<TemplateStep.Parameters> {
                         parameters.dest(), attributes, parameters.force(), parameters.validate(), Optional.empty())
                 .listChanges(
                         name,
-                        new PathAction.Text(Optional.of(name), parameters.src().text()));
+                        new PathAction.Text(
+                                Optional.of(name),
+                                parameters.src().text(),
+                                Encodings.findCharset(parameters.outputEncoding())));
     }
 
     @Override
     public Map<String, Consumer<ModuleArguments>> ansibleModules() {
-        return Map.of("template", PathSteps::adaptCommonArguments);
+        return Map.of(
+                "template",
+                arguments -> PathSteps.adaptCommonArguments(arguments).ignoreIf("output_encoding", ""));
     }
 }

@@ -69,6 +69,10 @@ public final class UnarchiveStep extends AbstractStepType<UnarchiveStep.Paramete
             @Doc("Options of tar, such as `--strip-components=1` or `--no-same-owner`, or `-j` for unzip.") @OneOrMany
             List<String> extraOpts,
 
+            @Doc("Whether to leave an existing file as it is if that file is newer than the file in the archive.")
+            @Default("false")
+            boolean keepNewer,
+
             @Doc("Mode of every extracted file and directory, in octal or symbolic as in `u=rwX,go=rX`. Defaults to"
                     + " the modes in the archive.")
             @OctalMode
@@ -118,7 +122,11 @@ public final class UnarchiveStep extends AbstractStepType<UnarchiveStep.Paramete
         }
 
         ExtractionOptions options() {
-            return new ExtractionOptions(include, exclude, extraOpts);
+            var flags = new ArrayList<>(extraOpts);
+            if (keepNewer) {
+                flags.add(ExtractionOptions.KEEP_NEWER_FLAG);
+            }
+            return new ExtractionOptions(include, exclude, flags);
         }
     }
 
@@ -238,9 +246,7 @@ public final class UnarchiveStep extends AbstractStepType<UnarchiveStep.Paramete
     @Override
     public Map<String, Consumer<ModuleArguments>> ansibleModules() {
         return Map.of("unarchive", arguments -> {
-            PathSteps.adaptCommonArguments(arguments)
-                    .ignore("list_files", "io_buffer_size")
-                    .ignoreIf("keep_newer", "false", "no");
+            PathSteps.adaptCommonArguments(arguments).ignore("list_files", "io_buffer_size");
             if (!arguments.takeFlag("copy", true)) {
                 arguments.put("remote_src", true);
             }

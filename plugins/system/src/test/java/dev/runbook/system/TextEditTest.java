@@ -3,6 +3,7 @@ package dev.runbook.system;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.runbook.api.action.PathAction;
 import dev.runbook.api.action.TextEdit;
 import dev.runbook.api.model.EvaluationGuard;
 import dev.runbook.api.model.SecretText;
@@ -15,6 +16,18 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class TextEditTest {
     /** See https://github.com/ansible/ansible/issues/74365 and https://github.com/ansible/ansible/issues/20413. */
+    @Test
+    void editsLinesInTheEncodingOfTheFile() {
+        var none = Optional.<String>empty();
+        var line = new LineEdit(true, SecretText.of("€"), Optional.of("é"), none, none, none, false, false);
+        var content = new byte[] {(byte) 0xe8, '\n', (byte) 0xe9, '\n'};
+        var windows = new PathAction.Edit(EncodedEdit.of(line, "cp1252"), PathAction.IfMissing.FAIL);
+        var latin = new PathAction.Edit(EncodedEdit.of(line, "latin-1"), PathAction.IfMissing.FAIL);
+
+        assertThat(windows.apply(content, "€")).containsExactly(0xe8, '\n', 0x80, '\n');
+        assertThatThrownBy(() -> latin.apply(content, "€")).hasMessageContaining("not valid ISO-8859-1");
+    }
+
     @Test
     void addsTextWithLineBreaksOnce() {
         assertConverges(editLine(true, "a\n", Optional.empty()), "x\n", "x\na\n\n");

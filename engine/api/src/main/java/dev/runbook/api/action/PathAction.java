@@ -5,10 +5,12 @@ import dev.runbook.api.model.PathResolution;
 import dev.runbook.api.model.PredictedHostState;
 import dev.runbook.api.model.RequestedFileAttributes;
 import dev.runbook.api.model.SecretText;
+import dev.runbook.api.model.Sha256;
 import dev.runbook.api.model.StoredName;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
+import java.nio.charset.Charset;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -339,6 +341,9 @@ public record PathAction(String path, Goal goal, RequestedFileAttributes attribu
                     case Text _
                     when options.expectedSha256().isPresent() ->
                         replacesPlannedContent() ? new Effect.ChangesPath(path) : new Effect.CreatesFile(path);
+                    case Text text
+                    when text.charset().isPresent() ->
+                        new Effect.OverwritesPath(path, Optional.empty(), Optional.of(text.computeSha256()));
                     case Text text -> new Effect.OverwritesPath(path, Optional.of(text.content()), Optional.empty());
                     case Upload upload ->
                         new Effect.OverwritesPath(path, Optional.empty(), Optional.of(upload.sha256()));
@@ -453,9 +458,38 @@ public record PathAction(String path, Goal goal, RequestedFileAttributes attribu
      * A text file. A symbolic link at the path is replaced, unless it leads to a directory.
      *
      * @param fileName the name that the file gets if the path is a directory, or empty to refuse a directory
+     * @param charset the Java name of the file's encoding, or empty for UTF-8. With another encoding, the constructor throws an
+     *     IllegalArgumentException if the content has a secret or a character that the encoding lacks.
      */
     @StoredName("path.write")
-    public record Text(Optional<String> fileName, SecretText content) implements Goal {}
+    public record Text(Optional<String> fileName, SecretText content, Optional<String> charset) implements Goal {
+        public Text {
+            if (charset.isPresent()) {
+                // The plan could neither check the characters of a secret nor store its hash.
+                var plain = content.findPlainText()
+                        .orElseThrow(
+                                () -> new IllegalArgumentException("a file that contains a secret must be in UTF-8"));
+                if (!Charset.forName(charset.get()).newEncoder().canEncode(plain)) {
+                    throw new IllegalArgumentException(
+                            "the text has a character that " + charset.get() + " cannot represent");
+                }
+            }
+        }
+
+        public Text(Optional<String> fileName, SecretText content) {
+            this(fileName, content, Optional.empty());
+        }
+
+        /** Returns the bytes of the file, with placeholders for any secrets. */
+        public byte[] encode() {
+            return content.toString().getBytes(Charset.forName(charset.orElse("UTF-8")));
+        }
+
+        /** Returns the hexadecimal SHA-256 of {@link #encode}. */
+        public String computeSha256() {
+            return HexFormat.of().formatHex(Sha256.newDigest().digest(encode()));
+        }
+    }
 
     /**
      * A file like {@link Text}, with the content that an earlier action has sent to the run's directory.

@@ -36,8 +36,7 @@ record PathPredictor(PredictedHostState host, String path) {
             return predictPlannedWrite(action);
         }
         return switch (action.goal()) {
-            case PathAction.Text(var _, var content) ->
-                predictWrite(action, requested, toFile(content.findPlainText()));
+            case PathAction.Text text -> predictWrite(action, requested, toFile(text));
             case PathAction.Upload upload ->
                 predictWrite(action, requested, new PathState.HashedFile(upload.sha256(), NEW_FILE));
             case PathAction.Copy copy -> predictCopy(action, copy);
@@ -80,11 +79,16 @@ record PathPredictor(PredictedHostState host, String path) {
             return new Change(
                     path, false, after.withPathMoved(action.options().workPath().orElseThrow(), path));
         }
-        var file = toFile(
-                action.goal() instanceof PathAction.Text text ? text.content().findPlainText() : Optional.empty());
+        var file = action.goal() instanceof PathAction.Text text ? toFile(text) : toFile(Optional.empty());
         var attributes = action.attributes()
                 .applyTo(old.flatMap(PathState::findAttributes).orElse(NEW_FILE));
         return new Change(path, false, after.withPath(path, file.withAttributes(attributes)));
+    }
+
+    private static PathState toFile(PathAction.Text text) {
+        return text.charset().isPresent()
+                ? new PathState.HashedFile(text.computeSha256(), NEW_FILE)
+                : toFile(text.content().findPlainText());
     }
 
     private static PathState toFile(Optional<String> text) {

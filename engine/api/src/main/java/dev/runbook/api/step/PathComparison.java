@@ -94,7 +94,7 @@ final class PathComparison {
                         path,
                         change.attributes().formatOwner().orElse(""),
                         change.attributes().formatGroup().orElse(""))));
-            case PathAction.Text(var name, var content)
+            case PathAction.Text(var name, var content, var _)
             when content.findPlainText().isEmpty() ->
                 Optional.of(new ContentQuery(
                         SCRIPT.call("compare_print_destination_hash", path, name.orElse("")), content));

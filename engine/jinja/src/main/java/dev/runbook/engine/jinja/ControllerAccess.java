@@ -29,6 +29,6 @@ public interface ControllerAccess {
     /** Returns an absolute path without symbolic links. The path does not have to exist. */
     String resolveLinks(String path);
 
-    /** Finds the file of an {@code include} tag. */
-    Optional<JinjaTemplate> findTemplate(String name);
+    /** Finds the file of an {@code include} or {@code import} tag. */
+    Optional<JinjaTemplate> findTemplate(String name, TemplateSyntax syntax);
 }

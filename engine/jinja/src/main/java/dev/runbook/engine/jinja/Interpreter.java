@@ -29,13 +29,25 @@ import java.util.function.Function;
 final class Interpreter {
     private static final int MAX_DEPTH = 80;
 
+    /** The names that a task supplies, and that even a template without context can use. */
+    private static final Set<String> GLOBALS = Set.of("lookup", "query", "q", "omit");
+
     /** The variables of the innermost template that is being evaluated. */
     private static final ScopedValue<Function<String, Object>> VARIABLES = ScopedValue.newInstance();
 
     /** The local variables of a template, a loop iteration or a macro call. */
     private record Frame(Map<String, Object> values, Optional<Frame> parent) {
+        Frame() {
+            this(new HashMap<>(), Optional.empty());
+        }
+
         Frame enter() {
             return new Frame(new HashMap<>(), Optional.of(this));
+        }
+
+        /** Returns the variables as they are now, without later assignments. */
+        Frame copy() {
+            return new Frame(new HashMap<>(values), parent.map(Frame::copy));
         }
 
         Optional<Object> find(String name) {
@@ -50,30 +62,63 @@ final class Interpreter {
     }
 
     private final Scalar source;
+    private final TemplateSyntax syntax;
     private final boolean isVariable;
 
     private final Function<String, Object> variables;
 
     /** An included template shares the copies of the template that includes it. */
-    private Map<String, Object> copies = new HashMap<>();
+    private final Map<String, Object> copies;
 
-    private final Set<Object> literals = Collections.newSetFromMap(new IdentityHashMap<>());
-    private final Set<Object> macros = new HashSet<>();
+    private final Set<Object> literals;
+    private final Set<Object> macros;
+
+    /** Jinja evaluates a template only once for all imports without context. */
+    private final Map<String, Attributes> modules;
+
+    /** A template does not export the names that it has imported. */
+    private final Map<String, Object> imported = new HashMap<>();
+
     private int depth;
 
     /** The innermost construct that is being evaluated, for a failure that the guard reports from another thread. */
     private volatile Optional<Lexer.Token> current = Optional.empty();
 
-    Interpreter(Scalar source, boolean isVariable, Function<String, Object> variables) {
+    Interpreter(Scalar source, TemplateSyntax syntax, boolean isVariable, Function<String, Object> variables) {
         this.source = source;
+        this.syntax = syntax;
         this.isVariable = isVariable;
-
         this.variables = variables;
+        copies = new HashMap<>();
+        literals = Collections.newSetFromMap(new IdentityHashMap<>());
+        macros = new HashSet<>();
+        modules = new HashMap<>();
+    }
+
+    /** Creates the interpreter for a template that another template includes or imports. */
+    private Interpreter(Interpreter outer, JinjaTemplate template, boolean hasContext) {
+        if (template.source().text().startsWith(Lexer.HEADER)) {
+            throw unsupported("a #jinja2 header in an included or imported template");
+        }
+        if (outer.depth >= MAX_DEPTH) {
+            throw unsupported("recursion of more than " + MAX_DEPTH + " levels");
+        }
+        source = template.source();
+        syntax = outer.syntax;
+        isVariable = false;
+        variables = name -> hasContext || GLOBALS.contains(name)
+                ? outer.variables.apply(name)
+                : Undefined.of("without `with context`, variable \"" + name + "\"");
+        copies = hasContext ? outer.copies : new HashMap<>();
+        literals = outer.literals;
+        macros = outer.macros;
+        modules = outer.modules;
+        depth = outer.depth + 1;
     }
 
     Object run(List<Statement> body, boolean needsGuard) {
         try {
-            var frame = new Frame(new HashMap<>(), Optional.empty());
+            var frame = new Frame();
             if (!needsGuard) {
                 return capture(body, frame);
             }
@@ -142,6 +187,7 @@ final class Interpreter {
             case Statement.If(var condition, var then, var otherwise) ->
                 executeAll(isTrue(evaluate(condition, frame)) ? then : otherwise, frame, output);
             case Statement.Include include -> executeInclude(include, frame, output);
+            case Statement.Import tag -> executeImport(tag, frame);
             case Statement.For loop -> executeLoop(loop, frame, output);
             case Statement.Assignment(var target, var value) -> assign(target, evaluate(value, frame), frame);
             case Statement.With(var assignments, var body) -> {
@@ -168,26 +214,52 @@ final class Interpreter {
         var controller = getController("the tag {% include %}");
         var names = evaluate(include.names(), frame);
         for (var name : Values.isSequence(names) ? toList(names) : List.of(names)) {
-            var found = controller.findTemplate(Values.asString(name));
+            var found = controller.findTemplate(Values.asString(name), syntax);
             if (found.isEmpty()) {
                 continue;
             }
-            if (source.text().startsWith(Lexer.HEADER)
-                    || found.get().source().text().startsWith(Lexer.HEADER)) {
-                throw unsupported("{% include %} together with a #jinja2 header");
-            }
-            if (depth >= MAX_DEPTH) {
-                throw unsupported("recursion of more than " + MAX_DEPTH + " levels");
-            }
-            var inner = new Interpreter(found.get().source(), false, variables);
-            inner.depth = depth + 1;
-            inner.copies = copies;
-            inner.executeAll(found.get().parseAsIncluded(), frame.enter(), output);
+            new Interpreter(this, found.get(), include.hasContext())
+                    .executeAll(
+                            found.get().parseAsIncluded(), include.hasContext() ? frame.enter() : new Frame(), output);
             return;
         }
         if (!include.mayBeMissing()) {
             throw invalid("cannot find the included template " + Values.toText(names));
         }
+    }
+
+    private void executeImport(Statement.Import tag, Frame frame) {
+        var name = Values.asString(evaluate(tag.name(), frame));
+        var module = tag.hasContext() ? evaluateModule(name, Optional.of(frame)) : modules.get(name);
+        if (module == null) {
+            module = evaluateModule(name, Optional.empty());
+            modules.put(name, module);
+        }
+        for (var entry : tag.members().entrySet()) {
+            var member = entry.getValue();
+            var value = member.isEmpty()
+                    ? module
+                    : module.values().getOrDefault(member.get(), Undefined.of("\"" + member.get() + "\" in " + name));
+            frame.values().put(entry.getKey(), value);
+            imported.put(entry.getKey(), value);
+        }
+    }
+
+    /** Returns the macros and variables that a template exports, and discards its output. */
+    private Attributes evaluateModule(String name, Optional<Frame> context) {
+        var template = getController("the tag {% import %}")
+                .findTemplate(name, syntax)
+                .orElseThrow(() -> invalid("cannot find the imported template " + name));
+        var inner = new Interpreter(this, template, context.isPresent());
+        var frame = new Frame(new HashMap<>(), context.map(Frame::copy));
+        inner.executeAll(template.parseAsIncluded(), frame, new Output());
+        var exported = new HashMap<Object, Object>();
+        frame.values().forEach((member, value) -> {
+            if (!member.startsWith("_") && !value.equals(inner.imported.get(member))) {
+                exported.put(member, value);
+            }
+        });
+        return new Attributes(exported);
     }
 
     private void executeLoop(Statement.For loop, Frame frame, Output output) {

@@ -30,17 +30,21 @@ public final class JinjaTemplate {
     private final List<Statement> body;
     private final List<Lexer.Token> tokens;
     private final int trailingNewlines;
+    private final TemplateSyntax syntax;
+
+    /** Ansible restores the last line breaks with the sequence of the task, even if a header sets another sequence. */
+    private final String trailingNewline;
 
     /** Keeps a plan for many hosts from reaching the same limit once for each host. */
     private volatile Optional<JinjaException> exceededLimit = Optional.empty();
 
-    private JinjaTemplate(Scalar written, boolean isVariable, boolean isExpression) {
+    private JinjaTemplate(Scalar written, boolean isVariable, boolean isExpression, TemplateSyntax outer) {
         this.isVariable = isVariable;
 
         var text = written.text();
 
         // Ansible does not pass a text without tags to Jinja, so such a text keeps its line endings.
-        boolean hasTags = isExpression || Lexer.OPENING.matcher(text).find() || text.startsWith(Lexer.HEADER);
+        boolean hasTags = isExpression || outer.hasTags(text) || text.startsWith(Lexer.HEADER);
         source = new Scalar(
                 written.position(),
                 hasTags ? text.replaceAll("\r\n?", "\n") : text,
@@ -48,7 +52,9 @@ public final class JinjaTemplate {
                 written.kind(),
                 written.tag(),
                 written.source());
-        var lexer = new Lexer(source, isVariable);
+        var lexer = new Lexer(source, isVariable, outer);
+        syntax = lexer.syntax();
+        trailingNewline = outer.newline();
         tokens = isExpression ? lexer.tokenizeExpression() : lexer.tokenize();
         body = hasTags ? new Parser(source, tokens).parseBody() : List.of(new Statement.Output(new Term.Literal(text)));
         trailingNewlines = isExpression ? 0 : countTrailingNewlines(text);
@@ -56,17 +62,22 @@ public final class JinjaTemplate {
 
     /** Parses the content of a template file. */
     public static JinjaTemplate parseFile(Scalar content) {
-        return new JinjaTemplate(content, false, false);
+        return parseFile(content, TemplateSyntax.DEFAULT);
+    }
+
+    /** Parses the content of a template file, whose header can override the given syntax. */
+    public static JinjaTemplate parseFile(Scalar content, TemplateSyntax syntax) {
+        return new JinjaTemplate(content, false, false, syntax);
     }
 
     /** Parses the value of a variable. */
     public static JinjaTemplate parseVariable(Scalar value) {
-        return new JinjaTemplate(value, true, false);
+        return new JinjaTemplate(value, true, false, TemplateSyntax.DEFAULT);
     }
 
     /** Parses one expression without braces. */
     public static JinjaTemplate parseExpression(Scalar expression) {
-        return new JinjaTemplate(expression, false, true);
+        return new JinjaTemplate(expression, false, true, TemplateSyntax.DEFAULT);
     }
 
     /** Parses a condition, which is a YAML boolean or one expression with or without braces around all of it. */
@@ -93,7 +104,7 @@ public final class JinjaTemplate {
         return source;
     }
 
-    /** Returns the statements for an {@code include} tag. Unlike a whole template, they lose the last line break. */
+    /** Returns the statements for an {@code include} or {@code import} tag. Unlike a whole template, they lose the last line break. */
     List<Statement> parseAsIncluded() {
         return new Parser(source, tokens).parseBody();
     }
@@ -189,7 +200,7 @@ public final class JinjaTemplate {
         });
         Object result;
         try {
-            result = new Interpreter(source, isVariable, variables).run(body, !insertsOnly(isSmall));
+            result = new Interpreter(source, syntax, isVariable, variables).run(body, !insertsOnly(isSmall));
         } catch (JinjaException e) {
             if (e.kind() == JinjaException.Kind.LIMIT) {
                 exceededLimit = Optional.of(e);
@@ -202,7 +213,7 @@ public final class JinjaTemplate {
         int missing = trailingNewlines == 0
                 ? 0
                 : trailingNewlines - countTrailingNewlines(toText(SecretValues.reveal(result)));
-        return missing > 0 ? SecretValues.concatenate(List.of(result, "\n".repeat(missing))) : result;
+        return missing > 0 ? SecretValues.concatenate(List.of(result, trailingNewline.repeat(missing))) : result;
     }
 
     /** Returns the content that Ansible's template module would write. */

@@ -3,14 +3,17 @@ package dev.runbook.engine.jinja;
 import static dev.runbook.engine.jinja.JinjaException.invalid;
 import static dev.runbook.engine.jinja.JinjaException.unsupported;
 
+import dev.runbook.api.step.ModuleArguments;
 import dev.runbook.engine.formats.yaml.YamlValue.Scalar;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Splits a template into tokens. As in Ansible, {@code trim_blocks} is on unless a header turns it off. */
+/** Splits a template into tokens. The tokens have Jinja's default delimiters, whichever the template uses. */
 final class Lexer {
     enum Kind {
         TEXT,
@@ -26,15 +29,12 @@ final class Lexer {
     static final String HEADER = "#jinja2:";
 
     /** Before version 2.19, Ansible reads every quoted word as true, so only a quoted "true" means what it says. */
-    private static final Pattern SETTING =
-            Pattern.compile("\\s*(trim|lstrip)_blocks\\s*:\\s*(True|False|(['\"])[Tt]rue\\3)\\s*");
+    private static final Pattern FLAG = Pattern.compile("True|False|(['\"])[Tt]rue\\1");
 
-    static final Pattern OPENING = Pattern.compile("(\\{[{%#])([-+]?)");
-    private static final Pattern RAW = Pattern.compile("(?U)\\s*raw\\s*(?:-%}\\s*|%})");
-    private static final Pattern RAW_END = Pattern.compile("(?U)\\{%([-+]?)\\s*endraw\\s*(?:\\+%}|-%}\\s*|%})");
-    private static final Pattern COMMENT_END = Pattern.compile("(?U)\\+#}|-#}\\s*|#}");
-    private static final Pattern STATEMENT_END = Pattern.compile("(?U)\\+%}|-%}\\s*|%}");
-    private static final Pattern OUTPUT_END = Pattern.compile("(?U)-}}\\s*|}}");
+    private static final Pattern QUOTED = Pattern.compile("'[^']*'|\"[^\"]*\"");
+    private static final Pattern LINE_STATEMENT_END = Pattern.compile("(?U)\\s*(?:\n|\\z)");
+    private static final Pattern LINE_BREAK = Pattern.compile("\r\n?|\n");
+    private static final Pattern REST_OF_LINE = Pattern.compile("[^\n]*");
     private static final Pattern TEXT_END = Pattern.compile("\\s*\\z");
     private static final Pattern TOKEN = Pattern.compile("(?s)\\s+|(?<NAME>[A-Za-z_]\\w*)"
             + "|(?<NUMBER>0[xob][\\da-fA-F]+|(?<!\\.)\\d[\\d_]*(?:\\.\\d+)?(?:[eE][-+]?\\d+)?|\\d+)"
@@ -48,37 +48,50 @@ final class Lexer {
     private final boolean isVariable;
     private final List<Token> tokens = new ArrayList<>();
     private int offset;
-    private boolean trimsBlocks = true;
-    private boolean stripsBlocks;
+    private final TemplateSyntax syntax;
 
     /** In a variable, unlike in a file, Ansible keeps the backslashes of strings between double braces. */
-    Lexer(Scalar source, boolean isVariable) {
+    Lexer(Scalar source, boolean isVariable, TemplateSyntax outer) {
         this.source = source;
-        this.text = source.text().replaceFirst("\n\\z", "");
+        this.text = source.text().replaceFirst("\r?\n\\z", "");
         this.isVariable = isVariable;
+        try {
+            syntax = text.startsWith(HEADER) ? readHeader(outer) : outer;
+        } catch (JinjaException e) {
+            throw e.at(source.position());
+        }
+    }
+
+    /** Returns the syntax with the settings of the template's header. */
+    TemplateSyntax syntax() {
+        return syntax;
     }
 
     List<Token> tokenize() {
-        if (text.startsWith(HEADER)) {
-            readHeader();
-        }
-        var opening = OPENING.matcher(text);
+        var patterns = TagPatterns.of(syntax);
+        var opening = patterns.opening().matcher(text);
         try {
             while (opening.find(offset)) {
-                addText(opening.start(), opening.group(2), !opening.group(1).equals("{{"));
+                boolean isOutput = opening.group("variable") != null;
+                addText(opening.start(), opening.group("modifier"), !isOutput);
                 offset = opening.end();
-                if (opening.group(1).equals("{#")) {
-                    offset = findEnd(COMMENT_END, "comment").end();
-                    trimLineBreak();
-                } else if (opening.group(1).equals("{%") && skip(RAW)) {
-                    var end = findEnd(RAW_END, "raw block");
+                if (isOutput) {
+                    readTag(opening.start(), true, patterns.variableEnd());
+                } else if (opening.group("comment") != null) {
+                    offset = findEnd(patterns.commentEnd(), "comment").end();
+                    trimLineBreak(syntax.comment());
+                } else if (opening.group("lineComment") != null) {
+                    offset = findEnd(REST_OF_LINE, "comment").end();
+                } else if (opening.group("lineStatement") != null) {
+                    readTag(opening.start(), false, LINE_STATEMENT_END);
+                } else if (skip(patterns.raw())) {
+                    var end = findEnd(patterns.rawEnd(), "raw block");
                     addText(end.start(), end.group(1), true);
                     offset = end.end();
-                    trimLineBreak();
+                    trimLineBreak(syntax.block());
                 } else {
-                    tokens.add(new Token(Kind.SYMBOL, opening.group(1), opening.start()));
-                    boolean isOutput = opening.group(1).equals("{{");
-                    readTag(isOutput, isOutput ? OUTPUT_END : STATEMENT_END);
+                    readTag(opening.start(), false, patterns.blockEnd());
+                    trimLineBreak(syntax.block());
                 }
             }
         } catch (JinjaException e) {
@@ -91,9 +104,8 @@ final class Lexer {
 
     /** Returns the tokens of an expression that has no braces, as if it had them. */
     List<Token> tokenizeExpression() {
-        tokens.add(new Token(Kind.SYMBOL, "{{", 0));
         try {
-            readTag(true, TEXT_END);
+            readTag(0, true, TEXT_END);
         } catch (JinjaException e) {
             throw e.at(source.position());
         }
@@ -101,31 +113,43 @@ final class Lexer {
         return tokens;
     }
 
-    private void readHeader() {
+    private TemplateSyntax readHeader(TemplateSyntax outer) {
         var line = text.lines().findFirst().orElseThrow();
+        var settings = new ModuleArguments(new HashMap<>(), Set.of());
         for (var written : line.substring(HEADER.length()).split(",", -1)) {
-            var setting = SETTING.matcher(written);
-            if (!setting.matches()) {
-                throw unsupported("the setting \"" + written.strip() + "\"").at(source.position());
+            var parts = written.strip().split("\\s*:\\s*", 2);
+            if (parts.length != 2) {
+                throw invalid(
+                        "Missing key-value separator in the setting \"" + written.strip() + "\". Write NAME: VALUE");
             }
-            if (setting.group(1).equals("trim")) {
-                trimsBlocks = !setting.group(2).equals("False");
-            } else {
-                stripsBlocks = !setting.group(2).equals("False");
+            var name = parts[0];
+            var value = parts[1];
+            boolean isFlag = name.endsWith("_blocks");
+            if (!(isFlag ? FLAG : QUOTED).matcher(value).matches()) {
+                throw unsupported("the setting \"" + written.strip() + "\"");
             }
+            settings.put(name, isFlag ? !value.equals("False") : unescape(value.substring(1, value.length() - 1)));
+        }
+        var overridden = outer.takeOverrides(settings);
+        if (!settings.values().isEmpty()) {
+            throw unsupported(
+                    "the setting " + String.join(" and ", settings.values().keySet()));
         }
         offset = Math.min(line.length() + 1, text.length());
+        return overridden;
     }
 
-    private void trimLineBreak() {
-        if (trimsBlocks && text.startsWith("\n", offset) && text.charAt(offset - 3) != '+') {
+    private void trimLineBreak(TemplateSyntax.Delimiters closed) {
+        if (syntax.trimsBlocks()
+                && text.startsWith("\n", offset)
+                && text.charAt(offset - closed.end().length() - 1) != '+') {
             offset++;
         }
     }
 
     private void addText(int end, String modifier, boolean isBeforeBlock) {
         int lineStart = text.lastIndexOf('\n', end - 1) + 1;
-        boolean isIndent = stripsBlocks
+        boolean isIndent = syntax.stripsBlocks()
                 && isBeforeBlock
                 && modifier.isEmpty()
                 && lineStart >= offset
@@ -133,7 +157,7 @@ final class Lexer {
         var literal = text.substring(offset, isIndent ? lineStart : end);
         var kept = modifier.equals("-") ? StringMethods.strip(literal, Optional.empty(), false, true) : literal;
         if (!kept.isEmpty()) {
-            tokens.add(new Token(Kind.TEXT, kept, offset));
+            tokens.add(new Token(Kind.TEXT, LINE_BREAK.matcher(kept).replaceAll(syntax.newline()), offset));
         }
     }
 
@@ -154,11 +178,18 @@ final class Lexer {
         return isFound;
     }
 
-    private void readTag(boolean isOutput, Pattern closing) {
+    private void readTag(int start, boolean isOutput, Pattern closing) {
+        tokens.add(new Token(Kind.SYMBOL, isOutput ? "{{" : "{%", start));
+        // A tag cannot end inside brackets. By default, only a brace resembles the end of a tag, so the other brackets
+        // are
+        // left to the parser, which reports an unclosed bracket more precisely.
+        boolean isDefault = syntax.equals(TemplateSyntax.DEFAULT);
+        var openers = isDefault ? "{" : "{[(";
+        var closers = isDefault ? "}" : "}])";
         var token = TOKEN.matcher(text).useTransparentBounds(true);
-        int openBraces = 0;
+        int openBrackets = 0;
         int end = offset;
-        while (openBraces > 0 || !skip(closing)) {
+        while (openBrackets > 0 || !skip(closing)) {
             if (!token.region(offset, text.length()).lookingAt()) {
                 throw offset == text.length()
                         ? invalid("the tag is not closed")
@@ -166,7 +197,7 @@ final class Lexer {
             }
             var found = token.group();
             if (token.group("STRING") != null) {
-                var content = found.substring(1, found.length() - 1);
+                var content = found.substring(1, found.length() - 1).replace("\n", syntax.newline());
                 tokens.add(new Token(Kind.STRING, isVariable && isOutput ? content : unescape(content), offset));
             }
             for (var kind : List.of(Kind.NAME, Kind.NUMBER, Kind.SYMBOL)) {
@@ -174,14 +205,11 @@ final class Lexer {
                     tokens.add(new Token(kind, found, offset));
                 }
             }
-            openBraces += found.equals("{") ? 1 : found.equals("}") ? -1 : 0;
+            openBrackets += openers.contains(found) ? 1 : closers.contains(found) ? -1 : 0;
             offset = token.end();
             end = offset;
         }
         tokens.add(new Token(Kind.SYMBOL, isOutput ? "}}" : "%}", end));
-        if (!isOutput) {
-            trimLineBreak();
-        }
     }
 
     private static String unescape(String content) {

@@ -89,7 +89,9 @@ final class Parser {
                 yield new Statement.With(List.of(), body);
             }
             case "include" -> parseInclude();
-            case "import", "from", "extends", "call", "autoescape", "do", "break", "continue" ->
+            case "import" -> parseImport();
+            case "from" -> parseFromImport();
+            case "extends", "call", "autoescape", "do", "break", "continue" ->
                 throw locate(unsupported("the tag {% " + tag.text() + " %}"), tag);
             default -> throw locate(invalid("unexpected tag \"" + tag.text() + "\""), tag);
         };
@@ -154,13 +156,37 @@ final class Parser {
         if (mayBeMissing) {
             expect("missing");
         }
-        if (isAt("without")) {
-            throw locate(unsupported("an include without context"), peek());
+        return new Statement.Include(names, mayBeMissing, parseContext(true));
+    }
+
+    private Statement parseImport() {
+        var name = parseExpression();
+        expect("as");
+        return new Statement.Import(name, Map.of(expectName(), Optional.empty()), parseContext(false));
+    }
+
+    private Statement parseFromImport() {
+        var name = parseExpression();
+        expect("import");
+        var members = new LinkedHashMap<String, Optional<String>>();
+        do {
+            if (peek().text().startsWith("_")) {
+                throw locate(invalid("a name that starts with an underscore cannot be imported"), peek());
+            }
+            var member = expectName();
+            members.put(accept("as") ? expectName() : member, Optional.of(member));
+        } while (accept(",") && !isAt("with", "without"));
+        return new Statement.Import(name, members, parseContext(false));
+    }
+
+    /** Parses an optional {@code with context} or {@code without context}. */
+    private boolean parseContext(boolean fallback) {
+        if (!isAt("with", "without")) {
+            return fallback;
         }
-        if (accept("with")) {
-            expect("context");
-        }
-        return new Statement.Include(names, mayBeMissing);
+        boolean hasContext = next().text().equals("with");
+        expect("context");
+        return hasContext;
     }
 
     private Statement parseWith() {

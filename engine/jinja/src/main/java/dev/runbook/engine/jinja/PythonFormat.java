@@ -101,7 +101,7 @@ public final class PythonFormat {
     }
 
     /** Implements the operator {@code %} of strings. */
-    static String formatWithPercent(String format, Object operand) {
+    public static String formatWithPercent(String format, Object operand) {
         var values = new ArrayDeque<>(operand instanceof Tuple(var items) ? items : List.of(operand));
         var result = PERCENT_FIELD.matcher(format).replaceAll(field -> {
             if (field.group().equals("%%")) {

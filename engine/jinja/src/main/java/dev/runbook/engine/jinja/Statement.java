@@ -2,6 +2,7 @@ package dev.runbook.engine.jinja;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** A tag or a piece of text in a template. */
 sealed interface Statement {
@@ -16,7 +17,15 @@ sealed interface Statement {
             implements Statement {}
 
     /** Prints the first template of {@code names} that exists. */
-    record Include(Term names, boolean mayBeMissing) implements Statement {}
+    record Include(Term names, boolean mayBeMissing, boolean hasContext) implements Statement {}
+
+    /**
+     * Evaluates another template for its macros and variables.
+     *
+     * @param members maps each new name to the member that it stands for, or to empty for the whole template
+     * @param hasContext whether the other template sees the variables
+     */
+    record Import(Term name, Map<String, Optional<String>> members, boolean hasContext) implements Statement {}
 
     record Assignment(Term target, Term value) implements Statement {}
 

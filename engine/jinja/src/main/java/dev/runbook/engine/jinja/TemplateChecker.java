@@ -111,6 +111,10 @@ public final class TemplateChecker {
                 }
             }
             case Statement.Include include -> check(include.names());
+            case Statement.Import(var name, var members, var _) -> {
+                check(name);
+                members.keySet().forEach(member -> locals.put(member, true));
+            }
             case Statement.For loop -> {
                 check(loop.items());
                 checkScope(() -> {

@@ -4,6 +4,7 @@ import dev.runbook.api.model.Sha256;
 import dev.runbook.engine.jinja.ControllerAccess;
 import dev.runbook.engine.jinja.JinjaException;
 import dev.runbook.engine.jinja.JinjaTemplate;
+import dev.runbook.engine.jinja.TemplateSyntax;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,8 +25,16 @@ import java.util.stream.Stream;
  */
 record ControllerReads(TaskScope scope, Optional<Path> template) implements ControllerAccess {
     /** Returns the scope for a template file, which can include other files. */
-    static TaskScope enterTemplate(TaskScope scope, Path template) {
-        return scope.with(Map.of(VARIABLE, new ControllerReads(scope, Optional.of(template))));
+    static TaskScope enterTemplate(TaskScope scope, String name, Path template, Object destination) {
+        return scope.with(Map.of(
+                VARIABLE,
+                new ControllerReads(scope, Optional.of(template)),
+                "template_path",
+                name,
+                "template_fullpath",
+                template.toString(),
+                "template_destpath",
+                destination));
     }
 
     @Override
@@ -88,8 +97,9 @@ record ControllerReads(TaskScope scope, Optional<Path> template) implements Cont
     }
 
     @Override
-    public Optional<JinjaTemplate> findTemplate(String name) {
-        var including = template.orElseThrow(() -> JinjaException.unsupported("{% include %} outside a template file"));
+    public Optional<JinjaTemplate> findTemplate(String name, TemplateSyntax syntax) {
+        var including = template.orElseThrow(
+                () -> JinjaException.unsupported("{% include %} or {% import %} outside a template file"));
         // As in Jinja, a name cannot leave the search path.
         if (("/" + name + "/").contains("/../")) {
             return Optional.empty();
@@ -97,7 +107,7 @@ record ControllerReads(TaskScope scope, Optional<Path> template) implements Cont
         var files = scope.expansion.files;
         return files.find("templates", "./" + name, scope.task, scope.play)
                 .or(() -> files.find("templates", including.getParent() + "/" + name, scope.task, scope.play))
-                .map(files::readTemplate);
+                .map(path -> files.readTemplate(path, syntax));
     }
 
     private Path locate(String name) {

@@ -118,19 +118,6 @@ record FileArguments(TaskScope scope, ModuleArguments arguments) {
         }
     }
 
-    /** Returns the outcome of a fetch that is allowed to find no file, and does find none. */
-    Optional<Outcome> findMissingSource(String module) {
-        if (!module.equals("fetch") || arguments.takeFlag("fail_on_missing", true)) {
-            return Optional.empty();
-        }
-        var message = switch (query("type", "src")) {
-            case "missing" -> "the remote file does not exist, not transferring, ignored";
-            case "directory" -> "remote file is a directory, fetch cannot work on directories";
-            default -> "";
-        };
-        return message.isEmpty() ? Optional.empty() : Optional.of(new Outcome.Passed(Map.of("msg", message)));
-    }
-
     /** Runs links.sh on the path in an argument. A forecast, like a simulated host, assumes an ordinary file. */
     private String query(String question, String argument) {
         var expansion = scope.expansion;

@@ -22,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -559,6 +560,11 @@ final class ItemRun {
             hasPrivateInput |= expansion.privateReads > privateReads;
             source.findBackupRemoval(before, fields).ifPresent(removal -> writeAddedStep(evaluated, removal));
         });
+        if (typed.isEmpty()
+                && evaluated.outcome() instanceof Outcome.Change bound
+                && TaskResults.isSet(fields, "failed")) {
+            fields.putAll(new TreeMap<>(new TextModules(createScope()).describeFailedEdit(bound)));
+        }
         if (typed.isPresent()
                 && evaluated.outcome() instanceof Outcome.Change bound
                 && task.getModule().equals("command")

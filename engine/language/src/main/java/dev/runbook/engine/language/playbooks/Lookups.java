@@ -4,6 +4,7 @@ import dev.runbook.api.action.PythonPattern;
 import dev.runbook.api.step.ModuleArguments;
 import dev.runbook.engine.jinja.JinjaException;
 import dev.runbook.engine.jinja.JinjaValue;
+import dev.runbook.engine.jinja.TemplateSyntax;
 import dev.runbook.engine.jinja.Values;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
@@ -18,7 +19,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /** Ansible's lookup plugins, for {@code lookup}, {@code query} and {@code with_NAME}. They read only from the controller. */
@@ -48,6 +48,12 @@ record Lookups(TaskScope scope) {
         if (name.equals("first_found") && terms.isEmpty()) {
             return run(name, List.of(Map.copyOf(options.values())), new ModuleArguments(new HashMap<>(), Set.of()));
         }
+        if (name.equals("sequence")) {
+            return SequenceLookup.generate(terms, options.values());
+        }
+        if (name.equals("template")) {
+            return evaluateTemplates(terms, options);
+        }
         boolean skips = name.equals("first_found") && options.takeFlag("skip", false);
         boolean strips = name.equals("file") && options.takeFlag("rstrip", true);
         TaskScope.requireNoneLeft("lookup", options);
@@ -74,7 +80,6 @@ record Lookups(TaskScope scope) {
                                 .toList());
             }
             case "subelements" -> listSubelements(terms).stream();
-            case "sequence" -> terms.stream().flatMap(term -> createSequence(Values.toText(term)));
             case "env" -> streamNames(terms).map(variable -> readEnvironment(variable, fallback.orElse("")));
             case "vars" ->
                 streamNames(terms)
@@ -96,11 +101,6 @@ record Lookups(TaskScope scope) {
                                         .isPresent())
                         .map(file -> files.readText(files.locate("files", file, scope.task, scope.play)))
                         .map(text -> strips ? text.stripTrailing() : text);
-            case "template" ->
-                streamNames(terms)
-                        .map(file -> files.locate("templates", file, scope.task, scope.play))
-                        .map(path ->
-                                files.readTemplate(path).evaluate(ControllerReads.enterTemplate(scope, path)::lookUp));
             case "fileglob" ->
                 streamNames(terms)
                         .flatMap(pattern -> files
@@ -115,6 +115,34 @@ record Lookups(TaskScope scope) {
                         "pass the value with -e. A plan runs no programs and sends no requests for a lookup");
         };
         return found.map(Object.class::cast).toList();
+    }
+
+    private List<Object> evaluateTemplates(List<Object> terms, ModuleArguments options) {
+        var added = new HashMap<String, Object>();
+        asMap(options.take("template_vars").orElse(Map.of()))
+                .forEach((name, value) -> added.put(name.toString(), value));
+        // The lookup has fewer settings than the module.
+        var settings = new ModuleArguments(new HashMap<>(), Set.of());
+        for (var name : List.of(
+                "variable_start_string",
+                "variable_end_string",
+                "comment_start_string",
+                "comment_end_string",
+                "trim_blocks")) {
+            options.take(name).ifPresent(value -> settings.put(name, value));
+        }
+        var syntax = TemplateSyntax.DEFAULT.takeOverrides(settings);
+        // Since ansible-core 2.19, these options have no effect.
+        TaskScope.requireNoneLeft("lookup", options.ignore("convert_data", "jinja2_native"));
+        var files = scope.expansion.files;
+        var results = new ArrayList<Object>();
+        for (var name : streamNames(terms).toList()) {
+            var path = files.locate("templates", name, scope.task, scope.play);
+            var variables = ControllerReads.enterTemplate(scope, name, path, JinjaValue.None.NONE)
+                    .with(added);
+            results.add(files.readTemplate(path, syntax).evaluate(variables::lookUp));
+        }
+        return results;
     }
 
     private Object readEnvironment(String name, Object fallback) {
@@ -178,21 +206,6 @@ record Lookups(TaskScope scope) {
             Values.toList(children == null ? List.of() : children).forEach(child -> pairs.add(List.of(rest, child)));
         }
         return pairs;
-    }
-
-    private static Stream<String> createSequence(String term) {
-        var numbers = new HashMap<>(Map.of("start", 1L, "stride", 1L));
-        for (var word : term.strip().split("\\s+", -1)) {
-            if (!word.matches("(start|end|count|stride)=(0|[1-9]\\d{0,3})") || word.equals("stride=0")) {
-                throw Refusals.unsupported("\"" + word + "\" in a sequence", "use `loop` with range()");
-            }
-            numbers.put(word.split("=", 2)[0], Long.valueOf(word.split("=", 2)[1]));
-        }
-        long start = numbers.getOrDefault("start", 1L);
-        long stride = numbers.getOrDefault("stride", 1L);
-        long end = numbers.getOrDefault("end", start + numbers.getOrDefault("count", 0L) * stride - 1);
-        return LongStream.iterate(start, number -> number <= end, number -> number + stride)
-                .mapToObj(Long::toString);
     }
 
     /** Returns the matching files of the first directory that has any. Ansible's order is that of the file system. */

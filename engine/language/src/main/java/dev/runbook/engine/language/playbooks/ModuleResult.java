@@ -72,6 +72,8 @@ record ModuleResult(
             // The step has the absolute source of a hard link, but Ansible does not report that.
             constants.put("src", new HostPaths(scope).expand(source));
         }
+        TextModules.findWarning(module, written, parameters)
+                .ifPresent(text -> constants.put("warnings", List.of(text)));
         return Optional.of(new ModuleResult(scope, constants, observed, all, subject));
     }
 

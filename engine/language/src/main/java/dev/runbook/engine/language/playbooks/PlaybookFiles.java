@@ -6,6 +6,7 @@ import dev.runbook.engine.formats.yaml.YamlValue;
 import dev.runbook.engine.formats.yaml.YamlValue.Scalar;
 import dev.runbook.engine.jinja.JinjaException;
 import dev.runbook.engine.jinja.JinjaTemplate;
+import dev.runbook.engine.jinja.TemplateSyntax;
 import dev.runbook.engine.language.inventory.AnsibleSettings;
 import dev.runbook.engine.language.inventory.Inventory;
 import dev.runbook.engine.language.inventory.InventoryHost;
@@ -66,7 +67,7 @@ final class PlaybookFiles {
     private final Consumer<Problem> problems;
     private final Map<String, Scalar> settings;
     private final Map<Path, YamlValue> documents = new LinkedHashMap<>();
-    private final Map<Path, JinjaTemplate> templates = new HashMap<>();
+    private final Map<Path, Map<TemplateSyntax, JinjaTemplate>> templates = new HashMap<>();
     private final Map<Scalar, JinjaTemplate> conditions = new HashMap<>();
 
     /** Unlike {@link #documents}, this outlasts a stage, as do the tasks that have come from these files. */
@@ -241,23 +242,14 @@ final class PlaybookFiles {
         return conditions.computeIfAbsent(condition, JinjaTemplate::parseCondition);
     }
 
-    JinjaTemplate readTemplate(Path path) {
-        return templates.computeIfAbsent(
-                path, _ -> JinjaTemplate.parseFile(YamlDocument.createStringScalar(formatPath(path), readText(path))));
-    }
-
-    /** Reads a template as if it began with the given header. The file's own header takes precedence. */
-    JinjaTemplate readTemplate(Path path, String header) {
-        var plain = readTemplate(path);
-        if (header.isEmpty()) {
-            return plain;
+    JinjaTemplate readTemplate(Path path, TemplateSyntax syntax) {
+        var template = templates.getOrDefault(path, Map.of()).get(syntax);
+        if (template == null) {
+            template =
+                    JinjaTemplate.parseFile(YamlDocument.createStringScalar(formatPath(path), readText(path)), syntax);
+            templates.computeIfAbsent(path, _ -> new HashMap<>()).put(syntax, template);
         }
-        var text = readText(path);
-        var combined =
-                text.startsWith("#jinja2:") ? header + "," + text.substring("#jinja2:".length()) : header + "\n" + text;
-        return text.contains("{%") || text.contains("{#")
-                ? JinjaTemplate.parseFile(YamlDocument.createStringScalar(formatPath(path), combined))
-                : plain;
+        return template;
     }
 
     /** Returns the files of a part of a role, such as {@code defaults/main.yml} or the directory {@code defaults/main}. */

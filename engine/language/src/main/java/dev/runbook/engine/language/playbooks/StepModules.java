@@ -18,6 +18,7 @@ import dev.runbook.engine.jinja.JinjaException;
 import dev.runbook.engine.jinja.JinjaTemplate;
 import dev.runbook.engine.jinja.JinjaValue;
 import dev.runbook.engine.jinja.LazyMap;
+import dev.runbook.engine.jinja.TemplateSyntax;
 import dev.runbook.engine.jinja.Values;
 import dev.runbook.engine.language.bind.ParameterSchema;
 import dev.runbook.engine.language.bind.ParameterSchemaFactory;
@@ -53,6 +54,7 @@ record StepModules(TaskScope scope, ModuleArguments arguments) {
         } else if (module.equals("template") && "preserve".equals(written.get("mode"))) {
             arguments.put("mode", readTemplateMode(String.valueOf(written.get("src"))));
         }
+        new TextModules(scope).adaptArguments(module, arguments);
         Objects.requireNonNull(type.ansibleModules().get(module)).accept(arguments);
         return bindParameters(type, module, written);
     }
@@ -62,11 +64,14 @@ record StepModules(TaskScope scope, ModuleArguments arguments) {
         adaptPaths();
         new ComputedPaths(scope, arguments).add(module);
         boolean decrypts = !module.matches("copy|unarchive") || arguments.takeFlag("decrypt", true);
-        var header = module.equals("template") ? takeTemplateHeader() : "";
+        var syntax =
+                module.equals("template") ? TemplateSyntax.DEFAULT.takeOverrides(arguments) : TemplateSyntax.DEFAULT;
         var fileArguments = new FileArguments(scope, arguments);
         fileArguments.applyFollow(module);
         var timeFormats = fileArguments.takeTimeFormats(module);
-        var withoutSource = fileArguments.findMissingSource(module);
+        var withoutSource = module.equals("fetch")
+                ? new FetchModule(scope, arguments).findOutcomeWithoutStep(written)
+                : Optional.<Outcome>empty();
         var values = new HashMap<String, Object>();
         var fields = ParameterSchemaFactory.ofRecord(type.parameters()).fields();
         var unknown = new LinkedHashSet<>(arguments.values().keySet());
@@ -90,11 +95,17 @@ record StepModules(TaskScope scope, ModuleArguments arguments) {
             if (value.isEmpty() && field.isRequired()) {
                 throw new IllegalArgumentException("`" + field.name() + "` is required");
             }
-            value.ifPresent(given -> values.put(
-                    field.name(),
-                    field.relativeToRunbook().isPresent() && !isRemote
-                            ? readFile(field, Values.toText(given), decrypts, header)
-                            : coerce(given, field.shape())));
+            value.ifPresent(given -> {
+                if (field.relativeToRunbook().isEmpty() || isRemote) {
+                    values.put(field.name(), coerce(given, field.shape()));
+                } else if (field.isTemplateFile()) {
+                    values.put(
+                            field.name(),
+                            renderTemplate(Values.toText(given), syntax, written.getOrDefault("dest", "")));
+                } else {
+                    values.put(field.name(), locateFile(Values.toText(given), decrypts));
+                }
+            });
             if (field.name().equals("environment")) {
                 values.put(field.name(), TaskEvaluator.readEnvironment(scope));
             }
@@ -168,15 +179,6 @@ record StepModules(TaskScope scope, ModuleArguments arguments) {
                     JinjaTemplate.parseExpression(scope.task.getCall().key().withText("value | to_json"));
             arguments.put(name, expression.evaluate(scope.with(Map.of("value", value))::lookUp));
         }
-    }
-
-    /** Returns the header of a template that has the effect of the module's arguments, or an empty text for the defaults. */
-    private String takeTemplateHeader() {
-        boolean trims = arguments.takeFlag("trim_blocks", true);
-        boolean strips = arguments.takeFlag("lstrip_blocks", false);
-        return trims && !strips
-                ? ""
-                : "#jinja2:trim_blocks:" + Values.toText(trims) + ",lstrip_blocks:" + Values.toText(strips);
     }
 
     private String readTemplateMode(String name) {
@@ -309,18 +311,20 @@ record StepModules(TaskScope scope, ModuleArguments arguments) {
         return fields;
     }
 
-    private Object readFile(ParameterSchema.ParameterField field, String name, boolean decrypts, String header) {
+    private String locateFile(String name, boolean decrypts) {
         var files = scope.expansion.files;
-        var path = files.locate(field.isTemplateFile() ? "templates" : "files", name, scope.task, scope.play);
-        if (!field.isTemplateFile()) {
-            if (decrypts) {
-                files.requireUnencryptedTree(path);
-            }
-            return path + (name.endsWith("/") ? "/" : "");
+        var path = files.locate("files", name, scope.task, scope.play);
+        if (decrypts) {
+            files.requireUnencryptedTree(path);
         }
-        var variables = ControllerReads.enterTemplate(scope, path)
-                .with(Map.of("template_path", name, "template_fullpath", path.toString()));
-        var template = files.readTemplate(path, header);
+        return path + (name.endsWith("/") ? "/" : "");
+    }
+
+    private RenderedTemplate renderTemplate(String name, TemplateSyntax syntax, Object destination) {
+        var files = scope.expansion.files;
+        var path = files.locate("templates", name, scope.task, scope.play);
+        var variables = ControllerReads.enterTemplate(scope, name, path, destination);
+        var template = files.readTemplate(path, syntax);
         try {
             return new RenderedTemplate(
                     String.valueOf(path.getFileName()),

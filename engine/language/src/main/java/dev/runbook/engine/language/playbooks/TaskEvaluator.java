@@ -128,6 +128,10 @@ record TaskEvaluator(TaskScope scope) {
                 // Root becomes any user without a password.
                 continue;
             }
+            if (name.equals("ansible_user") && user.isLocal()) {
+                // A local connection does not log in.
+                continue;
+            }
             var current = switch (name) {
                 case "ansible_connection" -> Optional.of(user.isLocal() ? "local" : "ssh");
                 case "ansible_become_method" -> Optional.of("sudo");

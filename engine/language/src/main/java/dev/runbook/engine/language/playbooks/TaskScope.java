@@ -541,6 +541,13 @@ final class TaskScope implements PrivateValues {
                                 task.findInherited(key).orElseThrow(), key + " must be true or false")));
     }
 
+    /** Returns whether the run may continue after the task's module has failed. */
+    boolean handlesFailure() {
+        return findFlag("ignore_errors").orElse(false)
+                || task.find("failed_when").isPresent()
+                || state.rescueDepth > 0;
+    }
+
     /** Evaluates {@code no_log} and {@code diff}. A value that is invalid or not yet known hides what the keyword can hide. */
     Concealment findConcealment() {
         try {

@@ -10,7 +10,6 @@ common:
     seuser serole setype selevel: a rollback cannot restore a changed SELinux label. The argument is accepted on a host without SELinux
     attributes attr: a rollback cannot replace an immutable file. Run chattr with `command`
     decrypt: a file that Ansible Vault has encrypted is refused. Put the content into an encrypted variable
-    encoding: only UTF-8 is implemented
   limits:
     unsafe_writes: has no effect, because a file is never written in place
     backup: the run always retains a replaced file. A hidden copy is made next to the file only if the playbook reads its path from the result
@@ -34,11 +33,8 @@ copy:
   limits:
     local_follow: with `remote_src`, `true` fails at a link that does not lead to a regular file
 template:
-  arguments:
-    block_start_string block_end_string variable_start_string variable_end_string comment_start_string comment_end_string: other delimiters are not implemented. Use a `raw` block
-    newline_sequence output_encoding: a plan stores and compares text as UTF-8 with LF
   limits:
-    trim_blocks lstrip_blocks: another value than the default acts as a header, so `include` is refused and errors count one more line
+    output_encoding: only UTF-8, ASCII, ISO 8859 and Windows-125x are accepted, because Python and Java differ in others. A file with a secret must be in UTF-8
 file:
   limits:
     access_time modification_time: "a time is refused together with `recurse`, and for a symbolic link itself"
@@ -50,7 +46,14 @@ file:
 copy template lineinfile blockinfile replace:
   fields:
     diff: "on demand, with `diff: true`, for up to 102 KiB of text, and not in check mode"
+lineinfile blockinfile replace:
+  limits:
+    encoding: only UTF-8, ASCII, ISO 8859 and Windows-125x are accepted, because Python and Java differ in others
+  fields:
+    rc: if the path is missing or is a directory
 lineinfile:
+  limits:
+    regexp search_string: "an empty value is refused with `state: absent`, where it would remove every line"
   fields:
     msg backup found: on demand
 blockinfile:
@@ -60,7 +63,7 @@ replace:
   fields:
     backup_file: on demand
   results:
-    msg: is defined only after a failure, because the replacements are not counted
+    msg: is defined only after a failure, because a journal records whether an edit has changed the file, and not the number of matches
 fetch:
   limits:
     validate_checksum: every transfer is verified
@@ -106,9 +109,8 @@ get_url uri reboot wait_for_connection:
   results:
     elapsed: results do not record times
 unarchive:
-  arguments:
-    keep_newer: the extraction compares contents, and not times. Use `exclude` or `creates`
   limits:
+    keep_newer: a file that is kept does not count as a change, and also keeps its owner and mode
     io_buffer_size: has no effect
   fields:
     files: on demand, if `src` is a path on the host

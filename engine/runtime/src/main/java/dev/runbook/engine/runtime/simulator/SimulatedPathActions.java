@@ -79,8 +79,7 @@ final class SimulatedPathActions {
                 .expectedSha256()
                 .filter(expected -> !expected.equals(found))
                 .map(expected -> {
-                    if (action.goal() instanceof PathAction.Text text
-                            && found.equals(Sha256.hashText(text.content().toString()))) {
+                    if (action.goal() instanceof PathAction.Text text && found.equals(text.computeSha256())) {
                         return createUnchangedResult();
                     }
                     return createPreconditionFailedResult(action.path()
@@ -92,7 +91,7 @@ final class SimulatedPathActions {
 
     private ActionResult change(PathAction action) {
         return switch (action.goal()) {
-            case PathAction.Text text -> write(action, text.content().toString());
+            case PathAction.Text text -> write(action, text.content().toString(), text.computeSha256());
             case PathAction.Upload upload -> write(action, upload.sha256(), upload.sha256());
             case PathAction.Copy copy -> copy(action, copy);
             case PathAction.Edit edit -> edit(action, edit);

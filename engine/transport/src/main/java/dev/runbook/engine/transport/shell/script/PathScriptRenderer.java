@@ -4,6 +4,7 @@ import static dev.runbook.engine.transport.shell.script.ScriptArguments.computeS
 import static dev.runbook.engine.transport.shell.script.ScriptArguments.concatArguments;
 import static dev.runbook.engine.transport.shell.script.ScriptArguments.normalizePath;
 
+import dev.runbook.api.action.ExtractionOptions;
 import dev.runbook.api.action.PathAction;
 import dev.runbook.api.action.WriteOptions;
 import dev.runbook.api.model.FileMode;
@@ -28,7 +29,18 @@ public record PathScriptRenderer(PathAction action, String record, Secrets secre
 
     List<String> render() {
         return switch (action.goal()) {
-            case PathAction.Text(var fileName, var content) -> {
+            case PathAction.Text text
+            when text.charset().isPresent() -> {
+                var bytes = text.encode();
+                yield renderCallWithAttributes(
+                        "rb_write_file",
+                        text.fileName().orElse(""),
+                        "base64",
+                        Base64.getEncoder().encodeToString(bytes),
+                        Integer.toString(bytes.length),
+                        computeSha256(bytes));
+            }
+            case PathAction.Text(var fileName, var content, var _) -> {
                 var text = secrets.substituteSecretValues(content);
                 yield renderCallWithAttributes(
                         "rb_write_file",
@@ -96,7 +108,8 @@ public record PathScriptRenderer(PathAction action, String record, Secrets secre
                         options.toTarArguments().map(ShellQuoter::quoteAll).orElse("unsupported"),
                         options.toZipArguments("archive")
                                 .map(ShellQuoter::quoteAll)
-                                .orElse("unsupported"));
+                                .orElse("unsupported"),
+                        options.flags().contains(ExtractionOptions.KEEP_NEWER_FLAG) ? "keep-newer" : "replace");
             }
             case PathAction.Absent _ -> renderCall("rb_remove_path", List.of());
         };

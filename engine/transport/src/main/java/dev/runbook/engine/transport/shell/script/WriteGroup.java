@@ -36,7 +36,8 @@ public record WriteGroup(ActionBatch batch, int from, int to) {
 
     /** A validator may read the files of earlier actions, so it ends a group, as every other condition does. */
     static boolean canJoin(Action action) {
-        if (!(action instanceof PathAction write && write.goal() instanceof PathAction.Text)) {
+        if (!(action instanceof PathAction write && write.goal() instanceof PathAction.Text text)
+                || text.charset().isPresent()) {
             return false;
         }
         var options = write.options();

@@ -9,7 +9,7 @@
 # The receipt moves to $rb_root/archives, where a later plan finds out that the archive is in place without reading the
 # archive. A receipt is checked against the destination before each use, so a rollback need not remove it.
 
-rb_extract_archive() { # record path mode uid gid source creates receipt seconds tar-arguments zip-arguments
+rb_extract_archive() { # record path mode uid gid source creates receipt seconds tar-arguments zip-arguments keep-newer|replace
     rb_begin_path_change "$1"
     if [ -n "$7" ] && [ -e "$7" ]; then rb_exit_already_done; fi
     rb_locate_upload "$6"
@@ -17,7 +17,7 @@ rb_extract_archive() { # record path mode uid gid source creates receipt seconds
     rb_open_source "$rb_upload"
     rb_enter_parent "${2%/}/archive" || rb_refuse "$2 is not a directory that user $(id -un) can enter"
     rb_tree_target=$rb_parent
-    rb_tree_mode=$3 rb_tree_uid=$4 rb_tree_gid=$5 rb_is_tree_member=yes
+    rb_tree_mode=$3 rb_tree_uid=$4 rb_tree_gid=$5 rb_tree_policy=${12} rb_is_tree_member=yes
     rb_compute_large_sha256 "$rb_source"
     rb_archive_sum=$rb_sum
     [ "$(rb_print_extracted_archive "$2" "$8")" != "$rb_archive_sum" ] || rb_exit_already_done
@@ -36,7 +36,8 @@ rb_extract_archive() { # record path mode uid gid source creates receipt seconds
     # Each member of the group opens its own holding directory as descriptor 6.
     exec 8<tree
     rb_merge_extracted_directory /proc/self/fd/8 "${rb_tree_target%/}"
-    rb_store_receipt "$8"
+    # A receipt has no times, so it could not show whether a file that was kept is still newer.
+    [ "$rb_tree_policy" = keep-newer ] || rb_store_receipt "$8"
     cd /
     rb_delete_holding
     rm -- "$rb_record.holding"
@@ -142,7 +143,7 @@ rb_merge_extracted_path() { # extracted destination
         rb_text=$(ls -A -- "$2")
         [ -z "$rb_text" ] || rb_fail "the archive has a file or link in place of directory $2, which is not empty"
         rb_change_member rb_remove_path "$2"
-    elif rb_exists "$2" && rb_is_equal_path "$1" "$2"; then
+    elif rb_exists "$2" && { rb_is_kept_as_newer "$1" "$2" || rb_is_equal_path "$1" "$2"; }; then
         return 0
     fi
     rb_change_member rb_install_extracted_path "$2" "$1"
@@ -184,6 +185,14 @@ rb_update_existing_directory() { # extracted destination
         *) [ "$rb_name" = "${rb_name#*/}" ] || return 0 ;;
     esac
     rb_change_member rb_set_path_attributes "$2" "$rb_tree_mode" "$rb_tree_uid" "$rb_tree_gid" any
+}
+
+# As in Ansible, a file with the same time is kept for a tar archive, and replaced for a zip archive.
+rb_is_kept_as_newer() { # extracted destination
+    [ "$rb_tree_policy" = keep-newer ] || return 1
+    rb_text=$(stat --printf ' %Y' -- "$1" "$2") || rb_fail_because_replaced "$2"
+    set -- "$((${rb_text##* } - ${rb_text% *}))"
+    [ "$1" -gt 0 ] || { [ "$1" = 0 ] && [ "$rb_unpacker" = tar ]; }
 }
 
 # Succeeds if two files or links have the same content, owner and mode.
