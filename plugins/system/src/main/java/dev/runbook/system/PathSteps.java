@@ -54,7 +54,7 @@ final class PathSteps {
     }
 
     static void requirePrivateModeForSecrets(SecretText content, RequestedFileAttributes attributes) {
-        if (content.streamSecretNames().anyMatch(SecretText::requiresPrivateFile) && attributes.mayBeWorldReadable()) {
+        if (attributes.mayBeWorldReadable() && content.streamSecretNames().anyMatch(SecretText::requiresPrivateFile)) {
             throw new IllegalArgumentException(
                     "a file that contains a secret must not be readable by everyone; set mode: \"0600\"");
         }

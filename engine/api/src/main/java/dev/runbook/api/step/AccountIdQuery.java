@@ -6,9 +6,9 @@ import dev.runbook.api.action.SimulatedHost;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.PredictedHostState;
 import dev.runbook.api.model.RequestedFileAttributes;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Looks up the name of an owner or group, in the same way as the action will. The result is the ID as text, which is empty
@@ -18,10 +18,14 @@ import java.util.stream.Stream;
  */
 record AccountIdQuery(String kind, String name) implements PluginQuery {
     static List<AccountIdQuery> listFor(RequestedFileAttributes attributes) {
-        return Stream.concat(
-                        attributes.ownerName().map(name -> new AccountIdQuery("user", name)).stream(),
-                        attributes.groupName().map(name -> new AccountIdQuery("group", name)).stream())
-                .toList();
+        var queries = new ArrayList<AccountIdQuery>();
+        if (attributes.ownerName().isPresent()) {
+            queries.add(new AccountIdQuery("user", attributes.ownerName().get()));
+        }
+        if (attributes.groupName().isPresent()) {
+            queries.add(new AccountIdQuery("group", attributes.groupName().get()));
+        }
+        return queries;
     }
 
     @Override
@@ -58,13 +62,15 @@ record AccountIdQuery(String kind, String name) implements PluginQuery {
     /** Returns a failure if a name is unknown, and no earlier action can have created it. */
     static Optional<StepPlan> findUnknownName(
             StepContext context, PredictedHostState state, RequestedFileAttributes requested) {
-        return listFor(requested).stream()
-                .filter(query -> state.hasReliableFiles()
-                        && context.findResult(query).equals(Optional.of(new HostQueryResult.TextResult(""))))
-                .findFirst()
-                .map(query -> context.createPlanningFailure(
+        for (var query : listFor(requested)) {
+            if (state.hasReliableFiles()
+                    && context.findResult(query).equals(Optional.of(new HostQueryResult.TextResult("")))) {
+                return Optional.of(context.createPlanningFailure(
                         "unknown-owner",
                         query.kind + " " + query.name + " does not exist",
                         "correct the name, or create the " + query.kind + " in an earlier `" + query.kind + "` step"));
+            }
+        }
+        return Optional.empty();
     }
 }

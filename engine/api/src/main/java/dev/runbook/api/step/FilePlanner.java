@@ -213,10 +213,10 @@ public final class FilePlanner {
     }
 
     private static boolean mayExposeSecrets(PathAction change) {
-        return change.streamSecretNames().anyMatch(SecretText::requiresPrivateFile)
+        return change.attributes().mayBeWorldReadable()
                 && !(change.goal() instanceof PathAction.Edit edit
                         && !edit.edit().writesText())
-                && change.attributes().mayBeWorldReadable();
+                && change.streamSecretNames().anyMatch(SecretText::requiresPrivateFile);
     }
 
     private void describeFollowedLinks(PathAction change) {

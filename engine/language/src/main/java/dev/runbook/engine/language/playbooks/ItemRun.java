@@ -908,11 +908,12 @@ final class ItemRun {
         var position = task.own().position();
         var part =
                 new HostStep(owner.state.name(), "\"" + name + "\" (" + position.file() + ":" + position.line() + ")");
-        var triggers = condition.resolve().steps().stream()
-                .map(cause -> new HostTask.Cause(cause.key().step(), cause.host, cause.task))
-                .toList();
+        var triggers = new ArrayList<HostTask.Cause>();
+        for (var cause : condition.resolve().steps()) {
+            triggers.add(new HostTask.Cause(cause.key().step(), cause.host, cause.task));
+        }
         var hostTask = new HostTask(
-                triggers,
+                List.copyOf(triggers),
                 uncertainty,
                 getConcealment(),
                 typed.isPresent() && (owner.register.isPresent() || kind.isJudged()),

@@ -281,11 +281,13 @@ final class PlaybookFiles {
 
     /** Returns the directories in which a task looks for files: its roles from the inside out, its own, and the playbook's. */
     List<Path> listSearchPath(Task task, Play play) {
-        return Stream.concat(
-                        task.roles().reversed().stream().map(Role::directory),
-                        Stream.of(getDirectoryOf(task.own()), play.directory))
-                .distinct()
-                .toList();
+        var directories = new LinkedHashSet<Path>();
+        for (var role : task.roles().reversed()) {
+            directories.add(role.directory());
+        }
+        directories.add(getDirectoryOf(task.own()));
+        directories.add(play.directory);
+        return List.copyOf(directories);
     }
 
     /** Forgets what has been read, because a stage with the given destinations on the controller is about to run. */
@@ -300,9 +302,14 @@ final class PlaybookFiles {
     }
 
     private static boolean isAffected(List<Path> paths, Collection<Path> destinations) {
-        return paths.stream()
-                .anyMatch(path -> destinations.stream()
-                        .anyMatch(written -> path.startsWith(written) || written.startsWith(path)));
+        for (var written : destinations) {
+            for (var path : paths) {
+                if (path.startsWith(written) || written.startsWith(path)) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     /** Throws a {@link MissingValueException} unless every earlier step that writes on the controller has run. */
@@ -321,13 +328,7 @@ final class PlaybookFiles {
             return Optional.empty();
         }
         var searchPath = listSearchPath(task, play);
-        var candidates = searchPath.stream()
-                .flatMap(base -> Stream.of(base.resolve(subdirectory), base))
-                .map(base -> name.startsWith("~")
-                        ? environment.resolvePath(name)
-                        : base.resolve(name).normalize())
-                .distinct()
-                .toList();
+        var candidates = listCandidates(searchPath, subdirectory, name);
         if (isAffected(candidates, expansion.writer.listPendingControllerPaths())) {
             throw MissingValueException.pending(WRITTEN_FILE);
         }
@@ -349,6 +350,18 @@ final class PlaybookFiles {
             expansion.hasEstimates = true;
         }
         return found;
+    }
+
+    private List<Path> listCandidates(List<Path> searchPath, String subdirectory, String name) {
+        if (name.startsWith("~")) {
+            return List.of(environment.resolvePath(name));
+        }
+        var candidates = new LinkedHashSet<Path>();
+        for (var base : searchPath) {
+            candidates.add(base.resolve(subdirectory).resolve(name).normalize());
+            candidates.add(base.resolve(name).normalize());
+        }
+        return List.copyOf(candidates);
     }
 
     Path locate(String subdirectory, String name, Task task, Play play) {

@@ -13,11 +13,13 @@ import dev.runbook.engine.jinja.Values;
 import dev.runbook.engine.language.TaskSyntax;
 import dev.runbook.engine.language.inventory.InventoryHost;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
@@ -114,10 +116,12 @@ record TaskEvaluator(TaskScope scope) {
 
     /** Returns the names and topics under {@code notify}. */
     List<String> listTopics() {
-        return scope.findKeyword("notify").stream()
-                .flatMap(value -> (value instanceof List<?> names ? names : List.of(value)).stream())
-                .map(Values::toText)
-                .toList();
+        var value = scope.findKeyword("notify").orElse(List.of());
+        var topics = new ArrayList<String>();
+        for (var topic : value instanceof List<?> names ? names : List.of(value)) {
+            topics.add(Values.toText(topic));
+        }
+        return topics;
     }
 
     private void checkKeywords() {

@@ -112,16 +112,30 @@ final class TaskRun {
 
     /** Returns the first failure that the task does not ignore. */
     Optional<Problem> findFailure() {
-        return items.stream().flatMap(item -> item.findFailure().stream()).findFirst();
+        for (var item : items) {
+            if (item.findFailure().isPresent()) {
+                return item.findFailure();
+            }
+        }
+        return Optional.empty();
     }
 
     /** Returns the unknown value that decides in a forecast whether the task fails. */
     Optional<String> findPossibleFailure() {
-        return items.stream().flatMap(item -> item.possibleFailure().stream()).findFirst();
+        for (var item : items) {
+            if (item.possibleFailure().isPresent()) {
+                return item.possibleFailure();
+            }
+        }
+        return Optional.empty();
     }
 
     private Trigger getChange() {
-        return items.stream().map(ItemRun::change).reduce(Trigger.NEVER, Trigger::or);
+        var change = Trigger.NEVER;
+        for (var item : items) {
+            change = change.or(item.change());
+        }
+        return change;
     }
 
     /** Returns the names and topics that the task notifies. As in Ansible, a change of any item counts for all items. */

@@ -48,7 +48,8 @@ record Trigger(boolean isCertain, List<HostStep> steps, Optional<String> doubt) 
     }
 
     boolean isNever() {
-        return resolve().equals(NEVER);
+        var rest = resolve();
+        return !rest.isCertain && rest.steps.isEmpty() && rest.doubt.isEmpty();
     }
 
     /** Returns whether something has changed, or throws a {@link MissingValueException}. */
