@@ -108,9 +108,9 @@ class InventoryTest {
                 .expect(ExitCode.DONE);
 
         assertThat(applied.stdout())
-                .containsPattern(" -  Stop every API server.* \\(skipped: no matching hosts\\)\\n+ 5\\. ")
-                .contains(" -  Verify the API servers (skipped: no matching hosts)")
-                .contains("[skipped] Verify the API servers");
+                .containsPattern(" 4\\. Stop every API server.* \\(skipped: no matching hosts\\)\\n+ 5\\. ")
+                .contains("13. Verify the API servers (skipped: no matching hosts)")
+                .contains("[13/15] Verify the API servers  (skipped)");
     }
 
     /**

@@ -51,7 +51,7 @@ public record RunHistoryFormatter(OutputStyle style) {
         lines.add(renderSummary(run, events));
         new TreeMap<>(state.steps()).forEach((index, step) -> {
             if (step.actions().isEmpty()) {
-                lines.add(style.dim(" -  " + step.name() + " (skipped)"));
+                lines.add(style.dim("%2d. %s (skipped)".formatted(index + 1, step.name())));
                 return;
             }
             lines.add(style.bold("%2d. %s".formatted(index + 1, step.name())) + "  "

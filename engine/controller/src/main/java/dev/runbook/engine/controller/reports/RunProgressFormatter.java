@@ -225,7 +225,7 @@ public final class RunProgressFormatter {
         intended.actions()
                 .forEach((host, actions) -> hosts.put(host, new HostProgress(0, actions.size(), Duration.ZERO)));
         if (intended.actions().isEmpty() && verbosity == Verbosity.DETAILED) {
-            return List.of(style.dim("[skipped] " + intended.name()));
+            return List.of(formatStepHeading(intended.step()) + style.dim(intended.name() + "  (skipped)"));
         }
         if (intended.roles().contains(StepExecutionRole.CHECKPOINT)
                 && !intended.actions().isEmpty()) {

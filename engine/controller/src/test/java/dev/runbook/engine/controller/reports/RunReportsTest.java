@@ -104,7 +104,7 @@ class RunReportsTest {
         assertThat(progress.render(new RunEvent.CommitBegan(Instant.EPOCH, 3))).startsWith("[ 3/4] (nothing to do)");
 
         progress.setVerbosity(RunProgressFormatter.Verbosity.DETAILED);
-        assertThat(progress.render(skipped)).containsExactly("[skipped] Raise the quota");
+        assertThat(progress.render(skipped)).containsExactly("[ 3/4] Raise the quota  (skipped)");
     }
 
     @Test

@@ -57,10 +57,10 @@ public record PlanFormatter(OutputStyle style) {
         for (var step : steps) {
             lines.add("");
             if (step.findSkipReason().isPresent()) {
-                lines.add(renderHeading(step, style));
+                lines.add(renderHeading(step));
                 continue;
             }
-            lines.add(renderHeading(step, style) + "  " + style.dim("[" + step.type() + "]"));
+            lines.add(renderHeading(step) + "  " + style.dim("[" + step.type() + "]"));
             if (step.commits()) {
                 lines.add("    " + style.yellow(COMMIT_NOTE));
                 continue;
@@ -73,11 +73,12 @@ public record PlanFormatter(OutputStyle style) {
         return lines;
     }
 
-    /** Renders a step's heading. A skipped step has no number, and other steps are numbered as in the journal. */
-    static String renderHeading(PlannedStep step, OutputStyle style) {
+    /** Renders a step's heading, with the number that the step has in the journal. */
+    private String renderHeading(PlannedStep step) {
+        var heading = formatStepNumbers(step.index(), step.index()) + ". " + step.name();
         return step.findSkipReason()
-                .map(reason -> style.dim(" -  " + step.name() + " (skipped: " + reason + ")"))
-                .orElseGet(() -> style.bold("%2d. %s".formatted(step.index() + 1, step.name())));
+                .map(reason -> style.dim(heading + " (skipped: " + reason + ")"))
+                .orElseGet(() -> style.bold(heading));
     }
 
     /** Groups the hosts that have identical plan output for a step, so that the output is shown once. */
