@@ -37,7 +37,7 @@ public record ShellLauncher(String host, String login, PrivilegeEscalation becom
             return shell;
         } catch (ShellDisconnectedException e) {
             shell.close();
-            throw toStartupError(e.getMessage() == null ? "" : e.getMessage());
+            throw toStartupError(e.getMessage() == null ? "" : e.getMessage(), deadline.isExpired());
         } catch (NodeUnreachableException e) {
             shell.close();
             throw e;
@@ -93,7 +93,7 @@ public record ShellLauncher(String host, String login, PrivilegeEscalation becom
                         + " RUNBOOK_BECOME_PASSWORD or ansible_become_password");
     }
 
-    private NodeUnreachableException toStartupError(String output) {
+    private NodeUnreachableException toStartupError(String output, boolean hasTimedOut) {
         if (become instanceof PrivilegeEscalation.SudoEscalation) {
             // Each condition below checks for two error messages: the first is printed by sudo and the second by
             // sudo-rs.
@@ -103,7 +103,7 @@ public record ShellLauncher(String host, String login, PrivilegeEscalation becom
             if (output.contains("password is required") || output.contains("authentication is required")) {
                 return createMissingPasswordError();
             }
-            if (output.contains("sent no response")) {
+            if (hasTimedOut) {
                 // Debian's sudo resolves the hostname before it runs anything (sudoers(5), "fqdn").
                 return new NodeUnreachableException(
                         "sudo failed to start a shell on " + host + ": " + output,
