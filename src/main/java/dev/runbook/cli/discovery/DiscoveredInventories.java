@@ -38,7 +38,7 @@ public final class DiscoveredInventories {
             return Optional.empty();
         }
         if (command.name().equals("history")) {
-            // Verifying a fingerprint can take longer than the time until the next compaction.
+            // While the user verifies a fingerprint, etcd may compact the history that this command has to save.
             TerminalHostKeyPrompt.INSTANCE.setAdvice(
                     "The old values are not saved yet. One host is enough, and 'no' skips this one.");
         }

@@ -54,7 +54,7 @@ public final class EtcdRunSummary {
                         && ended.step() < steps.size()
                         && SAVING_STEP_TYPES.contains(steps.get(ended.step()).type())) {
                     var step = steps.get(ended.step());
-                    // A snapshot in the run's own directory is a working file.
+                    // A snapshot in the run's own directory is not reported, because the user did not ask for it.
                     findSavedSnapshot(step, step.actionsOn(ended.host()).get(ended.index()))
                             .filter(file -> !file.toString().contains("/runs/" + run.run() + "/"))
                             .ifPresent(file -> lines.add(describeSnapshot(file)));

@@ -48,7 +48,7 @@ public enum ControlPlaneService {
             return Optional.empty();
         }
         var unit = apiServer.get().starter();
-        // Facts with the effective flags name the component, whether a pod or a unit starts it.
+        // The starter can be just the name of the component. Without a manifest, that name refers to a systemd unit.
         if (unit.equals(component) && host.manifest(component).isEmpty()) {
             unit = component + ".service";
         }

@@ -69,7 +69,8 @@ record StepParameterLintRules(ControlPlaneLintScope scope, Inventory inventory, 
      * directory although the runbook restores the data elsewhere.
      */
     private void checkDataDirectory(LintTargetStep step, ControlPlaneParameter.DataDirectoryParameter directory) {
-        // If the restore names its directory, the planner checks the real paths. The default path may not be live.
+        // If the restore sets data_dir, the planner compares that directory with the real data directory of each
+        // member, which may differ from the default path that this rule assumes.
         var restores = scope.steps().stream()
                 .anyMatch(other -> other.effects().sets().contains(ControlPlaneFlag.NEW_DATA)
                         && other.effects().claims().stream()

@@ -45,7 +45,8 @@ record AddressChange(
         var back = NextStep.createManualStep(
                 "Give the host the address " + old + " again, correct the inventory, and run doctor again.");
         var move = buildMoveStep();
-        // Only a quorum can change the member list.
+        // Using the new address changes the member list, which needs quorum. Without quorum, the first advice is
+        // therefore to return to the old address.
         return cluster.hasQuorum() || cluster.countVoters() == 1
                 ? Cause.onHost(CauseKind.ADDRESS_CHANGED, host, summary, evidence, move, back)
                 : Cause.onHost(CauseKind.ADDRESS_CHANGED, host, summary, evidence, back, move);
@@ -60,7 +61,10 @@ record AddressChange(
         return Pattern.compile(oldPattern()).matcher(text).find();
     }
 
-    /** A member that has data ignores --initial-cluster. The settings that start with "the" describe a file's content. */
+    /**
+     * Returns whether a setting must be edited. A member that has data ignores --initial-cluster. A name such as "the
+     * content of --cert-file" describes a file, and is not a setting that can be edited.
+     */
     private boolean isOutdated(ComponentSetting setting) {
         return hasOldAddress(setting.value())
                 && !setting.name().equals("--initial-cluster")

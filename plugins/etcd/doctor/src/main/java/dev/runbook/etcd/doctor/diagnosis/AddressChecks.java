@@ -57,7 +57,8 @@ record AddressChecks(ClusterView cluster, ShellCommandBuilder commands, HostFact
         if (entry.filter(cluster::respondsToPeers).isPresent()) {
             candidates.removeAll(listed);
         }
-        // An address that neither the member list nor the certificate confirms is a typing error.
+        // If neither the member list nor the certificate has an address, the host probably never had that address,
+        // and the setting is only mistyped.
         return candidates.stream()
                 .filter(address -> listed.contains(address) || certificate.isValidFor(address))
                 .filter(this::isLost)
@@ -119,7 +120,7 @@ record AddressChecks(ClusterView cluster, ShellCommandBuilder commands, HostFact
     private Optional<String> findNewAddress(String component, String old) {
         var chosen = new ArrayList<>(listAdvertised(host, component));
         cluster.findEntry(host).ifPresent(entry -> chosen.addAll(PeerUrls.listRemoteHosts(entry.peerUrls())));
-        // The cluster may use another network than SSH does.
+        // The SSH address is a candidate only if the peers also use their SSH addresses for cluster traffic.
         var sshAddresses = cluster.evidence().addresses();
         if (sshAddresses.values().containsAll(listPeerAddresses(component))) {
             chosen.add(sshAddresses.getOrDefault(host.host(), ""));

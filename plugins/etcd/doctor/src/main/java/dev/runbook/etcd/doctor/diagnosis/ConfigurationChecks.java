@@ -84,7 +84,8 @@ record ConfigurationChecks(ClusterView cluster, ShellCommandBuilder commands, Ho
     /** Returns the causes with better explanations where there are any, and with the faults that have no symptom yet. */
     static List<Cause> explain(ClusterView cluster, ShellCommandBuilder commands, List<Cause> causes) {
         var explained = causes;
-        // A host whose identity has changed must be known as faulty before it could serve as a reference.
+        // The second loop compares each host with its healthy peers. Hosts with a new address, name or key pair are
+        // found first, so that their settings are never recommended to another host.
         for (var host : cluster.reachableHosts()) {
             explained = new ConfigurationChecks(cluster, commands, host, explained).explainByIdentity();
         }
@@ -96,7 +97,8 @@ record ConfigurationChecks(ClusterView cluster, ShellCommandBuilder commands, Ho
 
     /** Replaces the failures that follow from a new address, a new name or foreign keys with that cause. */
     private List<Cause> explainByIdentity() {
-        // A run may be halfway through a change, and a restart must wait until the right data is known.
+        // These repairs restart components. A restart is unsafe while a run holds the lock of the host, and while
+        // it is unclear which member has the right data.
         if (cluster.evidenceOf(host).lock().isPresent() || causes.stream().anyMatch(this::forbidsRestart)) {
             return causes;
         }
@@ -139,7 +141,7 @@ record ConfigurationChecks(ClusterView cluster, ShellCommandBuilder commands, Ho
     }
 
     private List<Cause> explain() {
-        // Until the address is corrected, most settings of the host are faults.
+        // A changed address makes many settings wrong. Reporting each setting would hide their common cause.
         if (hasCause(CauseKind.ADDRESS_CHANGED)) {
             return causes;
         }

@@ -123,7 +123,8 @@ record PeerComparison(ClusterView cluster, String component, HostFacts host, Lis
         var wanted = find(first, name)
                 .map(setting -> setting.formatValue().replace(addressOf(first), addressOf(host)))
                 .filter(value -> normalize(host, value).equals(normalize(first, theirs.orElseThrow())));
-        // The identity of a peer says something about this host only if it can be translated to this host's address.
+        // A setting such as --name must differ between hosts. A peer's value is recommended only if it contains the
+        // peer's address, which has been replaced with the address of this host.
         if (IDENTIFYING.matcher(name).matches() && (wanted.isEmpty() || wanted.equals(theirs))) {
             return Optional.empty();
         }

@@ -55,8 +55,8 @@ record RepairBuilder(ClusterView cluster, ShellCommandBuilder commands, HostFact
         }
         var lines = new ArrayList<String>();
         if (!pods.isEmpty()) {
-            // A failing container soon has another ID, or no process. Processes outside the host's network are
-            // workloads.
+            // The command selects processes by name, because a crashing container gets a new ID at every restart.
+            // Only the host's network namespace is searched, because a workload may have a process of the same name.
             lines.add(commands.formatAttempt(
                     host,
                     "pkill",

@@ -30,7 +30,7 @@ record ServiceAccountKeyChecks(ClusterView cluster, ShellCommandBuilder commands
             differences.addAll(new PeerComparison(cluster, reader, host, cluster.listOtherHosts(host))
                     .findDifferences(ServiceAccountKeyChecks::isKey));
         }
-        // A wrong path and a missing file have their own explanations.
+        // Other checks report a wrong path or a missing file, so only differences in content are kept.
         differences.removeIf(difference -> !isKey(difference.name())
                 || difference.own().isEmpty()
                 || difference.theirs().isEmpty());
@@ -43,7 +43,8 @@ record ServiceAccountKeyChecks(ClusterView cluster, ShellCommandBuilder commands
             evidence.add(difference.file() + " is not the same as on " + String.join(", ", difference.peers())
                     + (changed == null ? "" : ", and was changed at " + changed) + ".");
         }
-        // A rotation changes one half of the pair at a time.
+        // A key rotation changes the public and the private key at different times, so a single different key may
+        // be intended.
         boolean isPair = differences.size() > 1
                 && differences.stream().anyMatch(difference -> difference.name().equals(PUBLIC_KEY));
         var summary =

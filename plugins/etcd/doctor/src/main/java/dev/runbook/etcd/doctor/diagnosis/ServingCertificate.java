@@ -154,7 +154,8 @@ record ServingCertificate(ClusterView cluster, HostFacts host, Role role) {
                     "-CA", findPath(role.caFlag), "-CAkey", key.get(), "-in", request, "-out", path() + ".new"));
             return List.of(prepare, commands.formatReplaceFile(host, path(), extensions, sign));
         }
-        // The key stays on the controller, and signs the subject that the operator sees, whatever the host requests.
+        // The CA key stays on the controller. The command sets the subject itself, because a compromised host could
+        // ask for another identity in its signing request.
         sign.addAll(List.of("-subj", "/" + String.join("/", listSubjectParts().reversed())));
         return List.of(
                 prepare,

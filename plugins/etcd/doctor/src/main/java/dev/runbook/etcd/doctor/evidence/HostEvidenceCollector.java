@@ -86,7 +86,7 @@ record HostEvidenceCollector(NodeSet nodes, HostFacts host, Clock clock) {
     /** Looks for ca.key next to ca.crt (kubeadm), and for ca-key.pem next to ca.pem (cfssl). No key is read. */
     private Map<String, String> findCaKeys(HostConfiguration configuration) throws NodeUnreachableException {
         var keys = new HashMap<String, String>();
-        // Only the repair of a fault needs a key.
+        // A CA key is needed only to reissue a certificate, so a host without faults is not searched.
         if (configuration.faults().isEmpty()) {
             return keys;
         }

@@ -37,7 +37,7 @@ public final class ReplacedDataFinder {
         var directories = new TreeSet<String>();
         for (var step : plan.steps()) {
             for (var actions : step.actions().values()) {
-                // Without data_dir, a later step moves the restored data.
+                // Only a restore step with data_dir moves the restored data itself. Otherwise, switch-data moves it.
                 boolean isRelocated = actions.stream().anyMatch(FileAction.MovePath.class::isInstance);
                 for (var action : actions) {
                     if (isRelocated && action instanceof RestoreSnapshot restore) {
