@@ -202,7 +202,8 @@ record AddressChange(
                 : " Then replace the address, one host at a time, in " + String.join(", ", places)
                         + ", and in the ConfigMap kubeadm-config if there is one.";
         text += " Also correct any DNS record, /etc/hosts entry or load balancer that has " + old + ".";
-        if (isEndpoint()) {
+        // A cluster that was set up without a load balancer uses the address of its first host as the endpoint.
+        if (cluster.facts().hostsInGroup("kube_control_plane").contains(host.host())) {
             text +=
                     " If that address is the control plane endpoint, correct the kubeconfigs of workers and users, and the ConfigMaps kubeadm-config, kube-proxy and cluster-info.";
         }
