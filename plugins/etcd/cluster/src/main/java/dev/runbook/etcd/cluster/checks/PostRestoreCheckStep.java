@@ -80,7 +80,13 @@ public final class PostRestoreCheckStep extends ControlPlaneStep<PostRestoreChec
     public StepPlan plan(Parameters parameters, ControlPlaneContext context) {
         var actions = new ActionListBuilder(context.predictedHostState());
         restartComponents(context, actions, parameters.restart());
-        if (!context.cluster().hasApiServers()) {
+        // The operator can accept API servers that are not in the inventory. Their leases show that Kubernetes uses
+        // this etcd cluster.
+        boolean servesKubernetes = context.cluster().hasApiServers()
+                || context.cluster()
+                        .memberStatuses()
+                        .anyMatch(status -> !status.apiServers().isEmpty());
+        if (!servesKubernetes) {
             return actions.isEmpty()
                     ? StepPlan.PlannedActions.noOp("skipped: the inventory has no API server")
                     : StepPlan.PlannedActions.of(actions.toList());
