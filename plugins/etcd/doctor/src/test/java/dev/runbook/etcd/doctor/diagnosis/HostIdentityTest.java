@@ -83,6 +83,13 @@ class HostIdentityTest {
         assertThat(findScript(CauseKind.ADDRESS_CHANGED))
                 .contains("member update a3 --peer-urls=https://10.0.0.33:2380");
 
+        assertThat(findCauses(CauseKind.ADDRESS_CHANGED)
+                        .getFirst()
+                        .steps()
+                        .getFirst()
+                        .toString())
+                .contains("control plane endpoint");
+
         cluster.eraseData("cp3");
         assertThat(findScript(CauseKind.ADDRESS_CHANGED)).isEmpty();
     }
