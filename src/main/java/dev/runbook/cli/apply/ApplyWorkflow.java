@@ -150,7 +150,7 @@ public final class ApplyWorkflow {
             lastExitCode = printer.handlePlanResult(planned, _ -> {
                 if (settings.details() || terminal.isJsonEnabled()) {
                     new PlanPrinter(terminal, true)
-                            .print(planned.plan(), new DowntimeEstimate(Optional.empty()), List::of);
+                            .print(planned.plan(), planned.call(), new DowntimeEstimate(Optional.empty()), List::of);
                 } else {
                     planned.plan().steps().stream()
                             .flatMap(step -> step.hosts().values().stream())
@@ -232,7 +232,7 @@ public final class ApplyWorkflow {
         if (settings.showPlan()) {
             impact.startComparison(terminal, reporting.isHtmlReportEnabled());
             new PlanPrinter(terminal, settings.details())
-                    .print(ready.plan(), outage, () -> impact.awaitLines(terminal, settings.details()));
+                    .print(ready.plan(), ready.call(), outage, () -> impact.awaitLines(terminal, settings.details()));
             terminal.printLines(FinallySectionRunner.describe(ready.call().supplementaryPlanDataOrEmpty()));
         }
         reporting.setExtraDetailsForPlanPage(new PlanReportPage.PlanPageContext(
@@ -294,11 +294,11 @@ public final class ApplyWorkflow {
                 view.setVerbosity(RunProgressFormatter.Verbosity.DETAILED);
             } else if (isPreparation
                     || plan.isObservationOnly()
-                    || PlanConsequences.of(plan).onlyCopiesData()) {
+                    || PlanConsequences.of(plan, ready.call().inputs()).onlyCopiesData()) {
                 view.setVerbosity(RunProgressFormatter.Verbosity.QUIET);
             }
             if (!settings.details() && !terminal.isJsonEnabled()) {
-                view.shortenResult();
+                view.shortenOutput();
             }
             var result = engine.apply(ready, view);
             var events = view.events();

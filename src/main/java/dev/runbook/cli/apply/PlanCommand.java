@@ -141,7 +141,7 @@ public final class PlanCommand implements Callable<Integer> {
             impact.startComparison(terminal, file != null || reporting.isHtmlReportEnabled());
             var outage = DowntimeEstimate.of(ready.plan(), store);
             new PlanPrinter(terminal, details.isDetailed())
-                    .print(ready.plan(), outage, () -> impact.awaitLines(terminal, details.isDetailed()));
+                    .print(ready.plan(), ready.call(), outage, () -> impact.awaitLines(terminal, details.isDetailed()));
             terminal.printLines(FinallySectionRunner.describe(ready.call().supplementaryPlanDataOrEmpty()));
             terminal.println(view.describeUnchangedHosts());
             var context = new PlanReportPage.PlanPageContext(
@@ -252,7 +252,7 @@ public final class PlanCommand implements Callable<Integer> {
                 return ExitCode.DONE.number();
             }
             terminal.printProblems(saved.plan().warnings());
-            new PlanPrinter(terminal, details.isDetailed()).print(saved.plan(), outage, saved::impact);
+            new PlanPrinter(terminal, details.isDetailed()).print(saved.plan(), saved.call(), outage, saved::impact);
             terminal.printLines(FinallySectionRunner.describe(saved.call().supplementaryPlanDataOrEmpty()));
             terminal.println("Created at " + saved.plan().run().planned() + " from "
                     + saved.call().runbookFile() + ".");

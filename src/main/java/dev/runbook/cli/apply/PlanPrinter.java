@@ -3,6 +3,7 @@ package dev.runbook.cli.apply;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.reports.PlanOverview;
 import dev.runbook.engine.controller.reports.json.JsonOutputMapper;
+import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.plan.Plan;
 import dev.runbook.engine.runtime.text.PlanFormatter;
 import dev.runbook.etcd.cluster.downtime.ApiDowntimeFormatter;
@@ -18,7 +19,7 @@ import java.util.function.Supplier;
  */
 record PlanPrinter(Terminal terminal, boolean details) {
     /** Prints a plan. {@code comparison} describes the effect on the live data, and may take long. */
-    void print(Plan plan, DowntimeEstimate outage, Supplier<List<String>> comparison) {
+    void print(Plan plan, RunEvent.RunInvocation call, DowntimeEstimate outage, Supplier<List<String>> comparison) {
         if (terminal.isJsonEnabled()) {
             terminal.emitJson(JsonOutputMapper.of(plan));
             outage.forecast().ifPresent(predicted -> terminal.emitJson(OutageJsonOutput.of(predicted)));
@@ -31,7 +32,7 @@ record PlanPrinter(Terminal terminal, boolean details) {
                         ? ApiDowntimeFormatter.format(predicted)
                         : ApiDowntimeFormatter.formatBriefly(predicted))
                 .toList();
-        var lines = new PlanOverview(plan, terminal.style(), details).render(comparison.get(), estimate);
+        var lines = new PlanOverview(plan, terminal.style(), details).render(call.inputs(), comparison.get(), estimate);
         if (details) {
             terminal.printLines(lines);
         } else {

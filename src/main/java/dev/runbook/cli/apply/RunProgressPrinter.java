@@ -55,7 +55,7 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
     private final VerificationSummary verification = new VerificationSummary();
     private final ApiDowntimeCalculator outage = new ApiDowntimeCalculator();
     private Optional<EstimatedApiDowntime> predicted;
-    private boolean isResultBrief;
+    private boolean isBrief;
 
     private final List<RunEvent> events = Collections.synchronizedList(new ArrayList<>());
 
@@ -80,9 +80,9 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
         this.progress = new RunProgressFormatter(terminal.style(), steps);
     }
 
-    /** Omits IDs, hashes and the phases of the downtime from the result of a successful run. */
-    void shortenResult() {
-        isResultBrief = true;
+    /** Reports waits less often, and omits IDs, hashes and the phases of the downtime from the result of a successful run. */
+    void shortenOutput() {
+        isBrief = true;
     }
 
     void setVerbosity(RunProgressFormatter.Verbosity verbosity) {
@@ -103,6 +103,9 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
         var run = new LiveRunTracker(new MonotonicClock(clock));
         run.replayJournalEvents(events());
         run.setEstimatedDowntime(predicted);
+        if (isBrief) {
+            run.shortenLog();
+        }
         live = Optional.of(run);
         return LiveProgressDisplay.start(terminal, run, terminal::println)::close;
     }
@@ -266,7 +269,7 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
         if (outcome instanceof RunOutcome.SuccessOutcome) {
             showVerificationAndDowntime();
         }
-        boolean needsRecap = !isResultBrief
+        boolean needsRecap = !isBrief
                 || !(outcome instanceof RunOutcome.SuccessOutcome)
                 || !EtcdRunSummary.hasOnlyEtcdSteps(next.plan());
         RunRecap.of(events(), outcome)
@@ -323,7 +326,7 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
     }
 
     private void showVerificationAndDowntime() {
-        if (isResultBrief) {
+        if (isBrief) {
             terminal.printWrapped(verification.renderBriefly());
             outage.downtimeDuration()
                     .ifPresent(length -> terminal.printLines(ApiDowntimeFormatter.format(length, Map.of(), predicted)));

@@ -166,14 +166,14 @@ public final class SnapshotDiffPrinter implements Consumer<KeyChange> {
      * Returns one sentence each for the objects that a restore deletes, recreates and reverts, across all namespaces.
      */
     public static List<String> renderOverview(RestoreDiffCounter counts) {
-        var lines = Stream.of(ChangeType.values())
+        var effects = Stream.of(ChangeType.values())
                 .filter(effect -> counts.computeTotal(effect) > 0)
-                .map(effect -> "This restore " + describeRestoreEffect(effect, counts.computeTotal(effect)) + " ("
-                        + summarizeByKind(counts, effect) + ").")
+                .map(effect -> describeRestoreEffect(effect, counts.computeTotal(effect)) + " ("
+                        + summarizeByKind(counts, effect) + ")")
                 .toList();
-        return lines.isEmpty()
+        return effects.isEmpty()
                 ? List.of("The snapshot and the member have the same keys at the same revisions.")
-                : lines;
+                : List.of("This restore " + String.join(". It ", effects) + ".");
     }
 
     private static String describeRestoreEffect(ChangeType effect, long count) {

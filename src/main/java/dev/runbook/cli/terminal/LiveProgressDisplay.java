@@ -63,6 +63,7 @@ public final class LiveProgressDisplay implements AutoCloseable {
             printNotices(terminal, live.pollDeadlineWarnings(), terminal::println);
             terminal.redraw();
         } else {
+            live.pollSummary().ifPresent(log);
             var due = live.pollDueProgressMessages();
             printNotices(terminal, due, log);
             if (!due.isEmpty()) {

@@ -106,8 +106,8 @@ class RestoreExternalTest {
 
         assertThat(members.objectPresence(before)).isEqualTo(members.sameForAllNodes(true));
         assertThat(members.objectPresence(after)).isEqualTo(members.sameForAllNodes(false));
-        System.out.println(saved.stdout() + restored.stdout());
-        assertThat(restored.listSteadyLines()).hasSizeLessThanOrEqualTo(60);
+        System.out.println(saved + "\n" + restored);
+        assertThat(restored.listSteadyLines()).hasSizeLessThanOrEqualTo(CliResult.MAX_RESTORE_LINES);
         ExpectedRestoreState.read(program, restored).assertMatches(members);
         // The leader must not transfer leadership to a member that is also stopping, because it would wait up to 7 s.
         assertThat(members.mapNodes(node -> node.exec("journalctl -u etcd -o cat --no-pager --since @" + startTime)

@@ -3,6 +3,7 @@ package dev.runbook.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.testing.CliResult;
 import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlane;
 import dev.runbook.cli.testing.ControlPlanes;
@@ -55,8 +56,8 @@ class RestoreStackedTest {
             var exitStatuses = exits.stopRecording();
             assertThat(restored.expect(ExitCode.DONE).stdout())
                     .contains("cp1, cp2, cp3: https://<address>:6443/readyz returns HTTP 200");
-            System.out.println(restored.stdout());
-            assertThat(restored.listSteadyLines()).hasSizeLessThanOrEqualTo(60);
+            System.out.println(restored);
+            assertThat(restored.listSteadyLines()).hasSizeLessThanOrEqualTo(CliResult.MAX_RESTORE_LINES);
             ExpectedRestoreState.read(program, restored).assertMatches(cluster);
             assertThat(exitStatuses.values())
                     .allSatisfy(status -> assertThat(status).hasSize(1).doesNotContain(MemberExitRecorder.KILLED));

@@ -65,11 +65,15 @@ class RevertTest {
     }
 
     private String apply(String runbook, String... values) {
+        return applyAndCapture(runbook, values).runId() + "-sim";
+    }
+
+    private CliResult applyAndCapture(String runbook, String... values) {
         var inventory = CliRunner.home().resolve("inventory/simulated.yml").toString();
         var arguments =
                 new ArrayList<>(List.of("apply", directory.resolve(runbook).toString(), "-i", inventory, "-y"));
         List.of(values).forEach(value -> arguments.addAll(List.of("-e", value)));
-        return program.run(arguments).expect(ExitCode.DONE).runId() + "-sim";
+        return program.run(arguments).expect(ExitCode.DONE);
     }
 
     private CliResult revert(String run, String... values) {
@@ -108,8 +112,11 @@ class RevertTest {
                         .replaceFirst("  data_dir: \\{type.*\n", "")
                         .replace("{{ inputs.data_dir }}", "/var/lib/etcd-new"));
 
+        var applied = applyAndCapture("fixed.yml", "snapshot=" + backup);
+
+        assertThat(applied.stdout()).contains("`data_dir` is not an input", "to print the commands");
         assertRefused(
-                revert(apply("fixed.yml", "snapshot=" + backup)),
+                revert(applied.runId() + "-sim"),
                 "has no input named data_dir",
                 "apply salvage",
                 "cp1:/var/lib/etcd.runbook-");
@@ -199,5 +206,21 @@ class RevertTest {
         var removed = program.run("runs", "clean", run, "-y").expect(ExitCode.DONE);
         assertThat(removed.stdout()).contains("the only copy");
         assertThat(safetySnapshot).doesNotExist();
+    }
+
+    @Test
+    void promisesRevertOnlyIfSnapshotIsInput() throws IOException {
+        Files.writeString(
+                directory.resolve("fixed.yml"),
+                Files.readString(CliRunner.shippedRunbook("examples/textbook-restore.yml"))
+                        .replace("  snapshot: path\n", "")
+                        .replace("{{ inputs.snapshot }}", backup.toString()));
+
+        var applied = applyAndCapture("fixed.yml");
+
+        assertThat(applied.stdout()).contains("`snapshot` is not an input", "to print the commands");
+        assertRefused(revert(applied.runId() + "-sim"), "apply salvage", "apply restore");
+        assertThat(applyAndCapture("renamed-input.yml", "backup=" + backup).stdout())
+                .contains("`runbook revert` restores the old data", "to restore the data from before");
     }
 }

@@ -76,7 +76,9 @@ class SimulatedNodesTest {
         var applied =
                 restore("apply", "restore.yml", STACKED, "--simulate", "-y").expect(ExitCode.DONE);
 
-        assertThat(applied.listSteadyLines()).hasSizeLessThanOrEqualTo(60);
+        assertThat(applied.listSteadyLines())
+                .hasSizeLessThanOrEqualTo(CliResult.MAX_RESTORE_LINES)
+                .noneMatch(line -> line.contains("warning"));
         assertThat(applied.stdout())
                 .containsSubsequence(
                         "\nData loss: ",
@@ -153,7 +155,9 @@ class SimulatedNodesTest {
         var runbook = CliRunner.shippedRunbook("restore-lost-quorum.yml");
         var applied = program.run("apply", runbook.toString(), "-i", inventory.toString(), "-y");
         assertThat(applied.exitCode()).as(applied.stderr()).isZero();
-        assertThat(applied.stdout()).contains("salvage.yml first to create it", "KV hash");
+        assertThat(applied.stdout())
+                .contains("salvage.yml first to create it", "KV hash")
+                .containsSubsequence("Data loss:", "The data on cp2, cp3 cannot be read", "Downtime: This run");
 
         var invalid = Files.writeString(
                 CliRunner.copyShippedRunbooks(directory).resolve("invalid.yml"),

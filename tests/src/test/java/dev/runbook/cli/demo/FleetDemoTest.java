@@ -28,6 +28,7 @@ class FleetDemoTest {
     @Test
     void removesKeyWrittenAfterBackupFromEveryMember(@TempDir Path directory) throws Exception {
         assertThat(runDemo(directory).lines())
+                .noneMatch(line -> line.contains("warning["))
                 .filteredOn(line -> line.endsWith("before the backup is present, and the key written after it is gone"))
                 .hasSize(3);
     }

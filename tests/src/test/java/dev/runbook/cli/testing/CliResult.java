@@ -12,11 +12,18 @@ public record CliResult(int exitCode, String stdout, String stderr, Duration ela
     static final Pattern RUN = Pattern.compile("\\b\\d{8}-\\d{6}-[0-9a-f]{4}\\b");
 
     /** Matches the periodic reports about a wait, whose number depends on the speed of the machine. */
-    private static final Pattern PERIODIC_REPORT = Pattern.compile("^ {8}(.*, \\d+ (s|min)\\b|API downtime: )");
+    private static final Pattern PERIODIC_REPORT =
+            Pattern.compile("^ {8}(.*, \\d+ (s|min)\\b|API downtime: )|: \\d+ s elapsed$");
 
-    /** Returns the lines of standard output that do not depend on how long the command took. */
+    /** The limit for the steady lines of a restore. A screen has 60 lines, and four minutes of waiting add three. */
+    public static final int MAX_RESTORE_LINES = 57;
+
+    /** Returns the lines of standard output and standard error that do not depend on how long the command took. */
     public List<String> listSteadyLines() {
-        return stdout.lines().filter(PERIODIC_REPORT.asPredicate().negate()).toList();
+        return (stdout + stderr)
+                .lines()
+                .filter(PERIODIC_REPORT.asPredicate().negate())
+                .toList();
     }
 
     /** Asserts the exit code. The failure message includes the complete output. */

@@ -11,6 +11,7 @@ import dev.runbook.engine.runtime.journal.RunPlan;
 import dev.runbook.engine.runtime.journal.RunState;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -45,6 +46,18 @@ public record FollowUpCommandSuggester(String run, List<RunEvent> events) {
         return ReportExtension.streamInstalled()
                 .flatMap(extension -> extension.describeRevert(this).stream())
                 .findFirst();
+    }
+
+    /** Returns the recorded inputs by name. Returns empty after a takeover, because hosts do not store the inputs. */
+    public Optional<Map<String, String>> findInputs() {
+        boolean isTakenOver = RunHistory.findFirst(events, RunEvent.RunPlanned.class)
+                .flatMap(RunEvent.RunPlanned::missing)
+                .isPresent();
+        if (isTakenOver) {
+            return Optional.empty();
+        }
+        return RunHistory.findFirst(events, RunEvent.RunBegan.class)
+                .map(began -> began.call().inputs());
     }
 
     /** Returns the plan in the journal, or a plan without steps if the journal has none. */

@@ -2,6 +2,7 @@ package dev.runbook.engine.controller.reports;
 
 import dev.runbook.engine.runtime.plan.Plan;
 import java.util.List;
+import java.util.Map;
 
 /**
  * What a plugin knows about the consequences of a plan, as lines of complete sentences. For an empty list, {@link
@@ -16,9 +17,9 @@ public record PlanConsequences(
     public static final PlanConsequences COPY = new PlanConsequences(List.of(), List.of(), List.of(), true);
 
     /** Returns the assessment of the first installed plugin that has one. */
-    public static PlanConsequences of(Plan plan) {
+    public static PlanConsequences of(Plan plan, Map<String, String> inputs) {
         return ReportExtension.streamInstalled()
-                .map(extension -> extension.assessPlan(plan))
+                .map(extension -> extension.assessPlan(plan, inputs))
                 .filter(found -> !found.equals(UNKNOWN))
                 .findFirst()
                 .orElse(UNKNOWN);

@@ -13,6 +13,7 @@ import dev.runbook.engine.runtime.text.PlanFormatter;
 import dev.runbook.engine.runtime.text.PlanSummaryFormatter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -40,17 +41,18 @@ public final class PlanOverview {
     /**
      * Returns the lines below the title of the plan.
      *
+     * @param inputs the run's inputs by name, without secrets
      * @param comparison the result of comparing the plan with the live data, if there was a comparison
      * @param estimate the estimated downtime and its basis, if there is an estimate
      */
-    public List<String> render(List<String> comparison, List<String> estimate) {
+    public List<String> render(Map<String, String> inputs, List<String> comparison, List<String> estimate) {
         var stepLines = detailed
                 ? new PlanFormatter(style).renderSteps(plan)
                 : new PlanSummaryFormatter(style, ReportExtension.listInstalledCondensers()).renderSteps(plan);
         if (plan.isObservationOnly()) {
             return stepLines;
         }
-        var known = PlanConsequences.of(plan);
+        var known = PlanConsequences.of(plan, inputs);
         var lines = new ArrayList<String>();
         if (known.onlyCopiesData()) {
             lines.add("This plan changes no host: no data loss, no downtime, and nothing to undo.");

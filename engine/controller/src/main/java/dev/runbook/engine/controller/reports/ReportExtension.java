@@ -51,8 +51,8 @@ public interface ReportExtension {
         return Optional.empty();
     }
 
-    /** Returns what a plan means for the plugin's services. */
-    default PlanConsequences assessPlan(Plan plan) {
+    /** Returns what a plan means for the plugin's services. {@code inputs} has the run's inputs, without secrets. */
+    default PlanConsequences assessPlan(Plan plan, Map<String, String> inputs) {
         return PlanConsequences.UNKNOWN;
     }
 

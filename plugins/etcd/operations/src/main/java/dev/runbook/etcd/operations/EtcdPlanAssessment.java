@@ -10,11 +10,14 @@ import dev.runbook.etcd.backup.actions.BackupAction;
 import dev.runbook.etcd.backup.actions.StreamSnapshot;
 import dev.runbook.etcd.cluster.downtime.EstimatedApiDowntime;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
+import dev.runbook.etcd.cluster.facts.MemberDataOnDisk;
 import dev.runbook.etcd.cluster.model.ControlPlaneRoles;
 import dev.runbook.etcd.cluster.model.DowntimeCodes;
 import dev.runbook.etcd.operations.restore.ReplacedDataFinder;
+import dev.runbook.etcd.operations.restore.RestoreReversal;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -22,21 +25,23 @@ import java.util.TreeSet;
 /** Works out which etcd data a plan discards, when clients cannot reach the cluster, and how the run is taken back. */
 final class EtcdPlanAssessment {
     private final Plan plan;
+    private final Map<String, String> inputs;
 
     /** The steps that have something to do. */
     private final List<PlannedStep> steps;
 
-    private EtcdPlanAssessment(Plan plan) {
+    private EtcdPlanAssessment(Plan plan, Map<String, String> inputs) {
         this.plan = plan;
+        this.inputs = inputs;
         this.steps = plan.withForecastSteps().steps().stream()
                 .filter(step -> step.streamForwardActions().findAny().isPresent())
                 .toList();
     }
 
-    static PlanConsequences assess(Plan plan) {
+    static PlanConsequences assess(Plan plan, Map<String, String> inputs) {
         return plan.facts().find(ClusterFacts.class).isEmpty()
                 ? PlanConsequences.UNKNOWN
-                : new EtcdPlanAssessment(plan).assess();
+                : new EtcdPlanAssessment(plan, inputs).assess();
     }
 
     private PlanConsequences assess() {
@@ -70,6 +75,10 @@ final class EtcdPlanAssessment {
         var downtime = new ArrayList<>(List.of("This run stops no service."));
         if (hasType("salvage")) {
             loss.add("A restore of the result loses only writes that the selected data lacks.");
+            var unread = listMembersWithoutReadableData();
+            if (!unread.isEmpty()) {
+                loss.add("The data on " + String.join(", ", unread) + " cannot be read, and may have newer writes.");
+            }
         }
         if (!hasType("drill")) {
             downtime.add("A restore of the result stops etcd and the API servers, and has its own plan.");
@@ -79,6 +88,20 @@ final class EtcdPlanAssessment {
                 downtime,
                 List.of("After the run, there is nothing to undo, because the members are unchanged."),
                 false);
+    }
+
+    /** Returns the hosts whose data cannot be compared with the selected data, apart from members that have a leader. */
+    private Set<String> listMembersWithoutReadableData() {
+        var cluster = ClusterFacts.from(plan.facts());
+        var hosts = new TreeSet<>(cluster.hostsInGroup("etcd"));
+        for (var host : cluster.hosts().values()) {
+            boolean isReadable = host.surviving().orElse(List.of()).stream()
+                    .anyMatch(MemberDataOnDisk.RecoverableData.class::isInstance);
+            if (isReadable || host.findMemberStatusIfLeaderKnown().isPresent()) {
+                hosts.remove(host.host());
+            }
+        }
+        return hosts;
     }
 
     private List<String> describeDataLoss() {
@@ -112,26 +135,48 @@ final class EtcdPlanAssessment {
             lines.add("The other members keep running.");
         }
         lines.addAll(describeAnnouncedDowntime());
-        if (!lines.isEmpty()) {
-            if (EstimatedApiDowntime.of(plan.withForecastSteps(), Optional.empty())
-                    .isEmpty()) {
-                lines.add("The duration is not estimated.");
-            }
-            return lines;
+        lines.addAll(describeExistingOutage());
+        if (!lines.isEmpty()
+                && EstimatedApiDowntime.of(plan.withForecastSteps(), Optional.empty())
+                        .isEmpty()) {
+            lines.add("The duration is not estimated.");
         }
-        if (hasOtherInterruptions()) {
-            // The general answer names every interrupted service.
+        if (lines.isEmpty() && hasOtherInterruptions()) {
+            // PlanOverview then names every interrupted service.
             return List.of();
         }
         if (hasType("defragment")) {
-            return List.of("One member at a time pauses while it is defragmented, as shown below.");
+            lines.add(
+                    ClusterFacts.from(plan.facts()).hostsInGroup("etcd").size() == 1
+                            ? "etcd serves no requests while its only member is defragmented, as shown below."
+                            : "One member at a time pauses while it is defragmented, as shown below.");
         }
-        if (hasRole(StepExecutionRole.ROLLING)) {
-            return List.of(
-                    "None expected, because only one host at a time is interrupted.",
-                    "Requests to that host can fail until it is healthy again.");
+        if (listSteps(StepExecutionRole.ROLLING).stream()
+                .anyMatch(step -> !step.type().equals("defragment"))) {
+            lines.add(
+                    lines.isEmpty()
+                            ? "None expected, because only one host at a time is interrupted."
+                            : "The rolling steps interrupt one host at a time.");
+            lines.add("Requests to that host can fail until it is healthy again.");
         }
-        return List.of();
+        if (hasType("restart-static-pods")) {
+            lines.add("If a restarted pod holds the API's address, as kube-vip does, all clients are interrupted.");
+        }
+        return lines;
+    }
+
+    /** Describes an outage that has begun before the run, and that lasts until the run has repaired its cause. */
+    private List<String> describeExistingOutage() {
+        var cluster = ClusterFacts.from(plan.facts());
+        var lines = new ArrayList<String>();
+        if (hasType("renew-certificates")
+                && cluster.forSteps().shouldRenewExpiredCertificates(plan.run().planned())) {
+            lines.add("Certificates have expired, so the cluster may be unavailable until the run ends.");
+        }
+        if (hasType("disarm") && cluster.hasAlarms()) {
+            lines.add("etcd already rejects writes, and does so until the run disarms the alarm.");
+        }
+        return lines;
     }
 
     /** Returns whether a step that is not an etcd step interrupts a service, possibly on all hosts at once. */
@@ -191,10 +236,16 @@ final class EtcdPlanAssessment {
         }
         boolean keepsData = hasRole(ControlPlaneRoles.SAVES_SNAPSHOT)
                 || !ReplacedDataFinder.findReplacedData(recorded).isEmpty();
-        return List.of(
-                keepsData
-                        ? "After the run, `runbook revert` restores the old data and loses newer writes."
-                        : "After the run, you can only restore another backup, because no member has data now.");
+        if (!keepsData) {
+            return List.of("After the run, you can only restore another backup, because no member has data now.");
+        }
+        var fixed = RestoreReversal.findFixedParameter(recorded, inputs);
+        if (fixed.isPresent()) {
+            return List.of(
+                    "After the run, `runbook revert` only prints the commands that restore the old data, because `"
+                            + fixed.get() + "` is not an input of this runbook.");
+        }
+        return List.of("After the run, `runbook revert` restores the old data and loses newer writes.");
     }
 
     private List<PlannedStep> listSteps(StepExecutionRole role) {

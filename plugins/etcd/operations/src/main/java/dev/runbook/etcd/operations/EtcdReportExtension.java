@@ -25,6 +25,7 @@ import dev.runbook.etcd.cluster.probes.MemberStateProbe;
 import dev.runbook.etcd.cluster.probes.PeerPortClosedProbe;
 import dev.runbook.etcd.cluster.probes.PeerPortOpenProbe;
 import dev.runbook.etcd.operations.restore.ReplacedDataFinder;
+import dev.runbook.etcd.operations.restore.RestoreReversal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -41,8 +42,8 @@ public final class EtcdReportExtension implements ReportExtension {
     }
 
     @Override
-    public PlanConsequences assessPlan(Plan plan) {
-        return EtcdPlanAssessment.assess(plan);
+    public PlanConsequences assessPlan(Plan plan, Map<String, String> inputs) {
+        return EtcdPlanAssessment.assess(plan, inputs);
     }
 
     @Override
@@ -76,9 +77,14 @@ public final class EtcdReportExtension implements ReportExtension {
         }
         boolean keepsData = run.hasStepWithExecutionRole(ControlPlaneRoles.SAVES_SNAPSHOT)
                 || !ReplacedDataFinder.findReplacedData(run.plan()).isEmpty();
-        return changesVersion || keepsData
-                ? Optional.of("to restore the data from before the run, losing all later writes")
-                : Optional.empty();
+        if (!changesVersion && !keepsData) {
+            return Optional.empty();
+        }
+        var fixed = run.findInputs().flatMap(inputs -> RestoreReversal.findFixedParameter(run.plan(), inputs));
+        return Optional.of(
+                fixed.isPresent()
+                        ? "to print the commands that restore the data from before the run"
+                        : "to restore the data from before the run, losing all later writes");
     }
 
     @Override

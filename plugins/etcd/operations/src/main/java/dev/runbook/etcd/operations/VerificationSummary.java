@@ -212,7 +212,7 @@ public final class VerificationSummary {
         return render(byHost);
     }
 
-    /** Formats the passed checks without the IDs, hashes and URLs of single members. A single check takes one line. */
+    /** Formats the passed checks without the IDs, hashes and URLs of single members. */
     public List<String> renderBriefly() {
         var byHost = new TreeMap<String, List<String>>();
         verified.forEach((host, checks) -> byHost.put(
@@ -222,11 +222,10 @@ public final class VerificationSummary {
                         .map(check ->
                                 check.replaceFirst("^the member at https?://127\\.0\\.0\\.1:2379 ", "the member "))
                         .toList()));
-        var lines = render(byHost);
-        if (lines.isEmpty()) {
-            return render();
-        }
-        return lines.size() == 2 ? List.of("Verified on " + lines.getLast().strip()) : lines;
+        var lines = MultiHostOutputLine.mergePreservingIds(byHost).stream()
+                .map(line -> "Verified on " + line.format())
+                .toList();
+        return lines.isEmpty() ? render() : lines;
     }
 
     private static List<String> render(Map<String, List<String>> byHost) {

@@ -1,5 +1,7 @@
 package dev.runbook.etcd.operations;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.runbook.GoldenFiles;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.ActionExecutionPhase;
@@ -121,5 +123,25 @@ class LiveDowntimeTest {
         transcript.sendEvent(new RunEvent.RunEnded(transcript.instant(), RunEvent.ExitState.ROLLED_BACK));
         transcript.advanceTo(8).captureDisplay();
         GoldenFiles.assertMatches("report/live/rollback.txt", transcript.toString());
+    }
+
+    @Test
+    void summarizesFourMinutesOfWaitingOnThreeHostsInThreeLines() {
+        var transcript = new LiveTranscript().sendPlan().startStep(0, "stop-apiserver", "cp1", "cp2", "cp3");
+        transcript.run().shortenLog();
+
+        for (int index = 0; index < 3; index++) {
+            for (var host : List.of("cp1", "cp2", "cp3")) {
+                transcript.startAction(0, host, index, AWAIT_CONTAINER_GONE);
+            }
+            transcript.captureLogUntil(80 * (index + 1) - 1);
+        }
+
+        assertThat(transcript.toString().lines().filter(line -> line.contains("log:")))
+                .hasSize(3)
+                .allMatch(line -> line.matches(".*cp1: waiting .*; also waiting for cp2, cp3; API downtime: .*"));
+        assertThat(transcript.captureLogUntil(270).toString().lines().filter(line -> line.contains("times out in")))
+                .as("each host still warns before its timeout")
+                .hasSize(3);
     }
 }

@@ -26,6 +26,11 @@ public interface LiveProgress {
      */
     List<ProgressMessage> pollDeadlineWarnings();
 
+    /** Returns one log line for all hosts, if such summaries replace the periodic messages and a summary is due. */
+    default Optional<String> pollSummary() {
+        return Optional.empty();
+    }
+
     /** Describes the downtime so far. Returns empty if the service is available, or the last report is recent. */
     default Optional<String> pollDowntime() {
         return Optional.empty();

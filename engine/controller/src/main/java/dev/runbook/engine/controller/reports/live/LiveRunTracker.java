@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -40,12 +41,22 @@ public final class LiveRunTracker implements RunObserver, LiveProgress {
     /** The minimum interval between log messages about the downtime, which is the same for all waiting hosts. */
     private static final Duration DOWNTIME_LOG_INTERVAL = Duration.ofSeconds(30);
 
+    /** How long an operation runs before a brief log mentions it. This is also the first pause between two summaries. */
+    private static final Duration SUMMARY_DELAY = Duration.ofSeconds(30);
+
+    /** The longest pause between two summaries. Some CI systems end a job that prints nothing for several minutes. */
+    private static final Duration MAX_SUMMARY_PAUSE = Duration.ofMinutes(2);
+
     private static final int MAX_MESSAGE_LENGTH = 500;
 
     private final Clock clock;
     private final Optional<DowntimeTracker> outage = DowntimeTracker.replay(List.of());
     private Optional<? extends DowntimeForecast> outageForecast = Optional.empty();
     private Instant nextDowntimeReport = Instant.MIN;
+
+    private boolean isLogBrief;
+    private Instant nextSummary = Instant.MIN;
+    private Duration summaryPause = SUMMARY_DELAY;
 
     /** The current operation of each host in the current step, or empty for an idle host. */
     private final Map<String, Optional<ActiveOperation>> hosts = new LinkedHashMap<>();
@@ -71,6 +82,11 @@ public final class LiveRunTracker implements RunObserver, LiveProgress {
     /** Sets the estimated downtime, which is displayed next to the actual downtime. */
     public synchronized void setEstimatedDowntime(Optional<? extends DowntimeForecast> forecast) {
         outageForecast = forecast;
+    }
+
+    /** Replaces the periodic messages of each host with {@link #pollSummary}. Warnings about timeouts remain. */
+    public synchronized void shortenLog() {
+        isLogBrief = true;
     }
 
     /** Replays the journal of a resumed run, because downtime may have started before the run was interrupted. */
@@ -219,6 +235,9 @@ public final class LiveRunTracker implements RunObserver, LiveProgress {
 
     @Override
     public synchronized List<ProgressMessage> pollDueProgressMessages() {
+        if (isLogBrief) {
+            return pollDeadlineWarnings();
+        }
         return takeDueProgressMessages(
                 (operation, now) -> operation.isLogMessageDue(now) || operation.isTimeoutWarningDue(now));
     }
@@ -245,6 +264,35 @@ public final class LiveRunTracker implements RunObserver, LiveProgress {
         }
         nextDowntimeReport = now.plus(DOWNTIME_LOG_INTERVAL);
         return downtime.map(this::formatDowntime);
+    }
+
+    /** Describes the longest operation, and names the other busy hosts. The pause doubles after each summary. */
+    @Override
+    public synchronized Optional<String> pollSummary() {
+        var now = clock.instant();
+        if (!isLogBrief || now.isBefore(nextSummary)) {
+            return Optional.empty();
+        }
+        var longest = streamActiveOperations().max(Comparator.comparing(each -> each.getElapsedTime(now)));
+        if (longest.isEmpty() || longest.get().getElapsedTime(now).compareTo(SUMMARY_DELAY) < 0) {
+            return Optional.empty();
+        }
+        nextSummary = now.plus(summaryPause);
+        summaryPause = Collections.min(List.of(summaryPause.multipliedBy(2), MAX_SUMMARY_PAUSE));
+
+        var others = new ArrayList<String>();
+        for (var host : hosts.entrySet()) {
+            if (host.getValue().isPresent() && !host.getValue().equals(longest)) {
+                others.add(host.getKey());
+            }
+        }
+        var line = new StringBuilder(
+                longest.get().toProgressMessage(now, Optional.empty()).toLogLine());
+        if (!others.isEmpty()) {
+            line.append("; also waiting for ").append(String.join(", ", others));
+        }
+        computeDowntime(now).ifPresent(downtime -> line.append("; ").append(formatDowntime(downtime)));
+        return Optional.of(line.toString());
     }
 
     private String formatDowntime(Duration downtime) {

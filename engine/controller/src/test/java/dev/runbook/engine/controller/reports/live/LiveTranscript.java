@@ -147,6 +147,7 @@ public final class LiveTranscript extends Clock {
     public LiveTranscript captureLogUntil(double until) {
         for (double second = now.toMillis() / 1000.0; second <= until; second += 0.25) {
             advanceTo(second);
+            run.pollSummary().ifPresent(summary -> recordLine("log:" + summary));
             var due = run.pollDueProgressMessages();
             due.forEach(notice -> recordLine("log:" + (notice.nearDeadline() ? " (yellow)" : "") + notice.toLogLine()));
             if (!due.isEmpty()) {

@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -107,6 +108,26 @@ public final class RestoreReversal {
             throw repetition.createRefusal("the runbook has no input named " + USUAL_SNAPSHOT_INPUT, "");
         }
         return paths.getFirst().name();
+    }
+
+    /**
+     * Returns a parameter of the restore that a revert must change but cannot, because no input sets the parameter.
+     *
+     * @param inputs the recorded inputs of the run, by name
+     */
+    public static Optional<String> findFixedParameter(RunPlan plan, Map<String, String> inputs) {
+        boolean uploadsInput = plan.steps().stream()
+                .filter(step -> step.roles().contains(ControlPlaneRoles.RESTORES_DATA))
+                .flatMap(RestoreReversal::streamActions)
+                .anyMatch(action -> action instanceof TransferAction.SendFile send
+                        && inputs.containsValue(send.source().toString()));
+        if (!uploadsInput && !inputs.containsKey(USUAL_SNAPSHOT_INPUT)) {
+            return Optional.of(USUAL_SNAPSHOT_INPUT);
+        }
+        if (!ReplacedDataFinder.findFormerDataDirectories(plan).isEmpty() && !inputs.containsKey(DATA_DIR_INPUT)) {
+            return Optional.of(DATA_DIR_INPUT);
+        }
+        return Optional.empty();
     }
 
     private boolean isDeclared(String name) {

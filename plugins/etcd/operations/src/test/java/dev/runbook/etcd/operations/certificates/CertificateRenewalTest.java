@@ -7,6 +7,7 @@ import dev.runbook.api.action.Action;
 import dev.runbook.api.action.SystemdUnitAction;
 import dev.runbook.api.action.WaitForProbeAction;
 import dev.runbook.api.model.PathAttributes;
+import dev.runbook.engine.controller.reports.PlanConsequences;
 import dev.runbook.engine.runtime.execute.RunOutcome;
 import dev.runbook.engine.runtime.plan.Plan;
 import dev.runbook.engine.runtime.plan.PlannedStep;
@@ -240,6 +241,17 @@ class CertificateRenewalTest {
                                 .startsWith("the renewed certificate in " + API_SERVER + " is retained"));
         assertThat(CONTROL_PLANE).map(host -> expiry(host, API_SERVER)).containsExactly(RENEWED, RENEWED, VALID);
         assertThat(expiry("cp1", KubeadmFiles.ADMIN)).isEqualTo(VALID);
+    }
+
+    @Test
+    void promisesNoDowntimeOnlyWhileCertificatesAreValid() throws Exception {
+        assertThat(PlanConsequences.of(plan(365), Map.of()).downtime().getFirst())
+                .startsWith("None expected");
+
+        write("cp1", API_SERVER, issueCertificate("CN=kube-apiserver", EXPIRED));
+
+        assertThat(PlanConsequences.of(plan(365), Map.of()).downtime().getFirst())
+                .startsWith("Certificates have expired");
     }
 
     private static ClusterFacts createFacts() {

@@ -9,6 +9,7 @@ import dev.runbook.api.action.Action;
 import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.action.WaitForProbeAction;
 import dev.runbook.api.model.Problem;
+import dev.runbook.engine.controller.reports.PlanConsequences;
 import dev.runbook.engine.jinja.JinjaCondition;
 import dev.runbook.engine.runtime.plan.Plan;
 import dev.runbook.engine.runtime.plan.Planner;
@@ -172,6 +173,14 @@ class MaintenanceTest {
                 assertThat(problem.next()).contains("`rm " + LEFTOVER + "`");
             });
         }
+    }
+
+    @Test
+    void countsAlarmDefragmentationAndRestartsAsDowntime() throws IOException {
+        var plan = SamplePlans.requirePlan(planMakeRoom(FULL, MIB, "quota_mib=4096"));
+
+        assertThat(String.join(" ", PlanConsequences.of(plan, Map.of()).downtime()))
+                .contains("already rejects writes", "while it is defragmented", "interrupt one host at a time");
     }
 
     private static ClusterFacts clusterWithDatabase(long quotaMib, long sizeMib, List<String> alarms) {

@@ -10,6 +10,7 @@ import dev.runbook.etcd.cluster.testing.SamplePlans;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,7 +28,8 @@ class PlanOverviewTest {
         var plans = new SamplePlans(directory, facts);
         var plan = SamplePlans.requirePlan(plans.planBundled("restore.yml", plans.snapshotInput()));
 
-        var lines = new PlanOverview(plan, OutputStyle.PLAIN, false).render(List.of(), List.of());
+        var lines = new PlanOverview(plan, OutputStyle.PLAIN, false)
+                .render(Map.of("snapshot", "backup.db"), List.of(), List.of());
 
         assertThat(lines).hasSizeLessThanOrEqualTo(25);
         GoldenFiles.assertMatches(
@@ -40,7 +42,7 @@ class PlanOverviewTest {
         var plan = new SamplePlans(directory, SampleFacts.stacked())
                 .requirePlan("- restart-etcd:\n- service: {name: containerd, state: restarted}");
 
-        assertThat(new PlanOverview(plan, OutputStyle.PLAIN, false).render(List.of(), List.of()))
+        assertThat(new PlanOverview(plan, OutputStyle.PLAIN, false).render(Map.of(), List.of(), List.of()))
                 .anyMatch(line -> line.startsWith("Downtime: ") && line.contains("containerd"));
     }
 }
