@@ -148,8 +148,12 @@ public final class FileStep extends FileStepType<FileStep.Parameters> {
         var attributes = RequestedFileAttributes.parse(parameters.mode(), parameters.owner(), parameters.group());
         var state = parameters.state().orElse(DesiredState.FILE);
         // A trailing slash becomes "/.", which only a directory has.
-        var path = PathResolution.tidy(parameters.path())
+        var named = PathResolution.tidy(parameters.path())
                 + (PathSteps.namesDirectory(parameters.path()) && state != DesiredState.DIRECTORY ? "/." : "");
+        // A hard link may be inside the named directory, but it shares its attributes with the source.
+        var path = state == DesiredState.HARD
+                ? PathResolution.tidy(parameters.src().orElseThrow())
+                : named;
         var times = toTimes(state, parameters.accessTime(), parameters.modificationTime());
         boolean isPlainTouch = state == DesiredState.TOUCH && times.equals(CURRENT_TIMES);
         var changes = new ArrayList<PathAction>();
@@ -157,11 +161,6 @@ public final class FileStep extends FileStepType<FileStep.Parameters> {
             var requiresTarget = checksTarget(parameters) ? Optional.of(true) : Optional.<Boolean>empty();
             changes.add(new PathAction(
                     path, new PathAction.Link(parameters.src().orElseThrow(), parameters.force(), requiresTarget)));
-        } else if (state == DesiredState.HARD) {
-            var source = PathResolution.tidy(parameters.src().orElseThrow());
-            changes.add(new PathAction(path, new PathAction.HardLink(source, parameters.force())));
-            // The link may be inside the path, but it shares its attributes with the source.
-            path = source;
         }
         PathAction.Goal goal = switch (state) {
             case FILE, HARD ->
@@ -172,7 +171,7 @@ public final class FileStep extends FileStepType<FileStep.Parameters> {
             case TOUCH -> new PathAction.Touch(isPlainTouch ? Optional.empty() : Optional.of(true));
             case ABSENT -> new PathAction.Absent();
         };
-        if (changes.isEmpty() || !attributes.isEmpty()) {
+        if ((state != DesiredState.LINK && state != DesiredState.HARD) || !attributes.isEmpty()) {
             changes.add(new PathAction(path, parameters.follow() ? goal : new PathAction.LinkOwner())
                     .withAttributes(attributes));
         }
@@ -181,6 +180,10 @@ public final class FileStep extends FileStepType<FileStep.Parameters> {
         }
         if (!isPlainTouch && !times.equals(PRESERVED_TIMES)) {
             changes.add(new PathAction(path, times));
+        }
+        if (state == DesiredState.HARD) {
+            // The link is last, so that its record has the final attributes, with which a revert compares the file.
+            changes.add(new PathAction(named, new PathAction.HardLink(path, parameters.force())));
         }
         return changes;
     }

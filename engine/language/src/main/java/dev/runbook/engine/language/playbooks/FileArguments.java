@@ -49,6 +49,10 @@ record FileArguments(TaskScope scope, ModuleArguments arguments) {
             return Optional.of(new Outcome.Failure(
                     "src is required for creating new " + (state.equals("link") ? "symlinks" : "hardlinks")));
         }
+        if (found.equals("hard")) {
+            // The other name may be only an original that a run has retained.
+            throw Refusals.unsupported("`state: hard` without `src`", "set `src`, or use `state: file`");
+        }
         arguments.ignore("state", "force", "require_target");
         // A step without a state must name at least one attribute.
         arguments.values().putIfAbsent("access_time", PathAction.Times.PRESERVE);

@@ -82,6 +82,7 @@ record StepModules(TaskScope scope, ModuleArguments arguments) {
         fileArguments.convertTimes(timeFormats);
         var decided = fileArguments.checkMode(module).or(() -> fileArguments.adaptLinkWithoutSource(module));
         if (decided.isPresent()) {
+            arguments.values().clear();
             return decided.get();
         }
         var destination = Optional.ofNullable(arguments

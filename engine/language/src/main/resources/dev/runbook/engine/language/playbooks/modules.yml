@@ -40,6 +40,7 @@ file:
     access_time modification_time: "a time is refused together with `recurse`, and for a symbolic link itself"
     follow: "`recurse` never follows the links in a directory, whose owner could direct the change to any file, and refuses them with an explicit `true`"
     force: does not replace an empty directory with a link
+    state: "`hard` needs `src`, even if the path already has several names"
   fields:
     path src: always
     diff warnings: on demand
