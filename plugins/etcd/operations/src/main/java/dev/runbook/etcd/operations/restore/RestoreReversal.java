@@ -116,12 +116,12 @@ public final class RestoreReversal {
      * @param inputs the recorded inputs of the run, by name
      */
     public static Optional<String> findFixedParameter(RunPlan plan, Map<String, String> inputs) {
-        boolean uploadsInput = plan.steps().stream()
-                .filter(step -> step.roles().contains(ControlPlaneRoles.RESTORES_DATA))
-                .flatMap(RestoreReversal::streamActions)
-                .anyMatch(action -> action instanceof TransferAction.SendFile send
-                        && inputs.containsValue(send.source().toString()));
-        if (!uploadsInput && !inputs.containsKey(USUAL_SNAPSHOT_INPUT)) {
+        // The journal does not record the types of inputs. Any path or URL may therefore be the snapshot under another
+        // name. Comparing it with the uploaded file would miss a snapshot that was downloaded or decompressed.
+        boolean hasPathInput = inputs.entrySet().stream()
+                .anyMatch(input -> !input.getKey().equals(DATA_DIR_INPUT)
+                        && input.getValue().contains("/"));
+        if (!hasPathInput && !inputs.containsKey(USUAL_SNAPSHOT_INPUT)) {
             return Optional.of(USUAL_SNAPSHOT_INPUT);
         }
         if (!ReplacedDataFinder.findFormerDataDirectories(plan).isEmpty() && !inputs.containsKey(DATA_DIR_INPUT)) {
