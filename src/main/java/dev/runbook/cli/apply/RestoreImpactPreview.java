@@ -129,7 +129,8 @@ final class RestoreImpactPreview {
         var lines = new ArrayList<String>();
         try {
             var view = CachingSnapshotReader.of(ready.files()).keys(snapshot);
-            lines.add(SnapshotDiffPrinter.describeAge(view, snapshot.toString()));
+            lines.add(SnapshotDiffPrinter.describeAge(
+                    view, CachingSnapshotReader.of(ready.files()).describeOrigin(snapshot)));
             var finder = new RestoreSideEffectFinder(view);
             boolean sideEffectsOnly = confirmed && isLargeWithDefaultPrefix(view);
             var prefixes = sideEffectsOnly ? RestoreSideEffectFinder.KEY_PREFIXES : SnapshotClusterComparator.ALL_KEYS;

@@ -108,7 +108,7 @@ class SimulatedNodesTest {
         snapshot = compressed;
         var applied = restore("apply", "restore.yml", STACKED, "--simulate", "-y", "-v");
         assertThat(applied.exitCode()).as(applied.stderr()).isZero();
-        assertThat(applied.stdout()).contains("upload snapshot.db to", "-sim succeeded");
+        assertThat(applied.stdout()).contains(compressed + ": revision ", "upload snapshot.db to", "-sim succeeded");
     }
 
     /** A copy of member/snap/db is a snapshot without the trailing 32-byte hash. */
