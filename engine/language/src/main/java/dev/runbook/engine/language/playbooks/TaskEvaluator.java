@@ -101,17 +101,11 @@ record TaskEvaluator(TaskScope scope) {
         try {
             return new AsyncTask(scope).findOutcome().orElseGet(() -> evaluateModule(scope.task.getModule()));
         } catch (ArgumentErrors.InvalidArgumentException e) {
-            if (!handlesFailure()) {
+            if (!scope.handlesFailure()) {
                 throw e;
             }
             return new Outcome.Failure(String.valueOf(e.getMessage()));
         }
-    }
-
-    private boolean handlesFailure() {
-        return scope.findFlag("ignore_errors").orElse(false)
-                || scope.state.rescueDepth > 0
-                || scope.task.find("failed_when").isPresent();
     }
 
     /** Returns the names and topics under {@code notify}. */
@@ -201,7 +195,7 @@ record TaskEvaluator(TaskScope scope) {
             default -> {}
         }
         var arguments = scope.evaluateArguments();
-        if (handlesFailure()) {
+        if (scope.handlesFailure()) {
             var mistake = ArgumentErrors.find(module, arguments);
             if (mistake.isPresent()) {
                 return new Outcome.Failure(mistake.get());
