@@ -22,6 +22,8 @@
       register: written
     - replace: {path: out/latin, regexp: é, replace: è, encoding: latin-1}
     - lineinfile: {path: out/conf, regexp: "", line: last}
+    - {replace: {path: out/conf, regexp: "[aeo]", replace: _, after: "{{ item }}"}, loop: [o, t, z], register: replaced}
+    - debug: {msg: "a: {{ replaced.results | map(attribute='msg') | list }}"}
     - unarchive: {src: out/all.tar, dest: "{{ out }}", remote_src: true, keep_newer: true}
     - {shell: cd out; cat -v rendered latin conf older same newer, register: content, vars: {ansible_user: unused}}
     - debug: {msg: "a: {{ written.results | map(attribute='changed') | list }} {{ content.stdout_lines }}"}

@@ -371,7 +371,7 @@ class PlaybookDifferentialTest extends LocalShellsTestBase {
         assertThat(messages.stream()
                         .filter(message -> message.startsWith("a: a: "))
                         .map(message -> message.substring(3)))
-                .hasSize(4)
+                .hasSize(5)
                 .isEqualTo(runAnsible(playbook).stream()
                         .filter(line -> line.startsWith("a: "))
                         .toList());

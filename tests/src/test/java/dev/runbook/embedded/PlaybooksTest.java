@@ -501,6 +501,23 @@ class PlaybooksTest extends LocalShellsTestBase {
 
     @Test
     @Tag("root")
+    void doesNotFetchFileThatTheUserOfTheTaskCannotRead() throws Exception {
+        succeed(PLAY + """
+                    - copy: {content: x, dest: DIR/private, mode: '0600'}
+                    - become: true
+                      become_user: daemon
+                      block:
+                        - fetch: {src: /etc/passwd, dest: DIR/allowed, flat: true}
+                        - {fetch: {src: DIR/private, dest: DIR/denied, flat: true}, register: result, ignore_errors: true}
+                    - assert: {that: "result is failed and 'not readable' in result.msg"}
+                """);
+
+        assertThat(directory.resolve("allowed")).exists();
+        assertThat(directory.resolve("denied")).doesNotExist();
+    }
+
+    @Test
+    @Tag("root")
     void givesFactsTheUserOfThePlayThatGatheredThem() throws Exception {
         succeed("""
                 - {hosts: a, become: true, become_user: daemon}

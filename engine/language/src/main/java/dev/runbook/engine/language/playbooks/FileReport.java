@@ -69,6 +69,11 @@ record FileReport(TaskScope scope, Map<String, Object> parameters, String path) 
     }
 
     Snapshot takeSnapshot() {
+        return takeSnapshot(/* needsText= */ false);
+    }
+
+    /** Reads the path. Unless {@code needsText} is set, the content is read only for a diff. */
+    Snapshot takeSnapshot(boolean needsText) {
         var found = readProperties();
         Optional<String> content = Optional.of("");
         if (isInDiffMode()
@@ -77,7 +82,9 @@ record FileReport(TaskScope scope, Map<String, Object> parameters, String path) 
                 && found.get("state").equals("directory")) {
             content = read("find \"$1\" -mindepth 1 -printf '%Y%p\\0' | base64 -w 0", "list", path)
                     .map(FileReport::decode);
-        } else if (isInDiffMode() && !isFileModule() && !found.get("size").isEmpty()) {
+        } else if ((needsText || isInDiffMode())
+                && !isFileModule()
+                && !found.get("size").isEmpty()) {
             content = Long.parseLong(found.get("size")) > MAX_DIFF_BYTES
                     ? Optional.empty()
                     : read(CommandModules.readScript("slurp"), "slurp", path)

@@ -90,8 +90,7 @@ record ModuleResult(
             case "unarchive" -> PATH_FIELDS + " files";
             case "fetch" -> "checksum remote_checksum md5sum";
             case "lineinfile" -> "msg backup found";
-            case "blockinfile" -> "msg backup_file";
-            case "replace" -> "backup_file";
+            case "blockinfile", "replace" -> "msg backup_file";
             case "service", "systemd", "systemd_service" -> "status";
             case "user" -> "uid group comment home shell";
             case "group" -> "gid";
@@ -136,13 +135,18 @@ record ModuleResult(
         return !Collections.disjoint(observed, List.of("msg", "found", "status", "diff", "backup", "backup_file"));
     }
 
+    private boolean countsReplacements() {
+        return observed.contains("msg") && scope.task.getModule().equals("replace");
+    }
+
     Before readBefore() {
         if (!scope.expansion.stages.isUpToDate()) {
             return Before.UNKNOWN;
         }
         var state = readState();
-        Optional<FileReport.Snapshot> snapshot =
-                observed.contains("diff") ? Optional.of(createFileReport().takeSnapshot()) : Optional.empty();
+        Optional<FileReport.Snapshot> snapshot = observed.contains("diff") || countsReplacements()
+                ? Optional.of(createFileReport().takeSnapshot(countsReplacements()))
+                : Optional.empty();
         boolean needsBackup =
                 isSet(parameters, "backup") && !Collections.disjoint(observed, List.of("backup", "backup_file"));
         if (!needsBackup || !state.containsKey("checksum")) {
@@ -207,7 +211,15 @@ record ModuleResult(
         values.put("checksum_src", values.getOrDefault("checksum", JinjaValue.None.NONE));
         values.put("remote_checksum", values.getOrDefault("checksum", JinjaValue.None.NONE));
         values.put("found", countLines(before.state()) - countLines(after));
-        values.put("msg", describeEdit(before.state(), after, hasNewContent));
+        var replacements = before.snapshot()
+                .filter(_ -> countsReplacements())
+                .flatMap(FileReport.Snapshot::content)
+                .flatMap(text -> TextModules.describeReplacements(parameters, text, hasNewContent));
+        if (countsReplacements() && replacements.isEmpty()) {
+            result.put(LazyMap.UNAVAILABLE_KEYS, List.of("*", "msg"));
+        } else {
+            values.put("msg", describeEdit(before.state(), after, hasNewContent, replacements));
+        }
         if (observed.contains("files") && isSet(parameters, "list_files")) {
             listArchiveMembers().ifPresent(names -> values.put("files", names));
         }
@@ -216,7 +228,8 @@ record ModuleResult(
         result.putAll(values);
         // An observed field without a value is undefined in Ansible too.
         var known = new TreeSet<>(observed);
-        if (before.snapshot().isEmpty()
+        if (!observed.contains("diff")
+                || before.snapshot().isEmpty()
                 || !createFileReport().addDiff(before.snapshot().get(), result)) {
             known.remove("diff");
         }
@@ -275,8 +288,12 @@ record ModuleResult(
         return CommandModules.splitList(parameters.getOrDefault(name, List.of()));
     }
 
-    /** Returns the {@code msg} of lineinfile and blockinfile. */
-    private String describeEdit(Map<String, String> before, Map<String, String> after, boolean hasNewContent) {
+    /** Returns the {@code msg} of lineinfile, blockinfile and replace. */
+    private String describeEdit(
+            Map<String, String> before,
+            Map<String, String> after,
+            boolean hasNewContent,
+            Optional<String> replacements) {
         boolean isBlock = scope.task.getModule().equals("blockinfile");
         boolean removes = "absent".equals(parameters.get("state"));
         boolean existed = before.containsKey("checksum");
@@ -284,7 +301,9 @@ record ModuleResult(
             return isBlock ? "File " + subject.get() + " not present" : "file not present";
         }
         var parts = new ArrayList<String>();
-        if (hasNewContent && isBlock) {
+        if (replacements.isPresent()) {
+            replacements.filter(text -> !text.isEmpty()).ifPresent(parts::add);
+        } else if (hasNewContent && isBlock) {
             var edit = removes || parameters.getOrDefault("block", "").equals("") ? "Block removed" : "Block inserted";
             parts.add(existed ? edit : "File created");
         } else if (hasNewContent && removes) {

@@ -1,6 +1,8 @@
 package dev.runbook.engine.language.playbooks;
 
+import dev.runbook.api.action.PythonPattern;
 import dev.runbook.api.model.CommandResult;
+import dev.runbook.api.model.EvaluationGuard;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.ModuleArguments;
 import java.util.List;
@@ -69,6 +71,36 @@ record TextModules(TaskScope scope) {
                                 ? "The search string" + consequence
                                 : "The regular expression" + consequence
                                         + " If this is desired, use '^' to match every line in the file and avoid this warning.");
+    }
+
+    /**
+     * Returns the {@code msg} of a {@code replace} task that has succeeded, or empty if the file is not in UTF-8.
+     *
+     * @param text the content of the file before the task
+     */
+    static Optional<String> describeReplacements(Map<String, Object> parameters, String text, boolean hasNewContent) {
+        if (!parameters.getOrDefault("encoding", "utf-8").toString().matches("(?i)utf.?8")) {
+            return Optional.empty();
+        }
+        var after = parameters.getOrDefault("after", "").toString();
+        var before = parameters.getOrDefault("before", "").toString();
+        var source = after + "(?P<subsection>.*" + (after.isEmpty() || before.isEmpty() ? ")" : "?)") + before;
+        // The anchor keeps a search without a match from starting again at every character.
+        var range = PythonPattern.forText((after.isEmpty() ? "^" : "") + source, "s");
+        var found = range.search(text);
+        if (found.isEmpty()) {
+            return Optional.of("Pattern for before/after params did not match the given file: " + source);
+        }
+        if (!hasNewContent) {
+            return Optional.of("");
+        }
+        var section = found.get().group(range.findGroup("subsection"));
+        var pattern = PythonPattern.forText(String.valueOf(parameters.get("regexp")), "m");
+        long count = pattern.guard(() -> pattern.toJava()
+                .matcher(EvaluationGuard.addCheckpoints(section))
+                .results()
+                .count());
+        return Optional.of(count + " replacements made");
     }
 
     /** Returns {@code rc} and {@code msg} for an edit that has just failed, if its path is missing or is a directory. */

@@ -63,8 +63,7 @@ blockinfile:
 replace:
   fields:
     backup_file: on demand
-  results:
-    msg: is defined only after a failure, because a journal records whether an edit has changed the file, and not the number of matches
+    msg: on demand, for up to 102 KiB of text in UTF-8
 fetch:
   limits:
     validate_checksum: every transfer is verified
