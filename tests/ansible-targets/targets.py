@@ -154,15 +154,16 @@ def execute(command, name):
 def list_removed(index, file):
     """Returns the observed assertions that Ansible has not passed. Nothing is removed unless Ansible has reached the end."""
     log = file.read_text() if file.exists() else ""
-    if not re.search(r"unreachable=0 +failed=0", log):
+    # Handlers run after the last task, and one of them needs the network.
+    if not re.search(r"unreachable=0 +failed=0|^RUNNING HANDLER", log, re.M):
         return set()
-    events = []
-    for name, text in re.findall(r"^TASK \[[^<\n]*(<\S+>)(.*?)(?=^TASK |\Z)", log, re.M | re.S):
-        status = "failed" if "...ignoring" in text else "ok" if re.search("^(ok|changed): ", text, re.M) else "skipped"
-        if status == "failed" and re.match(OBSERVED_SETUP, name[1:]):
+    removed = {name for name, entry in index.items() if entry["kind"] == "assertion" and re.match(OBSERVED, name)}
+    for name, text in re.findall(r"^TASK \[[^<\n]*<(\S+)>(.*?)(?=^TASK |\Z)", log, re.M | re.S):
+        if "...ignoring" in text and re.match(OBSERVED_SETUP, name):
             sys.exit(f"the setup task {name} has failed under Ansible. See {file}")
-        events.append(f"TRACE {status} {name}\n")
-    return {name for name, (verdict, _) in judge(index, "".join(events)).items() if verdict != "passed" and re.match(OBSERVED, name)}
+        if re.search("^ok: ", text, re.M):
+            removed.discard(name)
+    return removed
 
 
 def judge(index, log):

@@ -271,7 +271,7 @@ record TaskEvaluator(TaskScope scope) {
             throw ArgumentErrors.fail("missing required arguments: that");
         }
         for (var condition : listAssertions(conditions)) {
-            if (condition == JinjaValue.None.NONE) {
+            if (condition == JinjaValue.None.NONE || condition.equals("")) {
                 throw ArgumentErrors.fail("Empty conditional expressions are not allowed.");
             }
             if (!scope.holdsComputed(condition)) {
