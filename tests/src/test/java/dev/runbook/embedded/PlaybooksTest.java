@@ -83,6 +83,14 @@ class PlaybooksTest extends LocalShellsTestBase {
     }
 
     @Test
+    void reportsMessageOfFailedWaitWithoutItsScript() throws Exception {
+        var failure = getFailure(apply(PLAY + "    - wait_for: {path: missing, timeout: 0, msg: not ready}"));
+
+        assertThat(failure.stderr()).contains("not ready");
+        assertThat(failure.command()).isEmpty();
+    }
+
+    @Test
     void killsBackgroundCommandAtItsTimeLimit() throws Exception {
         succeed(PLAY + """
             - {shell: 'exec 9>lock; flock 9; touch started; sleep 600', async: 3, poll: 0}

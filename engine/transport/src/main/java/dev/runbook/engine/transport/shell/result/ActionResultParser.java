@@ -43,7 +43,7 @@ public final class ActionResultParser {
         var program = outcome.findMarker("program");
         var code = program.isPresent() ? OptionalInt.of(program.get().getIntArgument(0)) : OptionalInt.empty();
         Optional<String> command = Optional.empty();
-        if (program.isPresent() && !hidesOutput(action)) {
+        if (program.isPresent() && !hidesOutput(action) && !runsScriptOfModule(action)) {
             command = Optional.of(describeCommand(action, program.get().text()));
         }
         if (outcome.findMarker("fenced").isPresent()) {
@@ -115,6 +115,14 @@ public final class ActionResultParser {
      */
     public static String formatWaitFailure(Duration elapsed, String found) {
         return "waited " + Math.round(elapsed.toMillis() / 1000.0) + " s: " + found;
+    }
+
+    /** The description of such an action says what has failed, and the text of the script would bury the cause. */
+    private static boolean runsScriptOfModule(Action action) {
+        return action instanceof RunCommandAction run
+                && run.description().isPresent()
+                && run.options().isPresent()
+                && run.argv().stream().anyMatch(word -> word.contains("\n"));
     }
 
     private static String describeCommand(Action action, String program) {
