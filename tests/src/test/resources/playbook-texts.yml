@@ -24,8 +24,8 @@
     - lineinfile: {path: out/conf, regexp: "", line: last}
     - {replace: {path: out/conf, regexp: "[aeo]", replace: _, after: "{{ item }}"}, loop: [o, t, z], register: replaced}
     - debug: {msg: "a: {{ replaced.results | map(attribute='msg') | list }}"}
-    - unarchive: {src: out/all.tar, dest: "{{ out }}", remote_src: true, keep_newer: true}
-    - {shell: cd out; cat -v rendered latin conf older same newer, register: content, vars: {ansible_user: unused}}
+    - unarchive: {src: out/all.tar, dest: "{{ out }}", remote_src: true, keep_newer: true, mode: "0640"}
+    - {shell: cd out; cat -v rendered latin conf older same newer; stat -c %a older same newer, register: content, vars: {ansible_user: unused}}
     - debug: {msg: "a: {{ written.results | map(attribute='changed') | list }} {{ content.stdout_lines }}"}
     - debug: {msg: "a: {{ lookup('template', 'lines.j2', template_vars={'last': 2}).splitlines() }}"}
     - debug: {msg: "a: {{ query('sequence', '2-6/2:n%02d', 'start=11 end=9 stride=-1 format=%x', 'count=0', 'count=2') }}"}

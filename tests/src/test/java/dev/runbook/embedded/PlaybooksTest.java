@@ -100,6 +100,23 @@ class PlaybooksTest extends LocalShellsTestBase {
     }
 
     @Test
+    void reportsFailedWaitWithoutItsScript() throws Exception {
+        assertThat(apply(PLAY + "    - wait_for: {path: DIR/none, timeout: 0}").outcome())
+                .asString()
+                .contains("Timeout when waiting for file")
+                .doesNotContain("set -eu");
+    }
+
+    @Test
+    void keepsModeOfSourceIfHardLinkFails() throws Exception {
+        succeed(PLAY + """
+            - command: touch DIR/source DIR/taken
+            - {file: {path: DIR/taken, src: DIR/source, state: hard, mode: '0777'}, ignore_errors: true}
+            - command: test ! -x DIR/source
+        """);
+    }
+
+    @Test
     void neverEvaluatesOutputOfHostAsCondition() throws Exception {
         var result = apply(PLAY + """
             - {command: {argv: [echo, 1 == 1]}, register: printed}

@@ -161,6 +161,8 @@ public final class FileStep extends FileStepType<FileStep.Parameters> {
             var requiresTarget = checksTarget(parameters) ? Optional.of(true) : Optional.<Boolean>empty();
             changes.add(new PathAction(
                     path, new PathAction.Link(parameters.src().orElseThrow(), parameters.force(), requiresTarget)));
+        } else if (state == DesiredState.HARD) {
+            changes.add(new PathAction(named, new PathAction.HardLink(path, parameters.force())));
         }
         PathAction.Goal goal = switch (state) {
             case FILE, HARD ->
@@ -180,10 +182,6 @@ public final class FileStep extends FileStepType<FileStep.Parameters> {
         }
         if (!isPlainTouch && !times.equals(PRESERVED_TIMES)) {
             changes.add(new PathAction(path, times));
-        }
-        if (state == DesiredState.HARD) {
-            // The link is last, so that its record has the final attributes, with which a revert compares the file.
-            changes.add(new PathAction(named, new PathAction.HardLink(path, parameters.force())));
         }
         return changes;
     }

@@ -50,6 +50,26 @@ class RevertRunTest extends LocalShellsTestBase {
     }
 
     @Test
+    void revertsHardLinkWhoseSourceLaterStepHasChanged() throws Exception {
+        var file = Files.writeString(directory.resolve("file"), "original");
+        var before = Files.readAttributes(file, "unix:mode,lastModifiedTime");
+        var run = apply("""
+            steps:
+              - {hosts: a, file: {path: DIR/link, src: DIR/file, state: hard, mode: '0750'}}
+              - {hosts: a, file: {path: DIR/file, modification_time: '2001-02-03 04:05:06'}}
+            """).run();
+
+        var revert = revert(run, Optional.empty());
+        assertThat(directory.resolve("link")).doesNotExist();
+        assertThat(Files.readAttributes(file, "unix:mode,lastModifiedTime")).isEqualTo(before);
+
+        var reapplied = revert(revert, Optional.empty());
+        Files.writeString(directory.resolve("link"), "edited");
+        assertThat(file).hasContent("edited");
+        assertThat(planRevert(reapplied, Optional.empty())).isInstanceOf(PlanResult.PreflightFailure.class);
+    }
+
+    @Test
     void showsDiffAndChangesNothingIfFileIsEditedAfterPlan() throws Exception {
         var file = Files.writeString(directory.resolve("a.txt"), "original");
         Files.setAttribute(directory, "unix:mode", 0755);

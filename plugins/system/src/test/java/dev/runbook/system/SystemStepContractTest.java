@@ -59,6 +59,15 @@ class SystemStepContractTest {
                 .verify();
     }
 
+    /** A simulated host has no times, and stores only text in UTF-8. */
+    @Test
+    void editsEncodedFileAndSetsItsTime() throws Exception {
+        createContract("""
+            - lineinfile: {path: $DIR/app.conf, line: café, encoding: latin-1}
+            - file: {path: $DIR/app.conf, modification_time: '2001-02-03 04:05:06'}
+            """).withoutComparingSimulation().verify();
+    }
+
     @Test
     void writesSecretToFile() throws Exception {
         createContract("- copy: {dest: $DIR/token, content: 'token {{ inputs.token }}', mode: '0600'}")

@@ -15,7 +15,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class TextEditTest {
-    /** See https://github.com/ansible/ansible/issues/74365 and https://github.com/ansible/ansible/issues/20413. */
     @Test
     void editsLinesInTheEncodingOfTheFile() {
         var none = Optional.<String>empty();
@@ -28,6 +27,7 @@ class TextEditTest {
         assertThatThrownBy(() -> latin.apply(content, "€")).hasMessageContaining("not valid ISO-8859-1");
     }
 
+    /** See https://github.com/ansible/ansible/issues/74365 and https://github.com/ansible/ansible/issues/20413. */
     @Test
     void addsTextWithLineBreaksOnce() {
         assertConverges(editLine(true, "a\n", Optional.empty()), "x\n", "x\na\n\n");

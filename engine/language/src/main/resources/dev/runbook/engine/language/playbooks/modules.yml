@@ -110,7 +110,7 @@ get_url uri reboot wait_for_connection:
     elapsed: results do not record times
 unarchive:
   limits:
-    keep_newer: a file that is kept does not count as a change, and also keeps its owner and mode
+    keep_newer: a file that is kept counts as a change only if it gets another owner or mode
     io_buffer_size: has no effect
   fields:
     files: on demand, if `src` is a path on the host

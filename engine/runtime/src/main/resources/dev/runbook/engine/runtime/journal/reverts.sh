@@ -77,8 +77,12 @@ revert_check_change() { # kind details...
         rb_report_revert changed "$rb_path" "the directory of $rb_path was moved, removed, replaced or unmounted" "$revert_missing"
     else
         rb_read_version "$rb_leaf"
-        [ "$rb_version" = "$rb_left_version" ] || revert_is_work_of_command "$1" ||
-            rb_report_revert changed "$rb_path" "$rb_path was changed" "${8-}"
+        if [ "$rb_version" != "$rb_left_version" ] && ! revert_is_work_of_command "$1"; then
+            # A later step of the run may have changed the attributes through another name of the same inode.
+            revert_inode=${8-}
+            case $1 in created | replaced) [ ! -f "$rb_leaf" ] || revert_inode=$(stat -c %i:%.9W -- "$rb_leaf") ;; esac
+            rb_report_revert changed "$rb_path" "$rb_path was changed" "$revert_inode"
+        fi
         case $1 in directories | tree) revert_check_contents "$@" ;; esac
     fi
     case $1 in replaced | removed)

@@ -143,7 +143,13 @@ rb_merge_extracted_path() { # extracted destination
         rb_text=$(ls -A -- "$2")
         [ -z "$rb_text" ] || rb_fail "the archive has a file or link in place of directory $2, which is not empty"
         rb_change_member rb_remove_path "$2"
-    elif rb_exists "$2" && { rb_is_kept_as_newer "$1" "$2" || rb_is_equal_path "$1" "$2"; }; then
+    elif rb_exists "$2" && rb_is_kept_as_newer "$1" "$2"; then
+        # As in Ansible, a file that keeps its content still gets the owner and mode of the step.
+        if [ -n "$rb_tree_mode$rb_tree_uid$rb_tree_gid" ] && [ ! -L "$2" ]; then
+            rb_change_member rb_set_path_attributes "$2" "$rb_tree_mode" "$rb_tree_uid" "$rb_tree_gid" file
+        fi
+        return 0
+    elif rb_exists "$2" && rb_is_equal_path "$1" "$2"; then
         return 0
     fi
     rb_change_member rb_install_extracted_path "$2" "$1"
