@@ -345,6 +345,7 @@ class PlaybooksTest extends LocalShellsTestBase {
                     - {name: 'use {{ item }}', shell: 'echo "{{ item }}" | tee used', loop: ['{{ hostvars.a.derived }}']}
                     - {shell: 'echo $VALUE >>used', environment: {VALUE: '{{ derived }}'}}
                     - copy: {content: 'x {{ derived }}', dest: DIR/copied}
+                    - wait_for: {path: DIR/copied, search_regex: '{{ derived }}', timeout: 0}
                     - debug: {var: derived}
                 """);
 

@@ -300,11 +300,7 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
         boolean isPrivate = scope.hasReadPrivateValue();
         var environment = TaskEvaluator.readEnvironment(scope);
         if (isPrivate) {
-            // Journals store the arguments of a command, but only the names of the secrets in its environment.
-            environment.put(
-                    CommandWrappers.PRIVATE_VARIABLE,
-                    scope.protect(SecretText.of(CommandText.formatCommandLine(argv))));
-            argv = CommandWrappers.PRIVATE;
+            argv = moveToEnvironment(argv, environment);
         }
         var launcher = switchUser(List.of());
         argv = prepend(launcher, argv);
@@ -432,6 +428,16 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
                                             : CommandText.formatCommandLine(List.of(part.group())));
                         }));
         return prepend(CommandWrappers.EXPANSION, List.of(words.collect(Collectors.joining(" "))));
+    }
+
+    /**
+     * Puts a command with a private value into the environment, and returns the words that run it from there. Journals store
+     * the arguments of a command, but only the names of the secrets in its environment.
+     */
+    List<String> moveToEnvironment(List<String> argv, Map<String, SecretText> environment) {
+        environment.put(
+                CommandWrappers.PRIVATE_VARIABLE, scope.protect(SecretText.of(CommandText.formatCommandLine(argv))));
+        return CommandWrappers.PRIVATE;
     }
 
     List<String> switchUser(List<String> argv) {

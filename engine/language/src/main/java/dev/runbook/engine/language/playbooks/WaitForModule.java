@@ -5,6 +5,7 @@ import dev.runbook.api.action.PythonPattern;
 import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.action.RunCommandAction.CommandSideEffect;
 import dev.runbook.api.model.CommandResult;
+import dev.runbook.api.model.SecretText;
 import dev.runbook.api.step.ModuleArguments;
 import dev.runbook.engine.jinja.JinjaValue;
 import java.time.Duration;
@@ -81,16 +82,24 @@ final class WaitForModule {
         argv.addAll(List.of(Long.toString(delay), Long.toString(timeout), Long.toString(interval)));
         argv.add(message.isEmpty() ? "Timeout when waiting for " + condition.subject() : message);
         argv.addAll(condition.call());
+        var commands = new CommandModules(scope, arguments);
+        List<String> command = argv;
+        var subject = condition.subject().replaceFirst("\\.$", "");
+        var environment = new HashMap<String, SecretText>();
+        if (scope.hasReadPrivateValue()) {
+            command = commands.moveToEnvironment(command, environment);
+            subject = "a condition with a private value";
+        }
         var action = new RunCommandAction(
                 // Only the access to a path depends on the user.
-                path.isEmpty() ? argv : new CommandModules(scope, arguments).switchUser(argv),
+                path.isEmpty() ? command : commands.switchUser(command),
                 Optional.empty(),
                 TaskEvaluator.findTimeout(scope)
                         .orElse(Duration.ofSeconds(Math.max(delay, timeout) + connectTimeout)
                                 .plusMinutes(1)),
                 new CommandSideEffect.NoSideEffect(),
-                Optional.of("wait for " + condition.subject().replaceFirst("\\.$", "")),
-                Optional.of(CommandOptions.of(Map.of(), List.of(0))));
+                Optional.of("wait for " + subject),
+                Optional.of(CommandOptions.of(environment, List.of(0))));
         return new Outcome.Command(action, Outcome.Purpose.REQUEST, output -> describe(output, groups));
     }
 
