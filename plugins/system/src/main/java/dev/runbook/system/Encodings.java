@@ -18,7 +18,10 @@ final class Encodings {
      * @throws IllegalArgumentException if the encoding is not supported
      */
     static Optional<String> findCharset(String encoding) {
-        var compact = encoding.toLowerCase(Locale.ROOT).replaceAll("[-_ ]", "");
+        var compact = encoding.toLowerCase(Locale.ROOT)
+                .replace("-", "")
+                .replace("_", "")
+                .replace(" ", "");
         if (compact.equals("utf8")) {
             return Optional.empty();
         }

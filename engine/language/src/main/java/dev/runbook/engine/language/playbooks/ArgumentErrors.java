@@ -76,14 +76,15 @@ final class ArgumentErrors {
 
     static Optional<String> find(String module, ModuleArguments arguments) {
         var names = new HashSet<>(arguments.values().keySet());
-        if (names.contains(FreeForm.TEXT) && !module.matches("command|shell|script")) {
+        if (names.contains(FreeForm.TEXT)
+                && !List.of("command", "shell", "script").contains(module)) {
             // The text may supply any argument.
             return Optional.empty();
         }
         if ("".equals(arguments.values().get("src"))) {
             names.remove("src");
         }
-        if (module.matches("copy|template|lineinfile|blockinfile|replace")
+        if (List.of("copy", "template", "lineinfile", "blockinfile", "replace").contains(module)
                 && arguments.values().get("validate") instanceof String command
                 && !command.isEmpty()
                 && !command.contains("%s")) {

@@ -25,14 +25,15 @@ record CheckMode(TaskScope scope) {
     Outcome apply(Outcome outcome) {
         var module = scope.task.getModule();
         if (!(outcome instanceof Outcome.Change || outcome instanceof Outcome.Command)
-                || module.matches("ping|pause")) {
+                || List.of("ping", "pause").contains(module)) {
             return outcome;
         }
         if (scope.expansion.typedSteps.find(scope.task).isPresent()
                 || (module.equals("copy") && outcome instanceof Outcome.Command)) {
             throw refuse();
         }
-        if (outcome instanceof Outcome.Change change && !module.matches("fetch|tempfile")) {
+        if (outcome instanceof Outcome.Change change
+                && !List.of("fetch", "tempfile").contains(module)) {
             return predictChange(change);
         }
         if (outcome instanceof Outcome.Command command && command.purpose() == Outcome.Purpose.READ) {
@@ -43,7 +44,7 @@ record CheckMode(TaskScope scope) {
         }
         var fields = new HashMap<String, Object>(
                 Map.of("skipped", true, "msg", "check mode not (yet) supported for this module"));
-        if (module.matches("command|shell")) {
+        if (List.of("command", "shell").contains(module)) {
             fields.putAll(COMMAND_NOT_RUN);
         }
         return new Outcome.Skipped(fields);

@@ -9,13 +9,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /** Handles the arguments of file modules whose meaning depends on what is at a path. The paths are already absolute. */
 record FileArguments(TaskScope scope, ModuleArguments arguments) {
+    private static final Pattern NON_SYMBOLIC_MODE = Pattern.compile("preserve|(0o)?\\d+");
+
     /** Applies {@code follow} to the other arguments, and keeps it only if the task changes a link itself. */
     void applyFollow(String module) {
         var values = arguments.values();
-        if (!module.matches("copy|template|file") || !values.containsKey("follow")) {
+        if (!List.of("copy", "template", "file").contains(module) || !values.containsKey("follow")) {
             return;
         }
         boolean follows = arguments.takeFlag("follow", false);
@@ -61,9 +64,10 @@ record FileArguments(TaskScope scope, ModuleArguments arguments) {
 
     /** Returns the failure for a mode that Ansible rejects too. */
     Optional<Outcome> checkMode(String module) {
-        if (!module.matches("file|copy|template|unarchive|lineinfile|blockinfile|replace")
+        if (!List.of("file", "copy", "template", "unarchive", "lineinfile", "blockinfile", "replace")
+                        .contains(module)
                 || !(arguments.values().get("mode") instanceof String mode)
-                || mode.matches("preserve|(0o)?\\d+")) {
+                || NON_SYMBOLIC_MODE.matcher(mode).matches()) {
             return Optional.empty();
         }
         for (var clause : mode.split(",", -1)) {

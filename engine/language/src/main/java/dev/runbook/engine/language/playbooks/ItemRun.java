@@ -247,7 +247,7 @@ final class ItemRun {
             return;
         }
         if ((owner.hasMaskedItems() || expansion.maskedReads > maskedReads)
-                && !task.getModule().matches("debug|assert|fail")) {
+                && !List.of("debug", "assert", "fail").contains(task.getModule())) {
             // The asterisks would replace a password in a file, or match every name in a shell.
             throw Refusals.create(
                     "expression-failed",
@@ -800,7 +800,7 @@ final class ItemRun {
         var module = task.getModule();
         var guess = trackPrivateReads(() -> SupportCheck.checkTask(createScope()));
         factOwner = TaskEvaluator.findFactOwner(createScope().withPlaceholders());
-        if (module.matches("group_by|add_host")) {
+        if (List.of("group_by", "add_host").contains(module)) {
             expansion.dynamicInventory.markUndecided(
                     guess.orElse(null) instanceof Outcome.Membership(var member, var _)
                             ? Optional.of(member)
@@ -809,7 +809,9 @@ final class ItemRun {
         }
         expansion.hasUnreadVariables |= module.equals("add_host")
                 || (factOwner.isEmpty() && createScope().mayHaveFlag("delegate_facts", true));
-        boolean onlyReads = module.matches("set_fact|group_by|add_host|pause|include_vars|debug|assert|fail")
+        boolean onlyReads = List.of(
+                                "set_fact", "group_by", "add_host", "pause", "include_vars", "debug", "assert", "fail")
+                        .contains(module)
                 || (guess.orElse(null) instanceof Outcome.Command command && command.purpose() == Outcome.Purpose.READ);
         task.listFactNames().forEach(name -> variables.put(name, Variable.unknown(subject, hasPrivateInput)));
         if (guess.orElse(null) instanceof Outcome.Command command) {
@@ -849,7 +851,7 @@ final class ItemRun {
     }
 
     private StepWriter.Effects describeEffects(Optional<String> destination) {
-        if (typed.isPresent() && task.getModule().matches("debug|assert")) {
+        if (typed.isPresent() && List.of("debug", "assert").contains(task.getModule())) {
             return StepWriter.Effects.NONE;
         }
         // A step such as snapshot writes on the controller.

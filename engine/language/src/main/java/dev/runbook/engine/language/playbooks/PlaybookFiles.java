@@ -324,7 +324,7 @@ final class PlaybookFiles {
 
     /** Finds a file or directory for a task, first in the given subdirectory of each place. */
     Optional<Path> find(String subdirectory, String name, Task task, Play play) {
-        if (!name.matches("\\P{Cntrl}+")) {
+        if (name.isEmpty() || name.chars().anyMatch(Character::isISOControl)) {
             return Optional.empty();
         }
         var searchPath = listSearchPath(task, play);

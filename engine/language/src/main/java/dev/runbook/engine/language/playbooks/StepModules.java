@@ -63,7 +63,7 @@ record StepModules(TaskScope scope, ModuleArguments arguments) {
     <P extends Record> Outcome bindParameters(StepType<P> type, String module, Map<String, Object> written) {
         adaptPaths();
         new ComputedPaths(scope, arguments).add(module);
-        boolean decrypts = !module.matches("copy|unarchive") || arguments.takeFlag("decrypt", true);
+        boolean decrypts = !List.of("copy", "unarchive").contains(module) || arguments.takeFlag("decrypt", true);
         var syntax =
                 module.equals("template") ? TemplateSyntax.DEFAULT.takeOverrides(arguments) : TemplateSyntax.DEFAULT;
         var fileArguments = new FileArguments(scope, arguments);
@@ -202,13 +202,13 @@ record StepModules(TaskScope scope, ModuleArguments arguments) {
                 || !(values.getOrDefault("dest", values.get("path")) instanceof String path)) {
             return Map.of();
         }
-        if (module.matches("file|tempfile|ini_file")) {
+        if (List.of("file", "tempfile", "ini_file").contains(module)) {
             return Map.of(String.valueOf(values.get("state")).matches("touch|link|hard") ? "dest" : "path", () -> path);
         }
         if (module.equals("unarchive") || (module.equals("copy") && values.containsKey("content"))) {
             return Map.of("dest", () -> path);
         }
-        if (!module.matches("copy|template|get_url")) {
+        if (!List.of("copy", "template", "get_url").contains(module)) {
             return Map.of();
         }
         var source = values.getOrDefault("src", values.get("url"));

@@ -217,7 +217,7 @@ record TaskLoop(TaskScope scope) {
     private boolean mayWriteItem(Map<String, Object> locals) {
         var variable = String.valueOf(locals.get("ansible_loop_var"));
         // The arguments under `args` are already evaluated, so they no longer show where the item goes.
-        return scope.task.getModule().matches("copy|lineinfile|blockinfile|replace")
+        return List.of("copy", "lineinfile", "blockinfile", "replace").contains(scope.task.getModule())
                 && (scope.task.find("args").isPresent()
                         || Concealment.mayWriteLoopItem(scope.readArguments(), variable));
     }
