@@ -68,6 +68,15 @@ class SystemStepContractTest {
             """).withoutComparingSimulation().verify();
     }
 
+    /** A simulated link has no owner. */
+    @Test
+    @Tag("root")
+    void setsOwnerOfLink() throws Exception {
+        createContract("- file: {path: $DIR/link, src: app.conf, state: link, follow: false, owner: '65534'}")
+                .withoutComparingSimulation()
+                .verify();
+    }
+
     @Test
     void writesSecretToFile() throws Exception {
         createContract("- copy: {dest: $DIR/token, content: 'token {{ inputs.token }}', mode: '0600'}")
