@@ -53,7 +53,13 @@ class StagedRunTest {
                         .expect(ExitCode.CHANGES)
                         .stdout())
                 .containsSubsequence(
-                        "1. Read the time", "Forecast", "2. Write the time", "known during the run", "+ known text");
+                        "1. Read the time",
+                        "Forecast",
+                        "2. Write the time",
+                        "known during the run",
+                        "+ known text",
+                        "Way back:",
+                        "A later stage may add a command without an undo");
         assertThat(runPlaybook("apply").expect(ExitCode.BAD_INPUT).stderr()).contains("Nothing was changed");
         assertThat(runPlaybook("plan", "-o", path("saved"))
                         .expect(ExitCode.BAD_INPUT)

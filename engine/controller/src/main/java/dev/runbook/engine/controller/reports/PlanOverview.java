@@ -132,6 +132,10 @@ public final class PlanOverview {
                         undoable,
                         step -> !step.rollsBack() || step.roles().contains(StepExecutionRole.CONTINUES_AFTER_FAILURE))
                 .ifPresent(found -> lines.add("Exception: a failure in " + found + " starts no rollback."));
+        if (plan.forecast().isPresent()) {
+            // A task whose arguments the forecast does not know has no actions yet, so the lists above lack it.
+            lines.add("A later stage may add a command without an undo, at which a rollback stops.");
+        }
         if (undoable.size() + 1 < steps.size()) {
             lines.add("After a later failure, fix the cause and resume the run.");
         }
