@@ -1,6 +1,7 @@
 package dev.runbook.engine.language.playbooks;
 
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.step.ModuleArguments;
 import dev.runbook.engine.formats.yaml.YamlDocument;
 import dev.runbook.engine.formats.yaml.YamlValue;
 import dev.runbook.engine.formats.yaml.YamlValue.Scalar;
@@ -103,6 +104,13 @@ final class PlaybookFiles {
 
     Optional<String> findSetting(String name) {
         return Optional.ofNullable(settings.get("defaults." + name)).map(Scalar::text);
+    }
+
+    /** Returns whether a condition may have a value of any type, as it could before ansible-core 2.19. */
+    boolean allowsNonBooleanConditions() {
+        return findSetting("allow_broken_conditionals")
+                .flatMap(ModuleArguments::parseBoolean)
+                .orElse(false);
     }
 
     /** Returns the value of {@code ansible_managed}. A setting with placeholders matters only to a task that reads the value. */

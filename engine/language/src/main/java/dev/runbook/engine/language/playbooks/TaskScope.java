@@ -600,7 +600,7 @@ final class TaskScope implements PrivateValues {
             return result.equals(new ParameterBindingResult.BoundValue<>(true));
         }
         var value = expansion.files.parseCondition(scalar).evaluate(this::lookUp);
-        return requireBoolean(scalar.text().startsWith("{{") ? evaluateIfExpression(value) : value, scalar);
+        return scalar.text().startsWith("{{") ? holdsTemplateResult(value, scalar) : toBoolean(value, scalar);
     }
 
     /** Evaluates a condition that is either YAML or the result of a template. */
@@ -608,28 +608,29 @@ final class TaskScope implements PrivateValues {
         if (condition instanceof YamlValue written) {
             return holds(List.of(written));
         }
-        return requireBoolean(evaluateIfExpression(condition), task.getCall().value());
+        return holdsTemplateResult(condition, task.getCall().value());
     }
 
     /** As in Ansible, a template may select an expression that the author has written. Text from a host is never evaluated. */
-    private Object evaluateIfExpression(Object value) {
+    private boolean holdsTemplateResult(Object value, YamlValue condition) {
         if (!(value instanceof String text)) {
-            return value;
+            return toBoolean(value, condition);
         }
-        return expansion
-                .files
-                .findSourceOfText(text)
-                .map(source -> expansion.files.parseCondition(source).evaluate(this::lookUp))
-                .orElse(value);
+        var source = expansion.files.findSourceOfText(text).orElseThrow(() -> createNotBooleanException(condition));
+        return toBoolean(expansion.files.parseCondition(source).evaluate(this::lookUp), condition);
     }
 
-    private static boolean requireBoolean(Object value, YamlValue condition) {
-        if (value instanceof Boolean flag) {
-            return flag;
+    private boolean toBoolean(Object value, YamlValue condition) {
+        if (value instanceof Boolean || expansion.files.allowsNonBooleanConditions()) {
+            return Values.isTrue(value);
         }
+        throw createNotBooleanException(condition);
+    }
+
+    private static JinjaException createNotBooleanException(YamlValue condition) {
         var problem = ExpressionErrors.createNotBooleanProblem(
                 condition.position(), "the condition does not evaluate to true or false");
-        throw JinjaException.of(JinjaException.Kind.INVALID, problem).at(condition.position());
+        return JinjaException.of(JinjaException.Kind.INVALID, problem).at(condition.position());
     }
 
     /** Returns the arguments of the task's module as YAML, or as values if a template has supplied all of them. */

@@ -241,6 +241,20 @@ class PlaybookExpansionTest {
     }
 
     @Test
+    void acceptsListAsConditionOnlyIfSettingAllowsIt() throws Exception {
+        var playbook = PLAY + "    - {command: echo, when: '[1]'}\n    - {fail: {}, when: '[]'}";
+        write("ansible.cfg", "[defaults]\nallow_broken_conditionals = True");
+
+        assertThat(expand(playbook).steps()).hasSize(1);
+        assertThat(problems).isEmpty();
+
+        write("ansible.cfg", "[defaults]\nallow_broken_conditionals = False");
+        expand(playbook);
+
+        assertThat(problems).extracting(Problem::code).contains("wrong-type");
+    }
+
+    @Test
     void warnsOfKeywordsWithoutEffect() throws Exception {
         expand("- {hosts: a, max_fail_percentage: 30, force_handlers: true, strategy: free, ignore_unreachable: true}");
 
