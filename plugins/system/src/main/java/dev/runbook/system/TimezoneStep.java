@@ -50,7 +50,7 @@ public final class TimezoneStep extends FileStepType<TimezoneStep.Parameters> {
         var zone = "/usr/share/zoneinfo/" + parameters.name();
         return List.of(
                 new PathAction(zone, new PathAction.Attributes(PathAction.ExpectedPath.FILE)),
-                new PathAction("/etc/localtime", new PathAction.Link(zone, /* replacesFile= */ true)),
+                new PathAction("/etc/localtime", new PathAction.Link(".." + zone, /* replacesFile= */ true)),
                 PathAction.edit("/etc/timezone", new Edit(parameters.name()), PathAction.IfMissing.SKIP));
     }
 
