@@ -11,6 +11,7 @@ import dev.runbook.api.model.PredictedHostState;
 import dev.runbook.api.model.SecretText;
 import dev.runbook.api.model.StoredName;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -75,10 +76,23 @@ sealed interface SystemChangeAction extends PluginAction {
         }
 
         @Override
+        public List<Effect> effects() {
+            var effects = new ArrayList<>(SystemChangeAction.super.effects());
+            if (isIrreversible()) {
+                effects.add(new Effect.HasNoUndo(/* canStopRollback= */ true));
+            }
+            return effects;
+        }
+
+        @Override
         public RollbackStrategy rollbackStrategy() {
-            return change.options().containsKey("irreversible")
-                    ? new RollbackStrategy.UnsupportedRollback("the step is marked as irreversible")
+            return isIrreversible()
+                    ? new RollbackStrategy.PermanentChange("a step has no undo, so its changes remain: " + describe())
                     : RollbackStrategy.ofActions(new Undo(change, timeout));
+        }
+
+        private boolean isIrreversible() {
+            return change.options().containsKey("irreversible");
         }
 
         @Override

@@ -111,7 +111,7 @@ public sealed interface Effect {
     record ReceivesFile(String path, Optional<String> sourceHost) implements Effect {}
 
     /**
-     * Runs an author's command that has no undo. If the command succeeds and changes something, or if its outcome is unknown, a rollback stops after its step on all hosts.
+     * Runs a command that has no undo, such as an author's command or an irreversible upgrade of packages. If the command succeeds and changes something, or if its outcome is unknown, a rollback stops after its step on all hosts.
      *
      * @param canStopRollback false if the author has declared that the command never changes anything
      */
