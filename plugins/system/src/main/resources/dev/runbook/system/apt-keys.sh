@@ -104,6 +104,9 @@ system_key_apply() {
     printf '%s\n' "$system_differences" | cut -d ' ' -f 2- >>"$system_record/own"
     system_begin_snapshot "$(sed 's/^/content 0 /' "$system_record/own")"
     printf '%s\n' "$system_differences" | while read -r system_key system_file; do
+        # apt reads a keyring as the user _apt, so a new keyring must be readable whatever the host's umask is.
+        # shellcheck disable=SC2034 # system_edit_file reads the variable
+        rb_umask=0022
         system_edit_file "$system_file" system_key_filter "$system_key" "$system_file"
         [ -s "$rb_leaf" ] || rm -- "$rb_leaf"
     done

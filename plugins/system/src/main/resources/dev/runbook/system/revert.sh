@@ -81,7 +81,7 @@ system_edit_file() { # path command...
 
 # A new file starts in its directory, from which it inherits the group, the default ACL and the SELinux label.
 system_create_missing_file() {
-    rb_exists "$rb_leaf" || (umask 022 && dd if=/dev/null of="$rb_leaf" conv=excl status=none)
+    rb_exists "$rb_leaf" || (umask "$rb_umask" && dd if=/dev/null of="$rb_leaf" conv=excl status=none)
 }
 
 system_retain_copy() {

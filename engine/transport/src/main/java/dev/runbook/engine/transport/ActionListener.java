@@ -20,4 +20,25 @@ public interface ActionListener {
 
     /** Called during a file transfer with the number of bytes transferred so far, and the total if it is known. */
     default void onTransferProgress(int index, long bytes, OptionalLong total) {}
+
+    /** Returns a listener for the part of the batch that starts at the given index. */
+    default ActionListener withOffset(int offset) {
+        var target = this;
+        return new ActionListener() {
+            @Override
+            public void onFinished(int index, ActionResult result) {
+                target.onFinished(offset + index, result);
+            }
+
+            @Override
+            public void onWaiting(int index, String observation) {
+                target.onWaiting(offset + index, observation);
+            }
+
+            @Override
+            public void onTransferProgress(int index, long bytes, OptionalLong total) {
+                target.onTransferProgress(offset + index, bytes, total);
+            }
+        };
+    }
 }

@@ -1,5 +1,7 @@
 package dev.runbook.engine.transport.shell;
 
+import dev.runbook.api.action.Action;
+import dev.runbook.api.action.Effect;
 import dev.runbook.api.action.HostQuery;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.action.PluginProbe;
@@ -42,8 +44,10 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -57,6 +61,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class RemoteShellNode implements Node {
     private static final Logger LOG = LoggerFactory.getLogger(RemoteShellNode.class);
+
+    /** The files that pam_umask(8) and pam_env(8) read when a session starts. */
+    private static final Set<String> SESSION_FILES = Set.of("/etc/login.defs", "/etc/environment");
 
     private final String name;
     private final RetryingConnector connector;
@@ -155,10 +162,56 @@ public final class RemoteShellNode implements Node {
 
     @Override
     public BatchResult execute(ActionBatch batch, ActionListener listener) {
-        if (batch.actions().isEmpty()) {
-            return new BatchResult(List.of());
-        }
+        // All parts share the token, so a cancellation also stops the later parts.
+        var token = NonceGenerator.generate();
         var cancelled = new AtomicBoolean();
+        var actions = batch.actions();
+        var results = new ArrayList<ActionResult>();
+        try {
+            for (int end = 1; end <= actions.size(); end++) {
+                boolean needsNewSession = affectsSudoSession(actions.get(end - 1));
+                if (!needsNewSession && end < actions.size()) {
+                    continue;
+                }
+                var part = batch.slice(results.size(), end);
+                results.addAll(executePart(part, listener.withOffset(results.size()), token, cancelled)
+                        .results());
+                if (results.size() < end || !results.getLast().succeeded()) {
+                    break;
+                }
+                if (needsNewSession) {
+                    renewSudoSession();
+                }
+            }
+        } finally {
+            running = null;
+        }
+        return new BatchResult(results);
+    }
+
+    private boolean affectsSudoSession(Action action) {
+        return start.become() instanceof PrivilegeEscalation.SudoEscalation
+                && action.streamEffects(Effect.PathEffect.class)
+                        .anyMatch(effect -> SESSION_FILES.contains(effect.path()));
+    }
+
+    /**
+     * Gives later actions the new umask and environment, as under Ansible, which runs sudo for each task. If sudo no
+     * longer works, the current shell stays in use, because no other shell could roll the run back.
+     */
+    private synchronized void renewSudoSession() {
+        var current = link;
+        if (current == null) {
+            return;
+        }
+        try {
+            current.replaceShell(start.launchShell(current.transport(), false));
+        } catch (NodeUnreachableException e) {
+            LOG.warn("{}: cannot start a new sudo session, so the previous umask and environment stay in use", name, e);
+        }
+    }
+
+    private BatchResult executePart(ActionBatch batch, ActionListener listener, String token, AtomicBoolean cancelled) {
         var controllerActions = new LocalActionExecutor(this, shared, settings.grace(), cancelled::get);
         var watch = Stopwatch.createStarted();
         ActionBatchExecution execution;
@@ -173,22 +226,21 @@ public final class RemoteShellNode implements Node {
         } catch (IllegalArgumentException e) {
             return reportUnsentBatch(ActionResultParser.createRefusedResult(e.getMessage(), watch), listener);
         }
-        var token = NonceGenerator.generate();
         running = new RunningBatch(batch.run(), token, current, cancelled);
         try {
             execution.run(current.session(), token);
         } catch (ShellDisconnectedException e) {
             logLostConnection(e);
             // The action results already report the lost connection. The next call reconnects to the host.
-            dropConnection();
-        } finally {
             running = null;
+            dropConnection();
         }
         return execution.isRebooting() ? continueAfterReboot(batch, execution.result(), listener) : execution.result();
     }
 
     private BatchResult continueAfterReboot(ActionBatch batch, BatchResult before, ActionListener listener) {
         var reboot = new RebootHandler(this, batch, before, listener);
+        running = null;
         rebooting = reboot;
         try {
             return reboot.completeBatch();

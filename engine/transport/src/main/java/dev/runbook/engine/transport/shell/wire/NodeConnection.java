@@ -15,13 +15,18 @@ public final class NodeConnection implements AutoCloseable {
     private static final Semaphore CONNECT_PERMITS = new Semaphore(24);
 
     private final HostTransport transport;
-    private final RemoteShellSession shell;
+
+    /** This shell stays open when it is replaced, because its process shows the host that the lock owner is connected. */
+    private final RemoteShellSession firstShell;
+
+    private volatile RemoteShellSession shell;
     // The session ID is not secret. It is kept short because the shell reads it byte by byte before each action.
     private final String session = NonceGenerator.generate().substring(0, 12);
     private final Map<String, PortForwardTunnel> tunnels = new HashMap<>();
 
     private NodeConnection(HostTransport transport, RemoteShellSession shell) {
         this.transport = transport;
+        this.firstShell = shell;
         this.shell = shell;
     }
 
@@ -60,6 +65,15 @@ public final class NodeConnection implements AutoCloseable {
         return shell;
     }
 
+    /** Continues with another shell on the same connection. The current shell must be idle. */
+    public synchronized void replaceShell(RemoteShellSession replacement) {
+        var previous = shell;
+        shell = replacement;
+        if (!previous.equals(firstShell)) {
+            previous.close();
+        }
+    }
+
     /** Returns the session ID by which the host distinguishes this connection from earlier connections. */
     public String session() {
         return session;
@@ -81,7 +95,8 @@ public final class NodeConnection implements AutoCloseable {
     public synchronized void close() {
         tunnels.values().forEach(PortForwardTunnel::close);
         tunnels.clear();
-        shell.close();
+        replaceShell(firstShell);
+        firstShell.close();
         transport.close();
     }
 }
