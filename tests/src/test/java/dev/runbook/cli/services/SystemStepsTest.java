@@ -124,6 +124,27 @@ class SystemStepsTest {
     }
 
     @Test
+    void endsRollbackAtIrreversibleStepOnlyIfItHasChangedTheHost() throws Exception {
+        run("reset; dpkg -i /root/old.deb");
+        var tasks = """
+                - copy: {dest: /etc/demo.before, content: text}
+                - apt: {upgrade: dist}
+                - copy: {dest: /etc/demo.after, content: text}
+                - apt: {name: demo, state: absent, purge: true}
+                - command: 'false'
+                """;
+
+        var result = applyTasks(tasks, Ending.PARTLY_APPLIED);
+
+        assertThat(result.details())
+                .contains("has no undo: upgrade all packages")
+                .doesNotContain("purge demo");
+        assertThat(run("test ! -e /var/lib/runbook/lock; ls /etc/demo.*; cat /usr/bin/demo-lib")
+                        .lines())
+                .containsExactly("/etc/demo.before", "1");
+    }
+
+    @Test
     void prefersOlderVersionFromDefaultRelease() throws Exception {
         run("reset; add_old_release");
         try {
@@ -132,6 +153,66 @@ class SystemStepsTest {
         } finally {
             run("rm /etc/apt/sources.list.d/old.list");
         }
+    }
+
+    /** On Debian, apt provides apt-transport-https, which is also a real package. */
+    @Test
+    void installsProvidedPackageThatOnlyUpdatedListsContain() throws Exception {
+        run("reset; add_provided_package");
+        try {
+            apply("- apt: {name: [demo-lib, demo-provided], update_cache: true}\n", Ending.SUCCEEDED);
+
+            assertThat(run("dpkg-query -W -f '${db:Status-Status}' demo-provided"))
+                    .isEqualTo("installed");
+        } finally {
+            run("rm /etc/apt/sources.list.d/provided.list");
+        }
+    }
+
+    @Test
+    void linksTimeZoneLikeTimedatectl() throws Exception {
+        var expected =
+                run("timedatectl set-timezone Europe/Paris; readlink /etc/localtime; timedatectl set-timezone Etc/UTC");
+
+        var applied = applyTasks("- timezone: {name: Europe/Paris}", Ending.SUCCEEDED);
+
+        assertThat(run("readlink /etc/localtime")).isEqualTo(expected);
+        revert(applied);
+        assertThat(run("date +%Z")).isEqualTo("UTC");
+    }
+
+    @Test
+    void createsFilesWithUmaskThatEarlierStepHasConfigured() throws Exception {
+        run("reset_settings; cp /etc/login.defs /root");
+        try {
+            var result = host.withSudo().apply("""
+                    - copy: {dest: /mnt/before, content: text}
+                    - lineinfile: {path: /etc/login.defs, regexp: ^UMASK, line: UMASK 077}
+                    - copy: {dest: /mnt/after, content: text}
+                    - sysctl: {name: vm.a, value: 1, reload: false, sysctl_file: /mnt/sysctl.conf}
+                    - apt-key: {file: /root/first.asc, keyring: /mnt/ring.gpg}
+                    - command: {argv: [sh, -c, 'cd /mnt; stat -c "%n %a" * >/root/modes'], undo: ['true']}
+                    """ + LAST_STEP_FAILS);
+
+            assertThat(result.ending()).as(result.details()).isEqualTo(Ending.ROLLED_BACK);
+            assertThat(run("cat /root/modes").lines())
+                    .containsExactly("after 600", "before 644", "ring.gpg 644", "sysctl.conf 600");
+            assertThat(run("cmp /root/login.defs /etc/login.defs; ls /mnt")).isEmpty();
+        } finally {
+            run("cp /root/login.defs /etc");
+        }
+    }
+
+    @Test
+    void rollsBackAlthoughNoNewSudoSessionCanStart() throws Exception {
+        var result = host.withSudo().apply("""
+                - file: {path: /etc/sudoers.d/ops, state: absent}
+                - copy: {dest: /etc/environment, content: SITE=a}
+                """ + LAST_STEP_FAILS);
+
+        assertThat(result.ending()).as(result.details()).isEqualTo(Ending.ROLLED_BACK);
+        assertThat(result.details()).contains("exit 42");
+        run("test -f /etc/sudoers.d/ops");
     }
 
     @Test

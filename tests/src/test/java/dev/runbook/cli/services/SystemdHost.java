@@ -16,6 +16,7 @@ import dev.runbook.engine.runtime.execute.RunOutcome;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.testkit.ExternalState;
 import dev.runbook.engine.testkit.StepContract;
+import dev.runbook.fleet.LoginAccount;
 import dev.runbook.fleet.TestCluster;
 import dev.runbook.fleet.TestClusterNode;
 import java.io.IOException;
@@ -30,13 +31,14 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** A host with real systemd. Runbooks run in the test's process, because starting a JVM takes longer than most runs. */
-record SystemdHost(TestCluster fleet, TestClusterNode node, Path directory) {
+record SystemdHost(TestCluster fleet, TestClusterNode node, Path directory, LoginAccount login) {
     static final String FAIL = "- command: {argv: ['false'], read_only: true}\n";
 
     enum Ending {
         SUCCEEDED,
         REFUSED,
         ROLLED_BACK,
+        PARTLY_APPLIED,
         STUCK
     }
 
@@ -49,6 +51,14 @@ record SystemdHost(TestCluster fleet, TestClusterNode node, Path directory) {
 
     /** The end of a run. {@code details} contains the problems of a refused plan, or the outcomes and rollback notes. */
     record Result(Ending ending, String details, long plannedActions, boolean hasChanges, Callable<Result> revert) {}
+
+    SystemdHost(TestCluster fleet, TestClusterNode node, Path directory) {
+        this(fleet, node, directory, LoginAccount.ROOT);
+    }
+
+    SystemdHost withSudo() {
+        return new SystemdHost(fleet, node, directory, LoginAccount.OPS);
+    }
 
     String exec(String script) {
         return node.exec(script).requireSuccess(script).strip();
@@ -69,7 +79,7 @@ record SystemdHost(TestCluster fleet, TestClusterNode node, Path directory) {
     /** Returns the test kit's contract for steps on this host, whose state is set and printed by shell scripts. */
     StepContract createContract(String steps, String resetScript, String readScript) throws IOException {
         return StepContract.forSteps(steps)
-                .onRemoteHost(fleet.inventory(), node.name(), DefaultHostConnector.withDefaults(createHome()))
+                .onRemoteHost(fleet.inventory(login), node.name(), DefaultHostConnector.withDefaults(createHome()))
                 .withoutComparingSimulation()
                 .withExternalState(new ExternalState() {
                     @Override
@@ -109,7 +119,7 @@ record SystemdHost(TestCluster fleet, TestClusterNode node, Path directory) {
                 Clock.systemUTC());
         var request = new RunbookLoadRequest(
                 runbook,
-                List.of(fleet.inventory()),
+                List.of(fleet.inventory(login)),
                 List.of(),
                 Optional.empty(),
                 Set.of(),
@@ -168,6 +178,9 @@ record SystemdHost(TestCluster fleet, TestClusterNode node, Path directory) {
         }
         if (outcome instanceof RunOutcome.RolledBackOutcome) {
             return Ending.ROLLED_BACK;
+        }
+        if (outcome instanceof RunOutcome.StoppedAtCheckpointOutcome) {
+            return Ending.PARTLY_APPLIED;
         }
         // Release the host, so that one failed test does not make the following tests fail.
         exec("rm -rf /var/lib/runbook/lock");

@@ -76,6 +76,19 @@ add_old_release() {
     apt-get -qq update
 }
 
+# Installs a provider of demo-provided, and adds a repository with a real package of that name. The lists stay outdated.
+add_provided_package() {
+    mkdir -p /root/provided/DEBIAN /srv/provided
+    for name in demo-provider demo-provided; do
+        printf '%s\n' "Package: $name" 'Version: 1' 'Architecture: all' 'Maintainer: test' 'Description: test' \
+            'Provides: demo-provided' >/root/provided/DEBIAN/control
+        dpkg-deb -Znone -b /root/provided "/srv/provided/$name.deb"
+    done
+    dpkg -i /srv/provided/demo-provider.deb
+    (cd /srv/provided && apt-ftparchive packages . >Packages)
+    echo 'deb [trusted=yes] copy:/srv/provided ./' >/etc/apt/sources.list.d/provided.list
+}
+
 deb() { apt-get -qq -y install "$@"; }
 yum() { dnf -q -y install "$@"; }
 
