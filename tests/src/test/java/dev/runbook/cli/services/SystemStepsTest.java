@@ -173,6 +173,8 @@ class SystemStepsTest {
     void linksTimeZoneLikeTimedatectl() throws Exception {
         var expected =
                 run("timedatectl set-timezone Europe/Paris; readlink /etc/localtime; timedatectl set-timezone Etc/UTC");
+        // The idle service would exit during another test and remove its temporary directory.
+        run("systemctl stop systemd-timedated");
 
         var applied = applyTasks("- timezone: {name: Europe/Paris}", Ending.SUCCEEDED);
 

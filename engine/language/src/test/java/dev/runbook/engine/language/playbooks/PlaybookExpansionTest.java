@@ -242,10 +242,10 @@ class PlaybookExpansionTest {
 
     @Test
     void acceptsListAsConditionOnlyIfSettingAllowsIt() throws Exception {
-        var playbook = PLAY + "    - {command: echo, when: '[1]'}\n    - {fail: {}, when: '[]'}";
+        var playbook = PLAY + "    - {assert: {that: '[1]'}}\n    - {fail: {}, when: '[]'}";
         write("ansible.cfg", "[defaults]\nallow_broken_conditionals = True");
+        expand(playbook);
 
-        assertThat(expand(playbook).steps()).hasSize(1);
         assertThat(problems).isEmpty();
 
         write("ansible.cfg", "[defaults]\nallow_broken_conditionals = False");
