@@ -27,6 +27,9 @@ copy template:
 copy template get_url unarchive:
   results:
     src: names a temporary file of Ansible
+copy unarchive:
+  limits:
+    decrypt: a file that Ansible Vault has encrypted is refused, unless the value is `false`
 copy:
   arguments:
     checksum: every transfer is verified with SHA-256. To check the source, use `stat` and `assert`
