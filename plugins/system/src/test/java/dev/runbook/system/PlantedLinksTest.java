@@ -301,6 +301,7 @@ class PlantedLinksTest extends LocalShellsTestBase {
             file: {path: DIR/home/d/f, group: root}                              | chgrp root home/d/f
             file: {path: DIR/home/private, state: touch}                         | touch home/private
             file: {path: DIR/home/foreign, state: absent}                        | rm -rf home/foreign
+            file: {path: DIR/home, mode: go+r, recurse: true}                    | chmod go+r home/private
             file: {path: DIR/sticky/f, state: absent}                            | rm -f sticky/f
             """)
     void givesTaskOfAccountOnlyItsPermissions(String task, String command) throws Exception {
