@@ -21,8 +21,7 @@ import java.util.Optional;
 /** Plans a {@link SystemChange} from the differences that the host reports. */
 abstract class SystemChangeStep<P extends Record> extends AbstractStepType<P> {
     static final String IRREVERSIBLE_DOC =
-            "Whether the step cannot be undone. If so, a failure between this step and the commit step requires manual"
-                    + " intervention. ";
+            "Whether the step cannot be undone. If so, a rollback stops at this step once the step has changed a host. ";
 
     private static final String WARNING_PREFIX = "warning: ";
 

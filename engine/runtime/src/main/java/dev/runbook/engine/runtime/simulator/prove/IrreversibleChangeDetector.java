@@ -20,9 +20,13 @@ final class IrreversibleChangeDetector {
 
     private record ExecutedChange(int step, String host, Action action) {
         boolean isIrreversible() {
-            return action.rollbackStrategy() instanceof RollbackStrategy.UnsupportedRollback
-                    || (action instanceof RunCommandAction command
-                            && command.effect() instanceof RunCommandAction.CommandSideEffect.IrreversibleSideEffect);
+            if (action.rollbackStrategy() instanceof RollbackStrategy.UnsupportedRollback) {
+                return true;
+            }
+            // A command of a playbook can also stop a rollback, but is not declared irreversible.
+            return action instanceof RunCommandAction command
+                    ? command.effect() instanceof RunCommandAction.CommandSideEffect.IrreversibleSideEffect
+                    : action.canStopRollback();
         }
     }
 

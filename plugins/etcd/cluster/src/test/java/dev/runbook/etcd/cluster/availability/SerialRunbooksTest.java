@@ -173,6 +173,15 @@ class SerialRunbooksTest {
     }
 
     @Test
+    void reportsIrreversibleSystemStep() throws IOException {
+        var plan = plan("- {hosts: cp1, package: {name: demo, irreversible: true}}\n");
+        var fault = FaultInjection.duringExecution("cp1", 0, InjectedFaultType.FAILED_AFTER);
+
+        assertThat(trace(plan, FailureScenario.of(fault)))
+                .anyMatch(line -> line.startsWith("VIOLATION: missing undo: step 1 (package) is irreversible"));
+    }
+
+    @Test
     void reportsSerialBlockWithoutCheckpoint() throws IOException {
         var plan = plan(PATCH.replace("    - checkpoint:\n", ""));
 
