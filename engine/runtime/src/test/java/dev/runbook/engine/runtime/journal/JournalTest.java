@@ -6,11 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.ActionExecutionPhase;
 import dev.runbook.api.action.FileAction;
+import dev.runbook.api.action.PathAction;
 import dev.runbook.api.action.Probe;
 import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.action.RunCommandAction.CommandSideEffect;
 import dev.runbook.api.action.WaitForProbeAction;
 import dev.runbook.api.model.ActionResult;
+import dev.runbook.api.model.SecretText;
 import dev.runbook.api.model.SensitiveString;
 import java.io.IOException;
 import java.lang.reflect.ParameterizedType;
@@ -67,13 +69,15 @@ public class JournalTest {
                 .forEach(actions::add);
         samples.of(CommandSideEffect.class)
                 .forEach(effect -> actions.add(new RunCommandAction(
-                        List.of("true"), java.util.Optional.empty(), Duration.ofSeconds(1), (CommandSideEffect)
-                                effect)));
+                        List.of("true"), Optional.empty(), Duration.ofSeconds(1), (CommandSideEffect) effect)));
         events.add(new RunEvent.StepIntended(AT, 0, "All", "all", Set.of(), Map.of("cp1", actions)));
         samples.of(ActionResult.class)
                 .forEach(result -> events.add(new RunEvent.ActionEnded(AT, 0, "cp1", 0, (ActionResult) result)));
         samples.of(RunEvent.StopCause.class)
                 .forEach(cause -> events.add(new RunEvent.RollbackBegan(AT, (RunEvent.StopCause) cause)));
+        var text = new PathAction.Text(Optional.empty(), SecretText.of("ümläuts"), Optional.of("ISO-8859-1"));
+        List<Action> write = List.of(new PathAction("/home/ops/notes", text).asUser("ops"));
+        events.add(new RunEvent.StepIntended(AT, 1, "Write", "template", Set.of(), Map.of("cp1", write)));
         return events;
     }
 

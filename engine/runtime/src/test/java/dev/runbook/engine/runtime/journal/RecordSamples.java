@@ -26,6 +26,8 @@ import java.util.TreeMap;
  *     value, and other samples use the last.
  */
 record RecordSamples(Map<Class<?>, List<?>> fixedValues) {
+    /** The optional components that cannot be combined with the other generated values, and need their own samples. */
+    private static final Set<String> EXCLUDED_COMPONENTS = Set.of("Text.charset", "WriteOptions.user");
 
     /**
      * Returns a sample of every record in the hierarchy. A record with optional components appears twice, with and
@@ -60,8 +62,9 @@ record RecordSamples(Map<Class<?>, List<?>> fixedValues) {
             var values = new Object[components.length];
             for (int index = 0; index < components.length; index++) {
                 types[index] = components[index].getType();
-                values[index] =
-                        createValue(components[index].getGenericType(), components[index].getName(), includeOptional);
+                var name = components[index].getName();
+                boolean isExcluded = EXCLUDED_COMPONENTS.contains(type.getSimpleName() + "." + name);
+                values[index] = createValue(components[index].getGenericType(), name, includeOptional && !isExcluded);
             }
             var constructor = type.getDeclaredConstructor(types);
             constructor.setAccessible(true);
