@@ -50,4 +50,5 @@
     - {pause: {seconds: 1, minutes: 1}, register: both, ignore_errors: true}
     - {set_fact: {"{{ 'true' }}": 1}, register: named, ignore_errors: true}
     - {wait_for: {port: 1, path: /}, register: judged, failed_when: false}
-    - debug: {msg: "a: {{ both.msg }} {{ named is failed }} {{ judged is failed }}"}
+    - {set_fact: {copy: "{{ nothing }}"}, register: unset, ignore_errors: true}
+    - debug: {msg: "a: {{ both.msg }} {{ named is failed }} {{ judged is failed }} {{ \"'nothing' is undefined\" in unset.msg }}"}

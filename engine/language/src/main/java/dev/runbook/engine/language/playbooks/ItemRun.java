@@ -737,7 +737,9 @@ final class ItemRun {
             addVerdict(Verdict.Status.FAILED, true);
             suppressFollowOnErrors();
         } else if (decideCondition()) {
-            result = () -> TaskResults.createFailure(Map.of("msg", error.reason()));
+            // A `rescue` section may search the message for Ansible's words.
+            var message = error.reason().replaceFirst("variable \"(\\w+)\" is undefined", "'$1' is undefined");
+            result = () -> TaskResults.createFailure(Map.of("msg", message));
             fail(error, createScope().mayHaveFlag("ignore_errors", true), step.isPresent());
             doubt.ifPresent(subject -> forgetResult(subject, false));
         }
