@@ -28,7 +28,7 @@ record AsyncTask(TaskScope scope) {
             Pattern.compile("\\b(reboot|shutdown|poweroff|halt|kexec|(tel)?init [06])\\b");
 
     /** Precedes the time limit and the command. Like Ansible, timeout kills the whole process group at the limit. */
-    private static final String BACKGROUND = "exec setsid --fork timeout -s KILL \"$0\" \"$@\" >/dev/null 2>&1";
+    private static final String BACKGROUND = "exec setsid -f timeout -s KILL \"$0\" \"$@\" >/dev/null 2>&1";
 
     /** Returns the time limit in seconds of a task that Ansible would wait for. */
     Optional<Integer> findTimeLimit() {
