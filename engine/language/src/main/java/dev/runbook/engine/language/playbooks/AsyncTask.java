@@ -27,7 +27,7 @@ record AsyncTask(TaskScope scope) {
     private static final Pattern SHUTDOWN =
             Pattern.compile("\\b(reboot|shutdown|poweroff|halt|kexec|(tel)?init [06])\\b");
 
-    /** Precedes the time limit and the command. Like Ansible, timeout kills the whole process group at the limit. */
+    /** Runs a command in the background for at most $0 seconds. As in Ansible, its whole process group is then killed. */
     private static final String BACKGROUND = "exec setsid -f timeout -s KILL \"$0\" \"$@\" >/dev/null 2>&1";
 
     /** Returns the time limit in seconds of a task that Ansible would wait for. */
