@@ -2,22 +2,43 @@
 # Helpers for benchmarks that start a test cluster and time commands while a client writes.
 top=$(cd "$(dirname "$0")/.." && pwd)
 runbook=${RUNBOOK:-$top/runbook}
+baseline=${BASELINE:+$(realpath -m "$BASELINE")}
 work=$(mktemp -d "${TMPDIR:-/var/tmp}/runbook-benchmark.XXXXXX")
 export PYTHONDONTWRITEBYTECODE=1 RUNBOOK_STATE="$work/state" TESTCONTAINERS_RYUK_DISABLED=true TESTCONTAINERS_HOST_OVERRIDE=127.0.0.1
-writer='' running='' servers=''
+writer='' running='' servers='' title_suffix='' builds="${baseline:+baseline }current"
 trap 'kill -9 $writer $servers 2>/dev/null || :; kill $running 2>/dev/null || :; wait; rm -r "$work"' EXIT
 trap 'exit 130' INT TERM
 
 # Exits unless the prerequisites of every test cluster and the given ones are met. benchmarks/require lists the names.
 require() { # prerequisite...
-    "$top/benchmarks/require" root docker flock nsenter zstd "$runbook" "$@"
+    "$top/benchmarks/require" root docker flock nsenter zstd "$runbook" ${baseline:+"$baseline"} "$@"
+}
+
+# Lets each launcher build its checkout. A launcher holds the lock until it has created the startup cache.
+prepare_builds() {
+    for launcher in "$runbook" ${baseline:+"$baseline"}; do
+        "$launcher" --version
+        lock=$(dirname "$launcher")/src/target/lock
+        [ ! -f "$lock" ] || flock "$lock" true
+    done
+}
+
+# for_each_build COMMAND...: runs a command. If BASELINE is the launcher of another build, also runs the command with that
+# build as $runbook. The order alternates, because the first run can warm a cache or leave writes for the second.
+for_each_build() {
+    current=$runbook
+    for build in $builds; do
+        # The other build may have another format for its journals.
+        [ "$build" = current ] || runbook=$baseline RUNBOOK_STATE=$work/baseline-state title_suffix=' (baseline)'
+        "$@"
+        runbook=$current RUNBOOK_STATE=$work/state title_suffix=''
+    done
+    [ -z "$baseline" ] || builds="${builds#* } ${builds% *}"
 }
 
 # start_fleet ARGUMENT...: runs TestClusterMain, and sets $fleet (the test cluster's directory), $nodes (container IDs) and $addresses.
 start_fleet() {
-    "$runbook" --version
-    # After a build, the launcher holds this lock until it has created the startup cache.
-    flock "$top/src/target/lock" true
+    prepare_builds
     : >"$work/fleet"
     "$(cat "$top/src/target/jdk")/bin/java" -cp "$top/src/target/lib/*:$top/demo/target/lib/*" dev.runbook.fleet.TestClusterMain "$@" </dev/null >"$work/fleet" 2>&1 &
     running=$!
@@ -61,13 +82,14 @@ mount_xfs() {
 }
 
 apply() { # runbook options...
-    apply_with "$runbook" "$@"
+    name=$1
+    shift
+    "$runbook" apply "$name" -i "$fleet/inventory.yml" --known-hosts "$fleet/known_hosts" -y --timings "$@"
 }
 
-apply_with() { # launcher runbook options...
-    launcher=$1 name=$2
-    shift 2
-    "$launcher" apply "$name" -i "$fleet/inventory.yml" --known-hosts "$fleet/known_hosts" -y --timings "$@"
+# Removes the data that successful runs have retained on the hosts.
+clean_runs() {
+    "$runbook" runs | awk '$2 == "succeeded" { print $1 }' | xargs -r "$runbook" runs clean --older-than 0s --known-hosts "$fleet/known_hosts" -y >/dev/null
 }
 
 begin_writes() { # writes-per-second
@@ -88,7 +110,7 @@ end_writes() {
 # time_command TITLE COMMAND...: prints the duration of a command. If RUNBOOK_LOG is set, appends the output to that
 # file.
 time_command() {
-    title=$1 started=$(date +%s%3N) status=0
+    title=$1$title_suffix started=$(date +%s%3N) status=0
     shift
     "$@" >"$work/output" 2>&1 || status=$?
     echo "== $title: $(($(date +%s%3N) - started)) ms" | cat "$work/output" - >>"${RUNBOOK_LOG:-/dev/null}"

@@ -1,5 +1,6 @@
 """Runs commands, measures them, and formats the results as a table."""
 
+import fcntl
 import os
 import shutil
 import signal
@@ -14,6 +15,11 @@ from datetime import date
 from pathlib import Path
 
 from nodes import Nodes
+
+ROOT = Path(__file__).resolve().parent.parent
+RUNBOOK = os.path.abspath(os.environ.get("RUNBOOK", ROOT / "runbook"))
+# The launcher of another build, which takes turns with the other tools.
+BASELINE = os.environ.get("BASELINE") and os.path.abspath(os.environ["BASELINE"])
 
 
 @dataclass
@@ -53,6 +59,10 @@ class Bench:
 
     def compare(self, work, delay, tools, check):
         """Runs the tools in rotation, so that changes in machine speed affect all equally. The first is runbook."""
+        if BASELINE:
+            # The other build may have another format for its journals, so it gets its own state directory.
+            state = {"RUNBOOK_STATE": str(self.directory / "baseline-state")}
+            tools = [tools[0], Tool("runbook (baseline)", [BASELINE, *tools[0].command[1:]], state), *tools[1:]]
         words = self.options.tools.lower().split(",")
         rows = [Row(work, delay, tool.name, [], "") for tool in tools if any(word in tool.name.lower() for word in words)]
         self.rows += rows
@@ -137,10 +147,22 @@ class Bench:
         return f"| {' | '.join(cells)} |"
 
 
+def prepare_launcher(launcher):
+    """Lets a launcher build its checkout, and waits for the startup cache, so that neither is measured."""
+    subprocess.run([launcher, "--version"], check=True, stdout=sys.stderr)
+    lock = Path(launcher).parent / "src/target/lock"
+    if lock.exists():
+        with open(lock) as file:
+            fcntl.flock(file, fcntl.LOCK_SH)
+
+
 def run_benchmark(options, prerequisites, scenarios, versions):
     """Checks the prerequisites, runs the scenarios, removes the nodes, prints the results and returns the exit status."""
-    if status := subprocess.call([Path(__file__).with_name("require"), "ssh-keygen", *prerequisites]):
+    launchers = [RUNBOOK, BASELINE] if BASELINE else [RUNBOOK]
+    if status := subprocess.call([Path(__file__).with_name("require"), "ssh-keygen", *launchers, *prerequisites]):
         return status
+    for launcher in launchers:
+        prepare_launcher(launcher)
     directory = Path(tempfile.mkdtemp(prefix="rb-"))  # Keep the path short, because it holds Unix sockets.
     nodes = Nodes(directory)
     bench = Bench(options, directory, nodes)

@@ -1,18 +1,14 @@
 """The benchmark scenarios, and the command line of each tool."""
 
-import fcntl
 import filecmp
 import json
 import os
 import shutil
 import subprocess
-import sys
 from pathlib import Path
 
-from measure import Tool
+from measure import ROOT, RUNBOOK, Tool
 
-ROOT = Path(__file__).resolve().parent.parent
-RUNBOOK = os.path.abspath(os.environ.get("RUNBOOK", ROOT / "runbook"))
 VERSIONS = [
     [RUNBOOK, "--version"],
     ["ansible", "--version"],
@@ -55,7 +51,7 @@ def ansible(bench, hosts):
 
 def list_playbook_prerequisites(peers):
     """Returns the arguments of benchmarks/require for a comparison with the tools that --peers names."""
-    names = ["docker", "ssh", RUNBOOK]
+    names = ["docker", "ssh"]
     if "ansible" in peers or "mitogen" in peers:
         names.append("ansible-playbook")
     if "mitogen" in peers:
@@ -67,15 +63,6 @@ def select_playbook_tools(bench, names, installed):
     """Returns runbook with play.yml, followed by the named tools."""
     by_name = {tool.name: tool for tool in installed}
     return [runbook_tool(bench, "apply", "play.yml", "-i", "inventory.yml", "--yes"), *(by_name[name] for name in names)]
-
-
-def prepare_launcher(launcher):
-    """Lets a launcher build its checkout, and waits for the startup cache, so that neither is measured."""
-    subprocess.run([launcher, "--version"], check=True, stdout=sys.stderr)
-    lock = Path(launcher).parent / "src/target/lock"
-    if lock.exists():
-        with open(lock) as file:
-            fcntl.flock(file, fcntl.LOCK_SH)
 
 
 def ssh(hosts, name, command):
