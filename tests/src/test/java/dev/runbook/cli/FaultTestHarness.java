@@ -105,6 +105,9 @@ public record FaultTestHarness(ControlPlane controlPlane, Path snapshot, String 
                 .expect(ExitCode.DONE);
         assertRestored();
         assertKubeadmDataDirectory("/var/lib/etcd-restored");
+        assertThat(result.stdout())
+                .containsOnlyOnce("change the data directory from /var/lib/etcd to /var/lib/etcd-restored")
+                .doesNotContain("mountPath:", "dataDir:");
         return result;
     }
 

@@ -71,10 +71,10 @@ class SimulatedNodesTest {
         assertThat(program.run("runs").stdout()).contains("-sim");
     }
 
-    @Test
-    void printsRestoreOnOneScreenWithoutGapsOrWorkingPaths() {
-        var applied =
-                restore("apply", "restore.yml", STACKED, "--simulate", "-y").expect(ExitCode.DONE);
+    @ParameterizedTest
+    @CsvSource({"restore.yml, 15", "examples/textbook-restore.yml, 16"})
+    void printsRestoreOnOneScreenWithoutGapsOrWorkingPaths(String runbook, int steps) {
+        var applied = restore("apply", runbook, STACKED, "--simulate", "-y").expect(ExitCode.DONE);
 
         assertThat(applied.listSteadyLines())
                 .hasSizeLessThanOrEqualTo(CliResult.MAX_RESTORE_LINES)
@@ -89,10 +89,10 @@ class SimulatedNodesTest {
                         "\nDone.",
                         "`runbook revert " + applied.runId())
                 .doesNotContain("runbook-<run-id>", "runbook-" + applied.runId(), "has ID ", "Recap:");
-        for (int step = 1; step <= 15; step++) {
+        for (int step = 1; step <= steps; step++) {
             assertThat(applied.stdout())
                     .containsOnlyOnce("\n%2d. ".formatted(step))
-                    .containsOnlyOnce("[%2d/15] ".formatted(step));
+                    .containsOnlyOnce("[%2d/%d] ".formatted(step, steps));
         }
     }
 

@@ -8,6 +8,7 @@ import dev.runbook.engine.runtime.plan.Plan;
 import dev.runbook.engine.runtime.plan.PlannedStep;
 import dev.runbook.engine.runtime.text.StepCondenser;
 import dev.runbook.etcd.backup.actions.StreamSnapshot;
+import dev.runbook.etcd.cluster.kubeadm.KubeadmConfigUpdate;
 import dev.runbook.etcd.cluster.model.ControlPlaneRoles;
 import dev.runbook.etcd.operations.restore.RestoreSnapshot;
 import java.util.ArrayList;
@@ -21,7 +22,7 @@ final class EtcdStepCondenser implements StepCondenser {
     private static final Set<String> SELF_EXPLANATORY =
             Set.of(("stop-apiserver stop-etcd start-apiserver start-etcd restart-etcd restart-apiserver restart-kubelet"
                             + " restart-static-pods release-leader-leases patch-manifest restore switch-data upgrade-etcd drill"
-                            + " salvage replay update-etcd-servers")
+                            + " salvage replay update-etcd-servers update-kubeadm-config")
                     .split(" "));
 
     /** Matches the start of the notes that only explain how the work is divided. Any other note is shown. */
@@ -44,7 +45,8 @@ final class EtcdStepCondenser implements StepCondenser {
 
     @Override
     public boolean canCondense(String stepType) {
-        return Catalog.installed().findProvider(stepType).orElse(null) instanceof EtcdPlugin;
+        return stepType.equals(KubeadmConfigUpdate.STEP_TYPE)
+                || Catalog.installed().findProvider(stepType).orElse(null) instanceof EtcdPlugin;
     }
 
     @Override
@@ -71,9 +73,16 @@ final class EtcdStepCondenser implements StepCondenser {
         }
         var diffs = new ArrayList<StepPlan.FileDiff>();
         for (var diff : host.diffs()) {
-            var rest = findMemberList(plan)
-                    .map(members -> omitMemberList(diff, members))
-                    .orElse(diff);
+            var rest = diff;
+            var members = findMemberList(plan);
+            // Only a restore checks that the flag, the mount and the volume lead to the same data.
+            if (members.isPresent()) {
+                rest = omitMemberList(diff, members.get());
+                DataDirectoryChange.find(diff).ifPresent(change -> notes.add(change.describe()));
+                for (var change : DataDirectoryChange.findAll(plan)) {
+                    rest = change.omitFrom(rest);
+                }
+            }
             if (!rest.before().equals(rest.after())) {
                 diffs.add(rest);
             }

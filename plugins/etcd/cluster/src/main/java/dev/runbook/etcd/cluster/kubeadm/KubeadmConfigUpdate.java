@@ -37,7 +37,9 @@ import java.util.stream.Stream;
  * recorded becomes a warning, which is repeated at the end of the run.
  */
 public final class KubeadmConfigUpdate {
-    private static final String STEP_TYPE = "update-kubeadm-config";
+    /** The type of the added step. It is not in the catalog, because runbooks cannot use it. */
+    public static final String STEP_TYPE = "update-kubeadm-config";
+
     private static final String CONFIG_MAP = "kube-system/kubeadm-config";
     private static final String EDIT = "`kubectl -n kube-system edit configmap kubeadm-config`";
     private static final Duration READ_DEADLINE = Duration.ofSeconds(30);

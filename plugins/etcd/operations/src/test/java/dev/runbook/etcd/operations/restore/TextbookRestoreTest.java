@@ -5,11 +5,14 @@ import static dev.runbook.etcd.operations.restore.TextbookPlans.readExample;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.api.model.Problem;
+import dev.runbook.engine.controller.reports.ReportExtension;
+import dev.runbook.engine.formats.text.OutputStyle;
 import dev.runbook.engine.runtime.execute.RunOutcome;
 import dev.runbook.engine.runtime.plan.PlannedStep;
 import dev.runbook.engine.runtime.plan.Planner;
 import dev.runbook.engine.runtime.simulator.prove.ScenarioResult;
 import dev.runbook.engine.runtime.simulator.prove.ScenarioRunner;
+import dev.runbook.engine.runtime.text.PlanSummaryFormatter;
 import dev.runbook.etcd.cluster.downtime.ApiDowntimePhase;
 import dev.runbook.etcd.cluster.downtime.EstimatedApiDowntime;
 import dev.runbook.etcd.cluster.facts.FactEdits;
@@ -49,6 +52,22 @@ class TextbookRestoreTest {
         // The verification expects the same IDs, revision and hash.
         assertThat(textbook.steps().get(9).hosts())
                 .isEqualTo(shipped.steps().get(8).hosts());
+    }
+
+    @Test
+    void summarizesNewDataDirectoryButShowsOtherEditsOfManifest() throws IOException {
+        var patch = "  - patch-manifest:\n";
+        var runbook = readExample().replace(patch, patch + "      flags: {max-wals: '9'}\n");
+        var plan = SamplePlans.requirePlan(createStackedPlans().plan(runbook));
+
+        assertThat(new PlanSummaryFormatter(OutputStyle.PLAIN, ReportExtension.listInstalledCondensers())
+                        .renderSteps(plan))
+                .map(String::strip)
+                .containsSequence(
+                        "6. patch-manifest",
+                        "edit etcd.yaml:",
+                        "+     - --max-wals=9",
+                        "change the data directory from /var/lib/etcd to " + DATA_DIR);
     }
 
     @ParameterizedTest
