@@ -128,7 +128,8 @@ record StackedEtcdTopology(KubernetesVersion kubernetes, DebianSuite etcd, int m
             cd %1$s
             curl -sS --max-time 5 --fail --cacert etcd/ca.crt --cert etcd/healthcheck-client.crt \\
                 --key etcd/healthcheck-client.key https://127.0.0.1:2379/health >/dev/null || { echo 'etcd'; exit 1; }
-            curl -sS --max-time 5 --fail --cacert ca.crt https://%2$s:6443/readyz || { echo ' API server'; exit 1; }
+            checks=$(curl -sS --max-time 5 --fail-with-body --cacert ca.crt https://%2$s:6443/readyz) ||
+                { printf 'API server\\n%%s\\n' "$checks" | grep -v ' ok$'; exit 1; }
             running=$(/usr/local/lib/fleet/crictl --timeout 20s ps) || exit 1
             for each in %3$s/*.yaml; do
                 name=${each##*/}
