@@ -27,10 +27,30 @@ class FleetDemoTest {
 
     @Test
     void removesKeyWrittenAfterBackupFromEveryMember(@TempDir Path directory) throws Exception {
-        assertThat(runDemo(directory).lines())
+        assertThat(runDemo(directory, "--install").lines())
                 .noneMatch(line -> line.contains("warning["))
                 .filteredOn(line -> line.endsWith("before the backup is present, and the key written after it is gone"))
                 .hasSize(3);
+    }
+
+    /** Runs the first command of the README on the last commit. */
+    @Test
+    @Tag("thorough")
+    void buildsFreshCloneOnceAndRunsQuickStart(@TempDir Path directory) throws Exception {
+        var script = """
+            git clone -q "$RUNBOOK_HOME" "$0"
+            cd "$0"
+            ./runbook demo --install
+            flock src/target/lock true
+            ./runbook --version
+            """;
+
+        assertThat(run(
+                        directory,
+                        List.of("sh", "-euc", script, directory.resolve("clone").toString())))
+                .containsOnlyOnce("runbook: building;")
+                .contains("the key written after it is gone")
+                .doesNotContain("warning[");
     }
 
     @Test
@@ -63,6 +83,10 @@ class FleetDemoTest {
                 Main.class.getName(),
                 "demo"));
         command.addAll(List.of(options));
+        return run(directory, command);
+    }
+
+    private static String run(Path directory, List<String> command) throws IOException, InterruptedException {
         var log = directory.resolve("output");
         var builder = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile());
         builder.environment().put("RUNBOOK_HOME", HOME.toString());
