@@ -45,8 +45,7 @@ final class EtcdPlanAssessment {
     }
 
     private PlanConsequences assess() {
-        var condenser = new EtcdStepCondenser();
-        if (steps.stream().noneMatch(step -> condenser.canCondense(step.type()))) {
+        if (steps.stream().noneMatch(step -> EtcdStepCondenser.isEtcdStep(step.type()))) {
             return new PlanConsequences(List.of(), describeAnnouncedDowntime(), List.of(), false);
         }
         if (plan.forecast().isEmpty()
@@ -62,7 +61,7 @@ final class EtcdPlanAssessment {
         }
         var loss = new ArrayList<>(describeDataLoss());
         if (steps.stream()
-                .filter(step -> !condenser.canCondense(step.type()))
+                .filter(step -> !EtcdStepCondenser.isEtcdStep(step.type()))
                 .flatMap(PlannedStep::streamForwardActions)
                 .anyMatch(action -> action.hasEffect(Effect.DiscardsContent.class))) {
             loss.add("The steps below also replace or remove files.");
@@ -181,9 +180,8 @@ final class EtcdPlanAssessment {
 
     /** Returns whether a step that is not an etcd step interrupts a service, possibly on all hosts at once. */
     private boolean hasOtherInterruptions() {
-        var condenser = new EtcdStepCondenser();
         return steps.stream()
-                .filter(step -> !condenser.canCondense(step.type()))
+                .filter(step -> !EtcdStepCondenser.isEtcdStep(step.type()))
                 .flatMap(PlannedStep::streamForwardActions)
                 .anyMatch(action -> action.hasEffect(Effect.StopsService.class)
                         || action.hasEffect(Effect.RestartsService.class)

@@ -43,10 +43,14 @@ final class EtcdStepCondenser implements StepCondenser {
     private static final Pattern MEMBER_LIST_SETTING =
             Pattern.compile("(?i)[\\s\"-]*(etcd.)?initial.cluster(.state)?[=:] ?\\S*");
 
+    /** Returns whether a runbook can name this type as an etcd step. Any edit of a manifest can imply the update of kubeadm-config. */
+    static boolean isEtcdStep(String stepType) {
+        return Catalog.installed().findProvider(stepType).orElse(null) instanceof EtcdPlugin;
+    }
+
     @Override
     public boolean canCondense(String stepType) {
-        return stepType.equals(KubeadmConfigUpdate.STEP_TYPE)
-                || Catalog.installed().findProvider(stepType).orElse(null) instanceof EtcdPlugin;
+        return stepType.equals(KubeadmConfigUpdate.STEP_TYPE) || isEtcdStep(stepType);
     }
 
     @Override
@@ -78,9 +82,14 @@ final class EtcdStepCondenser implements StepCondenser {
             // Only a restore checks that the flag, the mount and the volume lead to the same data.
             if (members.isPresent()) {
                 rest = omitMemberList(diff, members.get());
-                DataDirectoryChange.find(diff).ifPresent(change -> notes.add(change.describe()));
-                for (var change : DataDirectoryChange.findAll(plan)) {
-                    rest = change.omitFrom(rest);
+                var change = DataDirectoryChange.find(diff);
+                if (change.isPresent()) {
+                    notes.add(change.get().describe());
+                    rest = change.get().omitFrom(rest);
+                } else if (step.type().equals(KubeadmConfigUpdate.STEP_TYPE)) {
+                    for (var shown : DataDirectoryChange.findAll(plan)) {
+                        rest = shown.omitFrom(rest);
+                    }
                 }
             }
             if (!rest.before().equals(rest.after())) {
@@ -92,6 +101,7 @@ final class EtcdStepCondenser implements StepCondenser {
 
     private static Optional<String> findMemberList(Plan plan) {
         return plan.steps().stream()
+                .filter(step -> step.roles().contains(ControlPlaneRoles.RESTORES_DATA))
                 .flatMap(PlannedStep::streamForwardActions)
                 .filter(RestoreSnapshot.class::isInstance)
                 .map(action -> ((RestoreSnapshot) action).member().initialCluster())
