@@ -128,7 +128,8 @@ public final class ShellOutputFrameReader implements RemoteProcessChannel.Output
         for (var at = from; at < to; at++) {
             if (matched == 0) {
                 var next = at;
-                while (next < to && bytes[next] != '\n') {
+                // A database has millions of line feeds. Stopping at each would split it into as many writes.
+                while (next < to && (bytes[next] != '\n' || (next + 1 < to && bytes[next + 1] != expected[1]))) {
                     next++;
                 }
                 appendData(bytes, at, next - at);
