@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 
 /** A change of {@code --data-dir} in a manifest. The pod's volume, its mount and kubeadm-config repeat the same paths. */
 record DataDirectoryChange(String from, String to) {
-    private static final Pattern FLAG = Pattern.compile("(?m)^ *- --data-dir=(\\S+)$");
+    private static final Pattern FLAG = Pattern.compile("(?m)^ *- --data-dir=(\\S+)( +#.*)?$");
 
     static Optional<DataDirectoryChange> find(FileDiff diff) {
         var before = FLAG.matcher(diff.before());
@@ -37,14 +37,15 @@ record DataDirectoryChange(String from, String to) {
 
     /** Returns the diff without the lines that make only this change. */
     FileDiff omitFrom(FileDiff diff) {
-        var setting =
-                Pattern.compile("([ -]*(?:data-dir=|mountPath: |path: |dataDir: ))\"?" + Pattern.quote(from) + "\"?");
+        var setting = Pattern.compile(
+                "([ -]*(?:data-dir=|mountPath: |path: |dataDir: ))\"?" + Pattern.quote(from) + "\"?( +#.*|)");
         var after = diff.after().lines().toList();
         var before = new ArrayList<String>();
         for (var line : diff.before().split("\n", -1)) {
             var match = setting.matcher(line);
             if (match.matches() && !after.contains(line)) {
-                var changed = Set.of(match.group(1) + to, match.group(1) + '"' + to + '"');
+                var changed =
+                        Set.of(match.group(1) + to + match.group(2), match.group(1) + '"' + to + '"' + match.group(2));
                 before.add(after.stream().filter(changed::contains).findFirst().orElse(line));
             } else {
                 before.add(line);
