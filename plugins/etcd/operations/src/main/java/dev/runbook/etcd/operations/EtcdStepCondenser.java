@@ -43,7 +43,7 @@ final class EtcdStepCondenser implements StepCondenser {
     private static final Pattern MEMBER_LIST_SETTING =
             Pattern.compile("(?i)[\\s\"-]*(etcd.)?initial.cluster(.state)?[=:] ?\\S*");
 
-    /** Returns whether a runbook can name this type as an etcd step. Any edit of a manifest can imply the update of kubeadm-config. */
+    /** Returns whether the etcd plugin provides this step type. The automatic update of kubeadm-config does not count. */
     static boolean isEtcdStep(String stepType) {
         return Catalog.installed().findProvider(stepType).orElse(null) instanceof EtcdPlugin;
     }
