@@ -551,6 +551,7 @@
           <version>3.21.0</version>
         </plugin>
         <plugin>
+          <!-- To format the code, run ./mvnw spotless:apply. -->
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
           <version>3.11.0</version>
@@ -742,15 +743,9 @@
       </build>
     </profile>
     <profile>
-      <!-- Static analysis and the format check, which take four times as long as the compilation itself. -->
+      <!-- The static analysis, which takes three times as long as the compilation itself. Use it through ./test. -->
       <id>lint</id>
-      <properties>
-        <!-- The analysis runs no test, so it needs no copy of the S3 servers. -->
-        <mdep.skip>true</mdep.skip>
-      </properties>
       <build>
-        <!-- In the usual directory, the compiler would skip the classes that another build has compiled without the analysis. -->
-        <directory>${maven.multiModuleProjectDirectory}/target/lint/${project.artifactId}</directory>
         <plugins>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
@@ -776,19 +771,6 @@
                 </path>
               </annotationProcessorPaths>
             </configuration>
-          </plugin>
-          <plugin>
-            <!-- To format the code, run ./mvnw spotless:apply. -->
-            <groupId>com.diffplug.spotless</groupId>
-            <artifactId>spotless-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <phase>process-sources</phase>
-                <goals>
-                  <goal>check</goal>
-                </goals>
-              </execution>
-            </executions>
           </plugin>
         </plugins>
       </build>

@@ -17,7 +17,7 @@ jobs:
           persist-credentials: false
       - id: list
         run: |
-          parts=$(./test --thorough)
+          parts=$(./test --thorough | cut -d' ' -f1)
           jq --null-input --raw-output --arg parts "$parts" '"parts=\($parts | split("\n"))"' >>"$GITHUB_OUTPUT"
 
   part:

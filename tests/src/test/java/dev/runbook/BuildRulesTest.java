@@ -26,8 +26,8 @@ class BuildRulesTest {
     @Test
     void assignsEveryThoroughClassToPart() throws IOException {
         var listed = Files.readAllLines(CliRunner.home().resolve("tests/thorough-parts.txt")).stream()
-                .filter(line -> !line.startsWith("#"))
-                .flatMap(line -> Stream.of(line.split("\\s+", -1)).skip(1))
+                .filter(line -> line.startsWith(" "))
+                .flatMap(line -> Stream.of(line.strip().split(" +", -1)))
                 .filter(word -> !word.startsWith("-D"))
                 .toList();
         var thorough = findThoroughClasses();

@@ -6,7 +6,9 @@ import dev.runbook.cli.testing.CliRunner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests a copy of the {@code ./test} script in a directory where Maven and the installers are replaced by stubs. */
 class TestScriptTest {
     private static final String REPORT = "module/target/surefire-reports/TEST-example.LazyTest.xml";
+    private static final String PARTS = "tests/thorough-parts.txt";
     private static final String PASSING_MAVEN = "echo \"mvn $*\"; echo '<testcase name=\"a\"/>' >" + REPORT;
 
     @TempDir
@@ -38,9 +41,18 @@ class TestScriptTest {
         write("module/RestoreTest.java", tag("kubernetes") + tag("smoke"));
         write("module/UpgradeTest.java", tag("kubernetes"));
         write("module/SystemdTest.java", tag("smoke"));
-        write(
-                "tests/thorough-parts.txt",
-                "# A comment\nlong UpgradeTest\nshort OtherTest\nlong SystemdTest -Dseed=2\n");
+        write(PARTS, """
+            # A comment
+            long 2020-02-01
+                UpgradeTest
+                SystemdTest -Dseed=2
+
+            long-ago 2020-01-01
+                OtherTest
+
+            new never
+                NewTest
+            """);
         Files.createDirectories(checkout.resolve(REPORT).getParent());
     }
 
@@ -110,16 +122,44 @@ class TestScriptTest {
     }
 
     @Test
-    void runsTestsAndThenFailsWhenStaticAnalysisFails() throws Exception {
-        writeScript("mvnw", "case $* in *-Plint*) echo '[WARNING] /A.java: unused'; exit 1 ;; esac; " + PASSING_MAVEN);
+    void runsTestsAndThenFailsWhenFormatCheckFails() throws Exception {
+        writeScript("mvnw", "case $* in *spotless:check*) echo '[ERROR] A.java'; exit 1 ;; esac; " + PASSING_MAVEN);
 
         var result = run("", "--all");
 
         assertThat(result.status()).isEqualTo(1);
         assertThat(result.output())
-                .containsSubsequence(" verify ", "[WARNING] /A.java: unused\ntest: FAILED: the static analysis");
+                .containsSubsequence(" verify ", "[ERROR] A.java\ntest: FAILED: the format check");
         assertThat(run("", "--lint").status()).isEqualTo(1);
         assertThat(run("").status()).isZero();
+    }
+
+    @Test
+    void failsWhenStaticAnalysisFails() throws Exception {
+        writeScript("mvnw", PASSING_MAVEN + "; case $* in *-Plint*) exit 1 ;; esac");
+
+        assertThat(run("", "--all").status()).isEqualTo(1);
+        assertThat(run("", "--lint").status()).isEqualTo(1);
+        assertThat(run("").status()).isZero();
+    }
+
+    @Test
+    void recompilesOnlyClassesThatWereNotAnalyzed() throws Exception {
+        var analyzed = "module/target/classes/Analyzed.class";
+        var compiled = "module/target/test-classes/Compiled.class";
+        write(compiled, "");
+        writeScript("mvnw", "mkdir -p module/target/classes; touch " + analyzed);
+        run("", "--lint");
+        assertThat(checkout.resolve(compiled)).doesNotExist();
+
+        write(compiled, "");
+        Files.setLastModifiedTime(
+                checkout.resolve(compiled), FileTime.from(Instant.now().plusSeconds(60)));
+        writeScript("mvnw", PASSING_MAVEN);
+        run("", "--all");
+
+        assertThat(checkout.resolve(analyzed)).exists();
+        assertThat(checkout.resolve(compiled)).doesNotExist();
     }
 
     @Test
@@ -143,11 +183,26 @@ class TestScriptTest {
     void runsOneThoroughPartByName() throws Exception {
         var unknown = run("", "--thorough", "lon");
 
-        assertThat(run("", "--thorough").output()).isEqualTo("long\nshort\n");
+        assertThat(run("", "--thorough").output()).isEqualTo("new never\nlong-ago 2020-01-01\nlong 2020-02-01\n");
         assertThat(run("", "--thorough", "long").output())
                 .contains("-Dtest.groups=thorough -Pthorough -Dtest=UpgradeTest,SystemdTest -Dseed=2\n");
         assertThat(unknown.status()).isEqualTo(2);
-        assertThat(unknown.output()).endsWith("use one of these parts: long short\n");
+        assertThat(unknown.output()).endsWith("use one of these parts: new long-ago long\n");
+    }
+
+    @Test
+    void recordsDateOnlyWhenWholePartHasPassed() throws Exception {
+        var before = Files.readString(checkout.resolve(PARTS));
+        writeScript("bin/date", "echo 2030-01-01");
+
+        run("", "--thorough", "long", "-Dseed=3");
+        writeScript("mvnw", PASSING_MAVEN + "; exit 1");
+        run("", "--thorough", "long");
+        assertThat(checkout.resolve(PARTS)).hasContent(before);
+
+        writeScript("mvnw", PASSING_MAVEN);
+        run("", "--thorough", "long");
+        assertThat(checkout.resolve(PARTS)).hasContent(before.replace("long 2020-02-01", "long 2030-01-01"));
     }
 
     @Test
