@@ -6,6 +6,8 @@ import com.github.dockerjava.api.model.ContainerNetwork.Ipam;
 import com.github.dockerjava.api.model.RestartPolicy;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -56,12 +58,26 @@ public final class TestClusterNode {
     public ExecResult exec(Duration timeout, String command) {
         lock.lock();
         try {
+            recordUser();
             return shell.flatMap(activeShell -> runCommandInShell(activeShell, timeout, command))
                     .or(() -> runCommandInShell(newShell(), timeout, command))
                     .orElseThrow(() -> new TestClusterException(
                             "no shell is available on " + name() + " to run `" + command + "`"));
         } finally {
             lock.unlock();
+        }
+    }
+
+    /** Tells {@code benchmarks/test-cpu} which test class uses this container. The cgroup of the thread names the class. */
+    private void recordUser() {
+        String directory = System.getenv("FLEET_USER_DIRECTORY");
+        if (directory == null) {
+            return;
+        }
+        try {
+            Files.writeString(Path.of(directory, containerId), Files.readString(Path.of("/proc/thread-self/cgroup")));
+        } catch (IOException e) {
+            throw new TestClusterException("cannot write to " + directory + ", which FLEET_USER_DIRECTORY names", e);
         }
     }
 
