@@ -36,5 +36,4 @@ spec:
         value: 4
         periodSeconds: 60
 status:
-  currentReplicas: 0
   desiredReplicas: 0

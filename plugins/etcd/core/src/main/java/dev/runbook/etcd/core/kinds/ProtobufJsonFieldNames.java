@@ -82,7 +82,9 @@ final class ProtobufJsonFieldNames {
             default -> false;
         };
         return zero
-                && (OMITTED_WHEN_ZERO.contains(field.getName()) || OMITTED_WHEN_ZERO.contains(getQualifiedName(field)));
+                && (OMITTED_WHEN_ZERO.contains(field.getName())
+                        || OMITTED_WHEN_ZERO.contains(getQualifiedName(field))
+                        || OMITTED_WHEN_ZERO.contains(field.getFullName()));
     }
 
     static String getQualifiedName(FieldDescriptor field) {
