@@ -1,6 +1,7 @@
 package dev.runbook.etcd.cluster.configcheck;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import dev.runbook.LocalBinaries;
@@ -13,6 +14,7 @@ import dev.runbook.engine.runtime.facts.FileFacts;
 import dev.runbook.etcd.cluster.facts.FactEdits;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.ManifestDirectory;
+import dev.runbook.etcd.cluster.testing.Kubernetes136Files;
 import dev.runbook.etcd.core.client.TestPki;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -124,6 +126,41 @@ class HostConfigurationTest {
         try (var _ = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             assertThat(collect(text, replacement).faults())
                     .anyMatch(fault -> fault.description().contains(expected));
+        }
+    }
+
+    @Test
+    void readsSettingsOfKubernetes136() throws IOException, NodeUnreachableException {
+        var kubelet = Kubernetes136Files.DIRECTORY.resolve("kubelet");
+        UnaryOperator<String> edit = sample -> sample.replace("DIR/env", kubelet + "/kubeadm-flags.env")
+                .replace("$ARGS", "--config=" + kubelet + "/config.yaml $KUBELET_KUBEADM_ARGS");
+        // Without the kubelet's unit in the facts, the configuration takes it from the sample.
+        var host = FactEdits.copy(Kubernetes136Files.collectFacts(), Map.of("units", Map.of()));
+
+        var configuration = HostConfiguration.collect(
+                host,
+                queries -> queries.stream().map(query -> answer(query, edit)).toList());
+
+        assertThat(configuration.settings().get("kubelet"))
+                .extracting(ComponentSetting::name, ComponentSetting::value)
+                .contains(
+                        tuple("staticPodPath", "/etc/kubernetes/manifests"),
+                        tuple("containerRuntimeEndpoint", "unix:///var/run/containerd/containerd.sock"),
+                        tuple("cgroupDriver", "cgroupfs"));
+        assertThat(configuration.settings().get("kubelet"))
+                .extracting(ComponentSetting::name)
+                .filteredOn(name -> name.startsWith("--"))
+                .containsExactly("--config");
+        for (var component : Kubernetes136Files.COMPONENTS) {
+            var flags = Kubernetes136Files.read("manifests/" + component + ".yaml")
+                    .lines()
+                    .filter(line -> line.startsWith("    - --"))
+                    .map(line -> line.substring("    - ".length()))
+                    .toList();
+            assertThat(configuration.settings().get(component))
+                    .filteredOn(setting -> setting.name().startsWith("--"))
+                    .map(setting -> setting.name() + "=" + setting.value())
+                    .containsExactlyInAnyOrderElementsOf(flags);
         }
     }
 

@@ -3,7 +3,10 @@ package dev.runbook.etcd.cluster.kubeadm;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.runbook.etcd.cluster.testing.Kubernetes136Files;
+import dev.runbook.etcd.core.config.KubernetesYaml;
 import dev.runbook.etcd.core.config.MemberConfigException;
+import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -48,6 +51,16 @@ class ClusterConfigurationTest {
                         - name: "quota-backend-bytes"
                           value: "8589934592"
                     """);
+    }
+
+    @Test
+    void changesOnlyDataDirectoryInConfigMapOfKubernetes136() throws IOException, MemberConfigException {
+        var before = KubernetesYaml.readTree(Kubernetes136Files.read("kubeadm-config.yaml"))
+                .requiredAt("/data/ClusterConfiguration")
+                .asString();
+
+        assertThat(edit(before, new KubeadmSetting.EtcdDataDirectory("/srv/etcd")))
+                .isEqualTo(before.replace("/var/lib/etcd-restored", "/srv/etcd"));
     }
 
     @Test
