@@ -15,8 +15,11 @@ import org.testcontainers.utility.MountableFile;
 /**
  * An external etcd cluster that runs under systemd as Debian packages it, with {@code etcd.service} and its settings in
  * {@code /etc/default/etcd}.
+ *
+ * @param isResettable whether the hosts save their initial state for {@link HostReset}
  */
-record ExternalEtcdTopology(DebianSuite suite, CertificateAuthority etcdCa) implements ControlPlaneTopology {
+record ExternalEtcdTopology(DebianSuite suite, CertificateAuthority etcdCa, boolean isResettable)
+        implements ControlPlaneTopology {
     private static final String PKI = "/etc/etcd/pki";
 
     @Override
@@ -40,6 +43,7 @@ record ExternalEtcdTopology(DebianSuite suite, CertificateAuthority etcdCa) impl
                     chown -R etcd:etcd /etc/etcd
                     systemctl enable -q etcd.service
                     """))
+                .map(plan -> isResettable ? HostReset.install(plan) : plan)
                 .toList();
     }
 

@@ -3,11 +3,13 @@ package dev.runbook.fleet;
 import com.github.dockerjava.api.command.CreateContainerCmd;
 import com.github.dockerjava.api.model.Capability;
 import com.github.dockerjava.api.model.HostConfig;
-import java.nio.charset.StandardCharsets;
+import dev.runbook.fleet.TestNodeSpec.NodeFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.images.builder.Transferable;
 import org.testcontainers.utility.DockerImageName;
@@ -40,6 +42,21 @@ final class NodeContainer extends GenericContainer<NodeContainer> {
         Capability.LINUX_IMMUTABLE
     };
 
+    /** Copies all files in one request, because the container engine starts a process for each request. */
+    private record FileArchive(Map<String, NodeFile> files) implements Transferable {
+        @Override
+        public long getSize() {
+            return files.values().stream()
+                    .mapToLong(file -> file.content().getSize())
+                    .sum();
+        }
+
+        @Override
+        public void transferTo(TarArchiveOutputStream archive, String destination) {
+            files.forEach((path, file) -> file.content().transferTo(archive, path));
+        }
+    }
+
     NodeContainer(
             String image,
             TestNodeSpec plan,
@@ -51,11 +68,10 @@ final class NodeContainer extends GenericContainer<NodeContainer> {
         withLabels(labels);
         var goSettings = GoSettings.inherit();
         withEnv(goSettings.variables());
-        goSettings.renderFiles(privileges).forEach((path, file) -> withCopyToContainer(file.content(), path));
-        plan.files().forEach((path, file) -> withCopyToContainer(file.content(), path));
-        withCopyToContainer(
-                Transferable.of(("set -eu\n" + plan.firstBoot()).getBytes(StandardCharsets.UTF_8), 0700),
-                "/root/first-boot");
+        var files = new TreeMap<>(goSettings.renderFiles(privileges));
+        files.putAll(plan.files());
+        files.put("/root/first-boot", new NodeFile("set -eu\n" + plan.firstBoot(), 0700));
+        withCopyToContainer(new FileArchive(files), "/");
         withCreateContainerCmdModifier(command -> configureContainer(command, plan, network, privileges));
     }
 

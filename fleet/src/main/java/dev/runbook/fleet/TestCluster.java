@@ -15,7 +15,10 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** A running multi-node control plane for tests. Closing it removes all of its containers, networks and files. */
+/**
+ * A running multi-node control plane for tests. Closing it removes all of its containers, networks and files, unless a
+ * {@link TestClusterPool} has lent it.
+ */
 public final class TestCluster implements AutoCloseable {
     /** An option for {@link #runEtcdctl}, for callers that retry or that expect no answer. */
     public static final String FAIL_FAST = "--command-timeout=3s";
@@ -26,6 +29,10 @@ public final class TestCluster implements AutoCloseable {
     private final String id;
     private final ControlPlaneTopology controlPlane;
     private final TestClusterDirectory directory;
+
+    /** Returns the hosts to their pool. Empty if this object owns the hosts. */
+    private final Optional<Runnable> returnToPool;
+
     private final AtomicBoolean closed = new AtomicBoolean();
     private final Thread shutdownHook = new Thread(this::removeAtExit, "fleet-close");
     private List<TestClusterNode> nodes = List.of();
@@ -35,6 +42,16 @@ public final class TestCluster implements AutoCloseable {
         this.id = id;
         this.controlPlane = controlPlane;
         this.directory = TestClusterDirectory.create();
+        this.returnToPool = Optional.empty();
+    }
+
+    private TestCluster(TestCluster owner, Runnable returnToPool) {
+        this.id = owner.id;
+        this.controlPlane = owner.controlPlane;
+        this.directory = owner.directory;
+        this.nodes = owner.nodes;
+        this.workers = owner.workers;
+        this.returnToPool = Optional.of(returnToPool);
     }
 
     /** Returns whether a container engine is available, which a test cluster requires. */
@@ -51,11 +68,14 @@ public final class TestCluster implements AutoCloseable {
     }
 
     public static TestCluster startWithExternalEtcd(DebianSuite suite, int members, Consumer<String> progress) {
-        return start(
-                new ExternalEtcdTopology(suite, new CertificateAuthority("etcd-ca")),
-                generateNodeNames("etcd", members),
-                List.of(),
-                progress);
+        var layout = new ExternalEtcdTopology(suite, new CertificateAuthority("etcd-ca"), false);
+        return start(layout, generateNodeNames("etcd", members), List.of(), progress);
+    }
+
+    /** Starts an etcd cluster under systemd that supports {@link #reset}. */
+    static TestCluster startResettable(DebianSuite suite, int members) {
+        var layout = new ExternalEtcdTopology(suite, new CertificateAuthority("etcd-ca"), true);
+        return start(layout, generateNodeNames("etcd", members), List.of(), line -> {});
     }
 
     /** Starts a kubeadm cluster of the default version, with the given number of control-plane nodes and one worker. */
@@ -154,6 +174,33 @@ public final class TestCluster implements AutoCloseable {
         workers = List.copyOf(booted.subList(memberNames.size(), booted.size()));
         controlPlane.start(nodes, workers, progress);
         directory.write(nodes, workers, controlPlane);
+    }
+
+    /** Returns a view of this cluster that runs the given action when it is closed for the first time. */
+    TestCluster lend(Runnable returnToPool) {
+        return new TestCluster(this, returnToPool);
+    }
+
+    /**
+     * Returns the hosts and the directory to their state before the first boot. The hosts then use no CPU time until
+     * {@link #boot}.
+     *
+     * @throws TestClusterException if a host is not running, or has a change that cannot be reverted
+     */
+    void reset() {
+        ParallelTasks.mapInParallel(nodes, node -> {
+            HostReset.restore(node);
+            return node;
+        });
+        directory.clear();
+        directory.write(nodes, workers, controlPlane);
+    }
+
+    /** Boots the hosts after {@link #reset}, and waits until the control plane is healthy. */
+    void boot() {
+        nodes.forEach(HostReset::boot);
+        nodes.forEach(node -> node.awaitSsh(START_TIMEOUT));
+        controlPlane.start(nodes, workers, line -> {});
     }
 
     /**
@@ -271,7 +318,11 @@ public final class TestCluster implements AutoCloseable {
 
     @Override
     public void close() {
-        if (remove()) {
+        if (returnToPool.isPresent()) {
+            if (closed.compareAndSet(false, true)) {
+                returnToPool.get().run();
+            }
+        } else if (remove()) {
             try {
                 Runtime.getRuntime().removeShutdownHook(shutdownHook);
             } catch (IllegalStateException shuttingDown) {

@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** The local directory that holds a test cluster's inventory files, keys and login credentials. */
 record TestClusterDirectory(Path path, SshKey loginKey, String sudoPassword) {
@@ -70,6 +71,15 @@ record TestClusterDirectory(Path path, SshKey loginKey, String sudoPassword) {
             Files.writeString(file, content);
         } catch (IOException failed) {
             throw new UncheckedIOException("cannot write " + name + " to the test cluster's directory", failed);
+        }
+    }
+
+    /** Deletes all files in the directory. */
+    void clear() {
+        try (Stream<Path> entries = Files.list(path)) {
+            entries.forEach(ImageBuildScripts::deleteTree);
+        } catch (IOException failed) {
+            throw new UncheckedIOException("cannot list " + path, failed);
         }
     }
 

@@ -25,6 +25,7 @@ public final class TestClusterNode {
     private final String containerId;
     private final ReentrantLock lock = new ReentrantLock();
     private Optional<ContainerShell> shell = Optional.empty();
+    private volatile boolean restartsOnReboot;
 
     TestClusterNode(TestNodeSpec plan, TestClusterNetwork network, String containerId) {
         this.plan = plan;
@@ -166,6 +167,18 @@ public final class TestClusterNode {
                 .updateContainerCmd(containerId)
                 .withRestartPolicy(RestartPolicy.unlessStoppedRestart())
                 .exec();
+        restartsOnReboot = true;
+    }
+
+    /** Reverts {@link #enableContainerRestartOnReboot}. */
+    void disableContainerRestartOnReboot() {
+        if (restartsOnReboot) {
+            DockerEngineClient.getClient()
+                    .updateContainerCmd(containerId)
+                    .withRestartPolicy(RestartPolicy.parse("no"))
+                    .exec();
+            restartsOnReboot = false;
+        }
     }
 
     /** Starts the stopped test host and waits until sshd accepts connections. */
