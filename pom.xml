@@ -54,8 +54,8 @@
     <test.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC</test.jvm>
     <!-- Huge pages save CPU time in a virtual machine. Only a JVM for Linux has the option. -->
     <test.pages>-XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off</test.pages>
-    <!-- The number of test classes that run in parallel. Many tests wait for external processes. -->
-    <test.parallelism>2</test.parallelism>
+    <!-- The number of test classes that run in parallel on each core. -->
+    <test.classesPerCore>1</test.classesPerCore>
     <!-- A module builds a test jar only if the tests of other modules use its fixtures. -->
     <test.jar.skip>true</test.jar.skip>
     <!-- The profile "coverage" sets this property to the options of its agent. -->
@@ -620,8 +620,8 @@
               junit.jupiter.execution.parallel.mode.default = same_thread
               junit.jupiter.execution.parallel.mode.classes.default = concurrent
               junit.jupiter.execution.parallel.config.executor-service = worker_thread_pool
-              junit.jupiter.execution.parallel.config.strategy = fixed
-              junit.jupiter.execution.parallel.config.fixed.parallelism = ${test.parallelism}
+              junit.jupiter.execution.parallel.config.strategy = dynamic
+              junit.jupiter.execution.parallel.config.dynamic.factor = ${test.classesPerCore}
             </configurationParameters>
           </properties>
           <environmentVariables>

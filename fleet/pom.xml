@@ -12,11 +12,6 @@
   <name>runbook: fleet</name>
   <description>Real control planes in containers, for the demo and the tests</description>
 
-  <properties>
-    <!-- Each test class starts its own cluster. -->
-    <test.parallelism>1</test.parallelism>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>org.testcontainers</groupId>

@@ -13,8 +13,8 @@
   <description>Tests that start the command line as a process, or that need a fleet or the packages.</description>
 
   <properties>
-    <!-- Each class gets its own thread, which waits for its fleet and for a permit from FleetGuard. -->
-    <test.parallelism>32</test.parallelism>
+    <!-- A class on a cluster waits about half of the time. LongestFirstOrderer decides which classes start first. -->
+    <test.classesPerCore>2</test.classesPerCore>
     <!-- There is no jar to install. -->
     <maven.install.skip>true</maven.install.skip>
   </properties>
@@ -164,6 +164,13 @@
           <scope>test</scope>
         </dependency>
       </dependencies>
+    </profile>
+    <profile>
+      <id>thorough</id>
+      <properties>
+        <!-- These classes have large clusters or measure times. -->
+        <test.classesPerCore>1</test.classesPerCore>
+      </properties>
     </profile>
     <profile>
       <!-- Writes target/site/jacoco-aggregate. The report covers the direct dependencies of this module. -->

@@ -26,7 +26,6 @@ list_mounts() {
 # Prints the state that this script can verify but not restore.
 describe_host() {
     hostname
-    cat /etc/hostname /etc/hosts /etc/resolv.conf
     findmnt --raw --noheadings --output TARGET,VFS-OPTIONS | sort
     ip -oneline address show scope global | awk '{ print $2, $4 }'
     ip -4 route show table all
@@ -40,6 +39,7 @@ save() {
     mkfifo power-button
     printf '%s\n' '#!/bin/sh' 'read -r _ </.fleet/power-button' 'exec /usr/local/sbin/fleet-boot' >await-boot
     chmod +x await-boot
+    cp /etc/hostname /etc/hosts /etc/resolv.conf .
     list_mounts >mounts
     describe_host >description
     list_versions >versions
@@ -78,6 +78,8 @@ remove_mounts() {
 }
 
 restore_files() {
+    # The container engine mounts these files, so they must be overwritten in place.
+    cp hostname hosts resolv.conf /etc/
     find /run /run/lock /tmp /dev/shm /dev/mqueue -xdev -mindepth 1 ! -path /run/lock -delete
     list_versions >current
     # Delete the new paths and the changed files. A changed directory stays, because it may hold unchanged files.

@@ -9,6 +9,7 @@ import dev.runbook.cli.testing.ControlPlane;
 import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.FleetGuard;
 import dev.runbook.cli.testing.NodeFiles;
+import dev.runbook.fleet.DebianSuite;
 import dev.runbook.fleet.LoginAccount;
 import dev.runbook.fleet.TestClusterNode;
 import java.io.IOException;
@@ -27,12 +28,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Tests that invalid input and unreachable hosts are all reported at once, before anything is changed. */
 @Tag("fleet")
 @ExtendWith(FleetGuard.class)
-@ResourceLock(ControlPlanes.SECOND_EXTERNAL_FLEET)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init") // set before every test
 class BadInputTest {
@@ -45,7 +44,7 @@ class BadInputTest {
 
     @BeforeAll
     void backUp(@TempDir Path backups) {
-        members = ControlPlanes.secondExternal();
+        members = ControlPlanes.external(DebianSuite.TRIXIE);
         members.awaitSettled();
         snapshot = members.backUp(
                 CliRunner.resident(backups.resolve("state")), backups.resolve("backup.db"), LoginAccount.ROOT);

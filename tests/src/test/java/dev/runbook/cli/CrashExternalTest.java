@@ -4,6 +4,7 @@ import dev.runbook.cli.CrashTestHarness.Successor;
 import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.CrashPoint;
 import dev.runbook.cli.testing.FleetGuard;
+import dev.runbook.fleet.DebianSuite;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
@@ -14,7 +15,6 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * Kills the CLI after a journal record and lets another process finish the run, alternating between resume and
@@ -24,7 +24,6 @@ import org.junit.jupiter.api.parallel.ResourceLock;
  */
 @Tag("fleet")
 @ExtendWith(FleetGuard.class)
-@ResourceLock(ControlPlanes.SECOND_EXTERNAL_FLEET)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init") // set before every test
 class CrashExternalTest {
@@ -38,7 +37,7 @@ class CrashExternalTest {
 
     @BeforeAll
     void start() {
-        harness = CrashTestHarness.forControlPlane(ControlPlanes.secondExternal());
+        harness = CrashTestHarness.forControlPlane(ControlPlanes.external(DebianSuite.TRIXIE));
     }
 
     @TestFactory

@@ -6,7 +6,6 @@ import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.CliProcess;
 import dev.runbook.cli.testing.CliResult;
 import dev.runbook.cli.testing.CliRunner;
-import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.SimulatedBackup;
 import dev.runbook.engine.controller.DecryptedFileCleaner;
 import dev.runbook.engine.controller.RunStore;
@@ -23,13 +22,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * Tests that decrypted snapshots and keys remain on the controller only while a process, a saved plan or an unfinished
  * run needs them.
  */
-@ResourceLock(ControlPlanes.NO_FLEET)
 @Tag("slow")
 class DecryptedFilesTest {
     @TempDir

@@ -13,6 +13,7 @@ import dev.runbook.cli.testing.CrashPoint;
 import dev.runbook.cli.testing.FleetGuard;
 import dev.runbook.cli.testing.RunbookText;
 import dev.runbook.engine.controller.RunStore;
+import dev.runbook.fleet.DebianSuite;
 import dev.runbook.fleet.LoginAccount;
 import dev.runbook.fleet.TestClusterNode;
 import java.io.IOException;
@@ -37,7 +38,6 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * Tests that a run ends restored or rolled back when a host or its connection is temporarily lost after a journal
@@ -45,7 +45,6 @@ import org.junit.jupiter.api.parallel.ResourceLock;
  */
 @Tag("fleet")
 @ExtendWith(FleetGuard.class)
-@ResourceLock(ControlPlanes.SECOND_EXTERNAL_FLEET)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init") // set before every test
 class DisruptionExternalTest {
@@ -56,7 +55,7 @@ class DisruptionExternalTest {
 
     @BeforeAll
     void start() {
-        harness = CrashTestHarness.forControlPlane(ControlPlanes.secondExternal());
+        harness = CrashTestHarness.forControlPlane(ControlPlanes.external(DebianSuite.TRIXIE));
     }
 
     private ControlPlane members() {

@@ -8,6 +8,7 @@ import dev.runbook.cli.testing.ControlPlaneState;
 import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.FleetGuard;
 import dev.runbook.cli.testing.NodeFiles;
+import dev.runbook.fleet.DebianSuite;
 import dev.runbook.fleet.LoginAccount;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,14 +19,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests restores of systemd-managed members with injected faults and external interference. */
 @Tag("fleet")
 @ExtendWith(FleetGuard.class)
-@ResourceLock(ControlPlanes.SECOND_EXTERNAL_FLEET)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init") // set before every test
 public class FaultsExternalTest {
@@ -40,7 +39,7 @@ public class FaultsExternalTest {
 
     @BeforeAll
     void start(@TempDir Path directory) {
-        harness = FaultTestHarness.create(ControlPlanes.secondExternal(), directory);
+        harness = FaultTestHarness.create(ControlPlanes.external(DebianSuite.TRIXIE), directory);
     }
 
     public static Stream<InjectedFault> everyFault() {

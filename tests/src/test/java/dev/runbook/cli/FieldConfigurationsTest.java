@@ -17,7 +17,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * Tests configurations seen in production, with real systemd and etcd. Each test restores the test cluster's original
@@ -26,7 +25,6 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @Tag("fleet")
 @Tag("thorough")
 @ExtendWith(FleetGuard.class)
-@ResourceLock(ControlPlanes.EXTERNAL_FLEET)
 class FieldConfigurationsTest {
     private static final String DROP_INS = "/etc/systemd/system/etcd.service.d";
 

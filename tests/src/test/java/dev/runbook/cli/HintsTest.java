@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.CommandsInSource;
-import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.SourceTexts;
 import dev.runbook.engine.language.catalog.Catalog;
 import dev.runbook.engine.language.schema.JsonSchemas;
@@ -24,14 +23,12 @@ import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.ResourceLock;
 import picocli.CommandLine;
 
 /**
  * Checks that every command, option, field, input and problem code mentioned in a message or in a guide for operators
  * exists. docs/maintainers/hints.md records whether each hint works.
  */
-@ResourceLock(ControlPlanes.NO_FLEET)
 @Tag("slow")
 class HintsTest {
     private static final Path HINTS = CliRunner.home().resolve("docs/maintainers/hints.md");

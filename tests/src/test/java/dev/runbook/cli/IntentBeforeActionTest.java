@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.CliRunner;
-import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.LocalHostInventory;
 import dev.runbook.cli.testing.SampleStore;
 import java.io.IOException;
@@ -19,14 +18,12 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * Traces the system calls of the controller and a local host, to check that no change can reach the disk before its
  * intent. Killing a process cannot show a missing sync, because the page cache survives.
  */
 @Tag("slow")
-@ResourceLock(ControlPlanes.NO_FLEET)
 class IntentBeforeActionTest {
     private static final String CHANGES = "rename|link|unlink|symlink|mkdir|rmdir|f?chmod|[fl]?chown|utimens";
     private static final Pattern CALL = Pattern.compile("(\\d+) +(.*)");

@@ -3,7 +3,6 @@ package dev.runbook.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.testing.CliRunner;
-import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -14,10 +13,8 @@ import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Tests that a journal in an older format is rejected with an explanation and does not hide other runs. */
-@ResourceLock(ControlPlanes.NO_FLEET)
 @Tag("slow")
 class OldJournalFormatTest {
     private static final String OLD_RUN_ID = "20261121-093144-2b0c";

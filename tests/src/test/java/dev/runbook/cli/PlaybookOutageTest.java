@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.CliResult;
 import dev.runbook.cli.testing.CliRunner;
-import dev.runbook.cli.testing.FleetGuard;
+import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.fleet.DebianSuite;
 import dev.runbook.fleet.TestCluster;
 import java.io.IOException;
@@ -15,12 +15,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Applies a playbook that stops all members of a real cluster, with the login on the command line. */
 @Tag("fleet")
-@ExtendWith(FleetGuard.class)
 class PlaybookOutageTest {
     @TempDir
     private Path directory;
@@ -37,7 +35,7 @@ class PlaybookOutageTest {
                 - {shell: 'systemctl is-active etcd >/root/state', register: state, failed_when: state.rc != 3}
                 - systemd: {name: etcd, state: started}
             """);
-        try (var cluster = TestCluster.startWithExternalEtcd(DebianSuite.TRIXIE, 3)) {
+        try (var cluster = ControlPlanes.leaseExternal(DebianSuite.TRIXIE, 3)) {
             Files.writeString(
                     directory.resolve("inventory.yml"),
                     Files.readString(cluster.inventory()).replaceAll("(?m)^ *ansible_(user|become):.*$", ""));

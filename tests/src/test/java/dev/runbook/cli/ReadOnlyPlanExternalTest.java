@@ -8,11 +8,9 @@ import dev.runbook.fleet.DebianSuite;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 @Tag("fleet")
 @ExtendWith(FleetGuard.class)
-@ResourceLock(ControlPlanes.EXTERNAL_FLEET)
 class ReadOnlyPlanExternalTest extends ReadOnlyPlanTestBase {
     @Test
     void leavesSystemdMembersUnchangedDuringPlanning() {

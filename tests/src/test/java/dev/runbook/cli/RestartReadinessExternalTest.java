@@ -8,6 +8,7 @@ import dev.runbook.cli.testing.ControlPlane;
 import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.FleetGuard;
 import dev.runbook.cli.testing.NodeFiles;
+import dev.runbook.fleet.DebianSuite;
 import dev.runbook.fleet.LoginAccount;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,7 +22,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * Tests configuration problems that do not affect a running member, but would prevent it from restarting or from
@@ -30,7 +30,6 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @Tag("fleet")
 @Tag("thorough")
 @ExtendWith(FleetGuard.class)
-@ResourceLock(ControlPlanes.SECOND_EXTERNAL_FLEET)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init") // set before every test
 class RestartReadinessExternalTest {
@@ -44,7 +43,7 @@ class RestartReadinessExternalTest {
 
     @BeforeAll
     void start(@TempDir Path directory) {
-        members = ControlPlanes.secondExternal();
+        members = ControlPlanes.external(DebianSuite.TRIXIE);
         harness = FaultTestHarness.create(members, directory);
         program = new CliRunner(directory.resolve("state"));
         snapshot = members.backUp(program, directory.resolve("before.db"), LoginAccount.ROOT);

@@ -16,7 +16,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * Tests backup, restore and revert on systemd-managed members with the oldest and the newest of the three tested etcd
@@ -24,7 +23,6 @@ import org.junit.jupiter.api.parallel.ResourceLock;
  */
 @Tag("fleet")
 @ExtendWith(FleetGuard.class)
-@ResourceLock(ControlPlanes.EXTERNAL_FLEET)
 class RestoreExternalTest {
     /** Writes keys until the data directory is replaced, and records the last key that etcd has acknowledged. */
     private static final String START_WRITER = """

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.CliResult;
 import dev.runbook.cli.testing.CliRunner;
-import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.SimulatedBackup;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,11 +15,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Tests on simulated hosts that a revert repeats the recorded run, and that it either restores data or fails. */
 @Tag("slow")
-@ResourceLock(ControlPlanes.NO_FLEET)
 class RevertTest {
     private static final String RUNBOOK = """
         name: Restore with a paused operator

@@ -8,7 +8,7 @@ import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.CliResult;
 import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlane;
-import dev.runbook.cli.testing.FleetGuard;
+import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.SecretScan;
 import dev.runbook.fleet.DebianSuite;
 import dev.runbook.fleet.LoginAccount;
@@ -34,7 +34,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -43,7 +42,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("thorough")
 @Tag("fleet")
-@ExtendWith(FleetGuard.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init") // set before the tests
 class SecretCanaryExternalTest {
@@ -86,7 +84,7 @@ class SecretCanaryExternalTest {
 
     @BeforeAll
     void startClusterAndServer() throws IOException {
-        fleet = TestCluster.startWithExternalEtcd(DebianSuite.TRIXIE, 3);
+        fleet = ControlPlanes.leaseExternal(DebianSuite.TRIXIE, 3);
         try (var socket = new DatagramSocket()) {
             // Connecting a UDP socket sends no packets, but selects the controller's address on the hosts' network.
             socket.connect(InetAddress.getByName(fleet.nodes().getFirst().address()), 22);

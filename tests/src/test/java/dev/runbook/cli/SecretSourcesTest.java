@@ -10,7 +10,6 @@ import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.CliResult;
 import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ClusterShell;
-import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.LocalHostInventory;
 import dev.runbook.cli.testing.ObjectStorage;
 import dev.runbook.cli.testing.SampleStore;
@@ -36,7 +35,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -46,7 +44,6 @@ import org.junit.jupiter.params.provider.CsvSource;
  * {@link SecretCanaryTest} searches journals and hosts for secret inputs, and {@code AwsCredentialsTest} has the
  * markers for single sign-on tokens and role credentials.
  */
-@ResourceLock(ControlPlanes.NO_FLEET)
 @Tag("slow")
 class SecretSourcesTest {
     private static final Path FIXTURES = CliRunner.home().resolve("tests/src/test/resources/secrets");

@@ -7,8 +7,8 @@ import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.CliResult;
 import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlane;
+import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.CrashPoint;
-import dev.runbook.cli.testing.FleetGuard;
 import dev.runbook.fleet.DebianSuite;
 import dev.runbook.fleet.LoginAccount;
 import dev.runbook.fleet.TestCluster;
@@ -29,12 +29,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests serial blocks with checkpoints and real reboots. A container that is started again stands in for a reboot. */
 @Tag("fleet")
-@ExtendWith(FleetGuard.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init") // set before the tests
 class SerialExternalTest {
@@ -66,7 +64,7 @@ class SerialExternalTest {
 
     @BeforeAll
     void startFleet() {
-        fleet = TestCluster.startWithExternalEtcd(DebianSuite.TRIXIE, 3);
+        fleet = ControlPlanes.leaseExternal(DebianSuite.TRIXIE, 3);
         controlPlane = ControlPlane.external(fleet);
         for (var node : fleet.nodes()) {
             node.enableContainerRestartOnReboot();

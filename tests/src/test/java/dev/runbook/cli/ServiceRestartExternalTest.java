@@ -20,15 +20,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Tests runs in which a service fails to start with a changed file, on hosts with systemd. */
 @Tag("thorough")
 @Tag("fleet")
-@ResourceLock(ControlPlanes.EXTERNAL_FLEET)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ServiceRestartExternalTest {
-    private final TestCluster fleet = TestCluster.startWithExternalEtcd(DebianSuite.TRIXIE, 3);
+    private final TestCluster fleet = ControlPlanes.leaseExternal(DebianSuite.TRIXIE, 3);
     private final ControlPlane cluster = ControlPlane.external(fleet);
 
     @AfterAll

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.CliRunner;
-import dev.runbook.cli.testing.ControlPlanes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,10 +16,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Tests reading the mostly protobuf objects of a real snapshot, and which commands reveal Secret values. */
-@ResourceLock(ControlPlanes.NO_FLEET)
 @Tag("slow")
 class SnapshotObjectsTest {
     private static final List<String> PASSWORD = List.of("hunter2", "aHVudGVyMg");

@@ -6,7 +6,6 @@ import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.CliResult;
 import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ClusterShell;
-import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.LocalHostInventory;
 import dev.runbook.cli.testing.OperatorShell;
 import dev.runbook.engine.controller.DecryptedFileCleaner;
@@ -24,10 +23,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Plans, applies and resumes playbooks with several stages through the command line, on one local host. */
-@ResourceLock(ControlPlanes.NO_FLEET)
 @Tag("slow")
 class StagedRunTest {
     /** The number of the journal record of the second stage, if the first stage has one action. */

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.CliResult;
 import dev.runbook.cli.testing.CliRunner;
-import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.engine.runtime.journal.HostPlanFile;
 import dev.runbook.engine.runtime.journal.JournalFile;
 import dev.runbook.engine.runtime.journal.RunEvent;
@@ -22,12 +21,10 @@ import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests {@code --from-node a} after root on host {@code a} has changed the files that a killed run left there. */
-@ResourceLock(ControlPlanes.NO_FLEET)
 @Tag("slow")
 class TamperedTakeoverTest {
     private static final String KILL_CONTROLLER = """

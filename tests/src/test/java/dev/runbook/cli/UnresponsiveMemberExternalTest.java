@@ -21,7 +21,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * Tests real members that are running but difficult to query, or whose host is unreachable. Such a member must not be
@@ -30,7 +29,6 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @Tag("fleet")
 @Tag("thorough")
 @ExtendWith(FleetGuard.class)
-@ResourceLock(ControlPlanes.EXTERNAL_FLEET)
 @SuppressWarnings("NullAway.Init") // set before every test
 class UnresponsiveMemberExternalTest {
     private static final String FORWARDING = "/etc/ssh/sshd_config.d/00-forwarding.conf";

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.CliResult;
 import dev.runbook.cli.testing.CliRunner;
-import dev.runbook.cli.testing.ControlPlanes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,10 +12,8 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Tests the exit codes of {@code runbook validate}, and the rejection of a runbook that violates a lint rule. */
-@ResourceLock(ControlPlanes.NO_FLEET)
 @Tag("slow")
 class ValidateTest {
     private static final String STACKED = inventory("stacked.yml");

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.api.model.EvaluationGuard;
 import dev.runbook.api.model.Problem;
-import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.engine.controller.PlanResult;
 import dev.runbook.engine.controller.testing.LocalShellsTestBase;
 import java.io.IOException;
@@ -15,13 +14,11 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests that a template, an expression or a regular expression that needs too much fails the plan at its line. */
 @Tag("slow")
-@ResourceLock(ControlPlanes.NO_FLEET)
 class EvaluationLimitsTest extends LocalShellsTestBase {
     private static final String TEMPLATE_STEP = "steps: [{template: {src: t.j2, dest: DIR/out}}]";
     private static final String LETTERS = "a".repeat(60);

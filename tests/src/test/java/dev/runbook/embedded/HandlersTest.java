@@ -3,7 +3,6 @@ package dev.runbook.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.api.model.Problem;
-import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.engine.controller.testing.LocalShellsTestBase;
 import dev.runbook.engine.runtime.execute.RunOutcome;
 import dev.runbook.engine.testkit.StepContract;
@@ -12,13 +11,11 @@ import java.nio.file.Files;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests handlers, and the other parts of the language that a port of an Ansible role needs. */
-@ResourceLock(ControlPlanes.NO_FLEET)
 class HandlersTest extends LocalShellsTestBase {
     private static final String RELOAD = """
         handlers:

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.runbook.api.model.Problem;
-import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.engine.controller.Engine;
 import dev.runbook.engine.controller.PlanResult;
 import dev.runbook.engine.controller.RecoveryListener;
@@ -23,10 +22,8 @@ import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Tests that a host stores only its own part of a plan, and that another controller can still take over the run. */
-@ResourceLock(ControlPlanes.NO_FLEET)
 class HostPlanPartsTest extends LocalShellsTestBase implements RecoveryListener {
     private static final String WRITE =
             "{copy: {dest: 'DIR/{{ inventory_hostname }}.conf', content: 'for {{ inventory_hostname }}'}},";

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.AnsibleBinary;
 import dev.runbook.Repository;
-import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.engine.controller.testing.LocalShellsTestBase;
 import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.runtime.execute.RunOutcome;
@@ -25,11 +24,9 @@ import java.util.stream.IntStream;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Compares playbooks, handlers, host facts and the types of values with ansible-core. The property {@code playbooks} sets the number of generated plays, {@code plays} selects some by a pattern such as {@code p36_}, and {@code ansible} names another ansible-playbook. */
 @Tag("slow")
-@ResourceLock(ControlPlanes.NO_FLEET)
 class PlaybookDifferentialTest extends LocalShellsTestBase {
     private static final List<String> TOPICS = List.of("h0", "h1", "h2", "h3", "topic", "role");
 

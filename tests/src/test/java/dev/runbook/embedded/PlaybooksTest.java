@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SensitiveString;
-import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.engine.controller.PlanResult;
 import dev.runbook.engine.controller.testing.LocalShellsTestBase;
 import dev.runbook.engine.runtime.execute.RunOutcome;
@@ -17,13 +16,11 @@ import java.util.List;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks what a playbook gains over Ansible, and what is refused. {@link PlaybookDifferentialTest} compares the rest. */
-@ResourceLock(ControlPlanes.NO_FLEET)
 class PlaybooksTest extends LocalShellsTestBase {
     private static final String PLAY = "- hosts: a\n  gather_facts: false\n  tasks:\n";
 

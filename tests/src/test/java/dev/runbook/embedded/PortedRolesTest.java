@@ -3,17 +3,14 @@ package dev.runbook.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
-import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.engine.controller.testing.LocalShellsTestBase;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Tests constructs that ports of public Ansible roles need. */
-@ResourceLock(ControlPlanes.NO_FLEET)
 class PortedRolesTest extends LocalShellsTestBase {
     /** A health check for geerlingguy/ansible-role-haproxy. */
     @Test

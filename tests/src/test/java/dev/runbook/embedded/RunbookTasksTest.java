@@ -3,15 +3,12 @@ package dev.runbook.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.api.model.Problem;
-import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.engine.controller.testing.LocalShellsTestBase;
 import dev.runbook.engine.runtime.execute.RunOutcome;
 import java.nio.file.Files;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Runs Ansible's modules and keywords in runbooks, and typed steps in playbooks. */
-@ResourceLock(ControlPlanes.NO_FLEET)
 class RunbookTasksTest extends LocalShellsTestBase {
     @Test
     void passesValuesBetweenModulesAndTypedSteps() throws Exception {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.runbook.api.model.Problem;
-import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.engine.controller.Engine;
 import dev.runbook.engine.controller.PreviousRun;
 import dev.runbook.engine.controller.ProgressTracker;
@@ -34,7 +33,6 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * Kills the controller of a playbook with several stages, and then resumes, rolls back or takes over the run. Commands
@@ -44,7 +42,6 @@ import org.junit.jupiter.api.parallel.ResourceLock;
  * -Dcrash.points=every}, every recovery is tried at every event.
  */
 @Tag("slow")
-@ResourceLock(ControlPlanes.SECOND_NO_FLEET)
 class StageCrashTest extends LocalShellsTestBase implements RecoveryListener {
     private static final List<String> HOSTS = List.of("a", "b");
 

@@ -3,7 +3,6 @@ package dev.runbook.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.AnsibleBinary;
-import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.engine.controller.testing.LocalShellsTestBase;
 import dev.runbook.engine.runtime.execute.RunOutcome;
 import java.io.IOException;
@@ -18,14 +17,12 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * Compares the commands that generated playbooks run on three hosts with those that ansible-core runs. The property
  * {@code traces} sets the number of playbooks, and {@code seed} the seed of the first.
  */
 @Tag("slow")
-@ResourceLock(ControlPlanes.NO_FLEET)
 class TraceDifferentialTest extends LocalShellsTestBase {
     /** Ansible takes longer to start than to run a playbook, so one process gets this many. */
     private static final int BATCH_SIZE = 20;

@@ -6,7 +6,6 @@ import dev.runbook.AnsibleBinary;
 import dev.runbook.GoldenFiles;
 import dev.runbook.LocalBinaries;
 import dev.runbook.api.model.Problem;
-import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.engine.controller.testing.LocalShellsTestBase;
 import dev.runbook.engine.language.TaskSyntax;
 import dev.runbook.engine.language.catalog.Catalog;
@@ -24,7 +23,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.ResourceLock;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -33,7 +31,6 @@ import tools.jackson.databind.json.JsonMapper;
  * {@code -Dgolden.update=true} regenerates the reference page.
  */
 @Tag("slow")
-@ResourceLock(ControlPlanes.NO_FLEET)
 class ModuleReferenceTest extends LocalShellsTestBase {
     /** No module has this argument, so its refusal proves that a task has got as far as the check of the names. */
     private static final String CANARY = "canary";

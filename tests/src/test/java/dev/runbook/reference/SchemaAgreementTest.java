@@ -8,7 +8,6 @@ import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
 import dev.runbook.Repository;
 import dev.runbook.api.model.Problem;
-import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.engine.formats.yaml.YamlDialect;
 import dev.runbook.engine.formats.yaml.YamlDocument;
 import dev.runbook.engine.language.RunbookLoadRequest;
@@ -27,7 +26,6 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.json.JsonMapper;
@@ -37,7 +35,6 @@ import tools.jackson.databind.json.JsonMapper;
  * file as good or bad. No file contains an error that only the loader can detect (expressions, references, host
  * patterns, dependencies).
  */
-@ResourceLock(ControlPlanes.NO_FLEET)
 class SchemaAgreementTest {
     private static final Path FILES = Path.of("src/test/resources/schema").toAbsolutePath();
     private static final Path REPOSITORY_ROOT = Repository.ROOT;

@@ -23,7 +23,6 @@ import org.junit.jupiter.api.parallel.ResourceLock;
  */
 @Tag("fleet")
 @ExtendWith(FleetGuard.class)
-@ResourceLock(ControlPlanes.EXTERNAL_FLEET)
 class AbsentHostTest {
     @TempDir
     private Path directory;

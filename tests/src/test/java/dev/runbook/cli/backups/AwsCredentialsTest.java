@@ -7,7 +7,6 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.runbook.cli.testing.CliResult;
 import dev.runbook.cli.testing.CliRunner;
-import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.SecretMarkers;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -26,7 +25,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -34,7 +32,6 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Lists a store with each kind of AWS profile. One loopback server stands for S3, STS and the single sign-on services.
  * Every token and secret key is a marker, which must not appear in the output or in the diagnostic log.
  */
-@ResourceLock(ControlPlanes.NO_FLEET)
 @Tag("slow")
 class AwsCredentialsTest {
     private static final String PROFILES = """

@@ -7,7 +7,6 @@ import com.sun.net.httpserver.HttpServer;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.CliResult;
 import dev.runbook.cli.testing.CliRunner;
-import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.SampleStore;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -26,10 +25,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Tests the backup commands on backups of a real cluster, as an operator or monitoring job would use them. */
-@ResourceLock(ControlPlanes.NO_FLEET)
 @Tag("slow")
 class BackupsCommandTest {
     private final Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.CliResult;
 import dev.runbook.cli.testing.CliRunner;
-import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.SampleStore;
 import dev.runbook.cli.testing.SigningKey;
 import dev.runbook.cli.testing.SimulatedBackup;
@@ -22,10 +21,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Tests what someone who can write to the store, but cannot sign, can achieve against {@code --allowed-signers}. */
-@ResourceLock(ControlPlanes.NO_FLEET)
 @Tag("slow")
 @SuppressWarnings("NullAway.Init") // set before each test
 class SignedBackupSelectionTest {

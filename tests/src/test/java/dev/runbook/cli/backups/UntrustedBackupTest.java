@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.CliResult;
 import dev.runbook.cli.testing.CliRunner;
-import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.SampleStore;
 import dev.runbook.cli.testing.SigningKey;
 import java.nio.file.Files;
@@ -17,10 +16,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Tests that the CLI treats all data from a store as untrusted input. */
-@ResourceLock(ControlPlanes.NO_FLEET)
 @Tag("slow")
 class UntrustedBackupTest {
     @TempDir

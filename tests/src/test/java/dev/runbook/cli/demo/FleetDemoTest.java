@@ -21,7 +21,6 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 /** Runs the demo as a separate process, from the jars that {@code ./runbook} uses. */
 @Tag("fleet")
 @ExtendWith(FleetGuard.class)
-@ResourceLock(ControlPlanes.EXTERNAL_FLEET)
 class FleetDemoTest {
     private static final Path HOME = CliRunner.home();
 

@@ -3,7 +3,6 @@ package dev.runbook.cli.differential;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.SimpleFileServer;
-import dev.runbook.cli.testing.ControlPlanes;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -11,14 +10,12 @@ import java.util.ArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * Checks {@code get-url} and {@code unarchive} as {@link FileStepsDifferentialTest} checks the other file steps. The
  * system properties {@code differential.seed} and {@code differential.count} select the scenarios.
  */
 @Tag("slow")
-@ResourceLock(ControlPlanes.NO_FLEET)
 class ArchiveDifferentialTest {
     private static final long FIRST_SEED = Long.getLong("differential.seed", 1);
     private static final int COUNT = Integer.getInteger("differential.count", 5);

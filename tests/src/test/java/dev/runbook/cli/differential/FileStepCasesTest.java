@@ -5,7 +5,6 @@ import static dev.runbook.cli.differential.Scenario.MEMORY;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.differential.Scenario.Step;
-import dev.runbook.cli.testing.ControlPlanes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +15,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -25,7 +23,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * directory, and {@code MEMORY} is on another file system.
  */
 @Tag("slow")
-@ResourceLock(ControlPlanes.NO_FLEET)
 class FileStepCasesTest {
     @TempDir
     private Path directory;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.runbook.cli.differential.ScenarioCheck.Observation;
 import dev.runbook.cli.differential.ScenarioCheck.Property;
 import dev.runbook.cli.differential.ScenarioCheck.Report;
-import dev.runbook.cli.testing.ControlPlanes;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,7 +13,6 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * Generates sequences of file steps and checks each against three results that this project did not write: the tree
@@ -24,7 +22,6 @@ import org.junit.jupiter.api.parallel.ResourceLock;
  * sequences. {@code differential.shrink=false} prints failing sequences as they were generated.
  */
 @Tag("slow")
-@ResourceLock(ControlPlanes.NO_FLEET)
 class FileStepsDifferentialTest {
     private static final long FIRST_SEED = Long.getLong("differential.seed", 1);
     private static final int COUNT = Integer.getInteger("differential.count", 20);

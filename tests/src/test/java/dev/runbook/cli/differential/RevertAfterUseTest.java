@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.cli.differential.Scenario.Step;
-import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.engine.controller.Engine;
 import dev.runbook.engine.controller.PlanResult;
 import dev.runbook.engine.language.RunbookLoadRequest;
@@ -19,13 +18,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Takes back runs after services have written data, and after others have installed packages. */
 @Tag("slow")
-@ResourceLock(ControlPlanes.NO_FLEET)
 class RevertAfterUseTest {
     private final List<String> output = new CopyOnWriteArrayList<>();
     private IsolatedHost host;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.cli.differential.NeighbourOracle.Property;
-import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.engine.controller.Engine;
 import dev.runbook.engine.controller.PlanResult;
 import dev.runbook.engine.controller.RunListener;
@@ -32,14 +31,12 @@ import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * Reverts generated sequences of steps, and compares the result with the trees before and after the run. The system
  * properties {@code seed} (the first seed) and {@code sequences} select the sequences.
  */
 @Tag("slow")
-@ResourceLock(ControlPlanes.SECOND_NO_FLEET)
 class RevertSequencesTest {
     private static final long FIRST_SEED = Long.getLong("seed", 1);
     private static final int SEQUENCES = Integer.getInteger("sequences", 8);

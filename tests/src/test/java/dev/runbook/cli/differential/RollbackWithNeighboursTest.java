@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.runbook.cli.differential.NeighbourCheck.Observation;
 import dev.runbook.cli.differential.NeighbourCheck.Report;
 import dev.runbook.cli.differential.NeighbourOracle.Property;
-import dev.runbook.cli.testing.ControlPlanes;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,7 +12,6 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * Applies and rolls back random file, archive, package and account steps. Between the actions, an unprivileged account
@@ -24,7 +22,6 @@ import org.junit.jupiter.api.parallel.ResourceLock;
  * sequence and print its history, pass its seed and {@code -Dsequences=1}.
  */
 @Tag("slow")
-@ResourceLock(ControlPlanes.SECOND_NO_FLEET)
 class RollbackWithNeighboursTest {
     private static final long FIRST_SEED = Long.getLong("seed", 1);
     private static final int SEQUENCES = Integer.getInteger("sequences", 120);

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.Problem;
 import dev.runbook.cli.differential.Scenario.Step;
-import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.engine.controller.PlanResult;
 import dev.runbook.engine.controller.UsageException;
 import dev.runbook.engine.runtime.execute.RunOutcome;
@@ -18,7 +17,6 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -27,7 +25,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * rules for the time after a rollback, because the kit cannot run these steps locally.
  */
 @Tag("slow")
-@ResourceLock(ControlPlanes.NO_FLEET)
 class SystemStepRollbackTest {
     private static final String ARCHIVES = "/var/cache/apt/archives/";
     private static final String INSTALL_APP = "dpkg -i " + ARCHIVES + "app_1_all.deb";

@@ -6,7 +6,7 @@ import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ClosableTerminal;
 import dev.runbook.cli.testing.ControlPlane;
-import dev.runbook.cli.testing.FleetGuard;
+import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.fleet.DebianSuite;
 import dev.runbook.fleet.Poller;
 import dev.runbook.fleet.TestCluster;
@@ -27,7 +27,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -35,7 +34,6 @@ import org.junit.jupiter.api.io.TempDir;
  * starts without saved inventories.
  */
 @Tag("fleet")
-@ExtendWith(FleetGuard.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @SuppressWarnings("NullAway.Init") // set before the first stage
@@ -54,7 +52,7 @@ class DiscoverExternalTest {
 
     @BeforeAll
     void startCluster(@TempDir Path directory) {
-        fleet = TestCluster.startWithExternalEtcd(DebianSuite.TRIXIE, 3);
+        fleet = ControlPlanes.leaseExternal(DebianSuite.TRIXIE, 3);
         first = fleet.node("etcd1");
         second = fleet.node("etcd2");
         third = fleet.node("etcd3");

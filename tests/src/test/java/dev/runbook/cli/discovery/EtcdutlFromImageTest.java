@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.PathAttributes;
-import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.engine.formats.ssh.HostConnectionConfig.PrivilegeEscalation;
 import dev.runbook.engine.transport.ActionBatch;
 import dev.runbook.engine.transport.NodeLockRequest;
@@ -30,11 +29,9 @@ import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Tests that etcdutl runs from the member's own Docker image, without network access. */
 @Tag("fleet")
-@ResourceLock(ControlPlanes.NO_FLEET)
 class EtcdutlFromImageTest {
     /** The etcd image that the stacked test hosts are built with. */
     private static final String IMAGE = "registry.k8s.io/etcd:3.5.16-0";

@@ -5,9 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlane;
-import dev.runbook.cli.testing.FleetGuard;
+import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.fleet.DebianSuite;
-import dev.runbook.fleet.TestCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Random;
@@ -18,7 +17,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -28,7 +26,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * acknowledged write is lost silently. {@code -Dseed} and {@code -Dhistories} select the generated histories.
  */
 @Tag("fleet")
-@ExtendWith(FleetGuard.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init")
 class DataHistoryTest {
@@ -40,7 +37,7 @@ class DataHistoryTest {
     @BeforeAll
     void startHosts(@TempDir Path directory) {
         cli = CliRunner.resident(directory.resolve("state"));
-        cluster = ControlPlane.external(TestCluster.startWithExternalEtcd(DebianSuite.TRIXIE, 3));
+        cluster = ControlPlane.external(ControlPlanes.leaseExternal(DebianSuite.TRIXIE, 3));
     }
 
     @AfterAll

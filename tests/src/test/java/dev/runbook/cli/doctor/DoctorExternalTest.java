@@ -7,11 +7,10 @@ import dev.runbook.cli.members.EtcdTestBinaries;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlane;
-import dev.runbook.cli.testing.FleetGuard;
+import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.SampleStore;
 import dev.runbook.fleet.DebianSuite;
 import dev.runbook.fleet.LoginAccount;
-import dev.runbook.fleet.TestCluster;
 import dev.runbook.fleet.TestClusterNode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -25,14 +24,12 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Breaks an etcd cluster under systemd, checks the diagnosis, and follows the printed commands. */
 @Tag("fleet")
-@ExtendWith(FleetGuard.class)
 class DoctorExternalTest {
     private static final String DATA = "/var/lib/etcd/default";
     private static final String ERASE_DATA = "systemctl kill -s KILL etcd; systemctl stop etcd; rm -rf " + DATA + "/*";
@@ -59,7 +56,7 @@ class DoctorExternalTest {
 
     private static ControlPlane takeCluster() {
         var taken = reusable.orElseGet(
-                () -> ControlPlane.external(TestCluster.startWithExternalEtcd(DebianSuite.TRIXIE, 3)));
+                () -> ControlPlane.external(ControlPlanes.leaseExternal(DebianSuite.TRIXIE, 3)));
         reusable = Optional.empty();
         return taken;
     }

@@ -6,10 +6,9 @@ import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.CliResult;
 import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlane;
-import dev.runbook.cli.testing.FleetGuard;
+import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.fleet.DebianSuite;
 import dev.runbook.fleet.LoginAccount;
-import dev.runbook.fleet.TestCluster;
 import dev.runbook.fleet.TestClusterNode;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -19,12 +18,10 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a recovery uses the newest data, writes to the right disk, and does not expose the data on the way. */
 @Tag("fleet")
-@ExtendWith(FleetGuard.class)
 class RecoverySourceTest {
     private static final String DATA = "/var/lib/etcd/default";
     private static final String ETCDCTL = "etcdctl --endpoints=https://127.0.0.1:2379 --cacert=/etc/etcd/pki/ca.crt"
@@ -49,7 +46,7 @@ class RecoverySourceTest {
     private static final String EXIT = "echo the stand-in exits; exit 1";
 
     private final ControlPlane cluster = ControlPlane.external(
-            TestCluster.startWithExternalEtcd(DebianSuite.valueOf(System.getProperty("suite", "TRIXIE")), 3));
+            ControlPlanes.leaseExternal(DebianSuite.valueOf(System.getProperty("suite", "TRIXIE")), 3));
 
     private final List<TestClusterNode> nodes = cluster.fleet().nodes();
     private final TestClusterNode etcd1 = nodes.get(0);

@@ -14,12 +14,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Tests restore drills that run next to live members. */
 @Tag("fleet")
 @ExtendWith(FleetGuard.class)
-@ResourceLock(ControlPlanes.EXTERNAL_FLEET)
 class DrillExternalTest {
     private static final Path RUNBOOK = CliRunner.shippedRunbook("drill.yml");
 

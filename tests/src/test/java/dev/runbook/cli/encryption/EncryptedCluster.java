@@ -6,6 +6,7 @@ import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.CliResult;
 import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlane;
+import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.fleet.CertificateAuthority;
 import dev.runbook.fleet.DebianSuite;
 import dev.runbook.fleet.LoginAccount;
@@ -63,7 +64,7 @@ final class EncryptedCluster implements AutoCloseable {
     /** Starts two hosts, each with an etcd member and an API server under systemd. */
     static EncryptedCluster startUnderSystemd(Path directory, String configuration)
             throws IOException, InterruptedException {
-        var fleet = TestCluster.startWithExternalEtcd(DebianSuite.TRIXIE, 2);
+        var fleet = ControlPlanes.leaseExternal(DebianSuite.TRIXIE, 2);
         var started = new EncryptedCluster(ControlPlane.external(fleet), directory);
         var ca = new CertificateAuthority("kubernetes");
         var admin = ca.issueCertificate("O=system:masters,CN=admin", List.of(), List.of());

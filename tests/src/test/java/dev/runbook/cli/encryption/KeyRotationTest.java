@@ -36,7 +36,6 @@ class KeyRotationTest implements CompletionCheck.Subject {
 
     @Test
     @Completes(RUNBOOK)
-    @ResourceLock(ControlPlanes.STACKED_FLEET)
     void rotatesTheKeyOfApiServersUnderSystemd() throws IOException, InterruptedException {
         try (var cluster = EncryptedCluster.startUnderSystemd(directory, TWO_RESOURCES)) {
             assertThat(cluster.findKeysInEtcd("secrets/", "configmaps/")).containsExactly("key1");
@@ -50,7 +49,6 @@ class KeyRotationTest implements CompletionCheck.Subject {
 
     @Test
     @Tag("thorough")
-    @ResourceLock(ControlPlanes.STACKED_FLEET)
     void keepsEveryObjectReadableAfterAFaultAtEachStepUnderSystemd() throws IOException, InterruptedException {
         try (var cluster = EncryptedCluster.startUnderSystemd(directory, TWO_RESOURCES)) {
             rotateWithAFaultAtEachStep(cluster, Fault.START_FAILS);
@@ -122,7 +120,6 @@ class KeyRotationTest implements CompletionCheck.Subject {
 
     @Test
     @Tag("thorough")
-    @ResourceLock(ControlPlanes.STACKED_FLEET)
     void rewritesWildcardsAndCustomResourcesAfterAnAbandonedRotation() throws IOException, InterruptedException {
         var wildcard = """
             apiVersion: apiserver.config.k8s.io/v1
@@ -169,7 +166,6 @@ class KeyRotationTest implements CompletionCheck.Subject {
 
     @Test
     @Tag("thorough")
-    @ResourceLock(ControlPlanes.STACKED_FLEET)
     void changesNothingIfAnApiServerWouldBeLeftWithoutAKey() throws IOException, InterruptedException {
         try (var cluster = EncryptedCluster.startUnderSystemd(directory, TWO_RESOURCES)) {
             var processes = cluster.nodes().stream()

@@ -29,12 +29,10 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Runs the example runbooks for external etcd. In the first attempt, the member on the second host fails to start. */
 @Tag("thorough")
 @Tag("fleet")
-@ResourceLock(ControlPlanes.EXTERNAL_FLEET)
 class ExamplesExternalTest {
     private static final String FAULT_DROP_IN = "/etc/systemd/system/etcd.service.d/fault.conf";
 
@@ -44,7 +42,7 @@ class ExamplesExternalTest {
     /** HAProxy runs on the controller, because the hosts cannot install packages. */
     @Test
     void changesMembersWhileHaproxyRoutesTraffic() throws IOException {
-        try (var fleet = TestCluster.startWithExternalEtcd(DebianSuite.TRIXIE, 3)) {
+        try (var fleet = ControlPlanes.leaseExternal(DebianSuite.TRIXIE, 3)) {
             var runner = new ExampleRunner(ControlPlane.external(fleet), directory);
             var socket = directory.resolve("admin.sock");
             var haproxy = startHaproxy(fleet, socket);
@@ -83,7 +81,7 @@ class ExamplesExternalTest {
                 PosixFilePermissions.fromString("rwx------"));
         var environment = Map.of("PATH", bin + ":" + System.getenv("PATH"));
         var webhook = startWebhook(events);
-        try (var fleet = TestCluster.startWithExternalEtcd(DebianSuite.TRIXIE, 3)) {
+        try (var fleet = ControlPlanes.leaseExternal(DebianSuite.TRIXIE, 3)) {
             var cluster = ControlPlane.external(fleet);
             var runner = new ExampleRunner(cluster, directory);
             var snapshot = cluster.backUp(runner.createCli(), directory.resolve("backup.db"), LoginAccount.ROOT);

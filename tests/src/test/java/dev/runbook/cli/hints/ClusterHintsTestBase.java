@@ -4,7 +4,7 @@ import static dev.runbook.cli.testing.OperatorShell.findCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.testing.CliResult;
-import dev.runbook.cli.testing.FleetGuard;
+import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.OperatorShell;
 import dev.runbook.fleet.DebianSuite;
 import dev.runbook.fleet.TestCluster;
@@ -15,13 +15,11 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Gives each test its own etcd cluster under systemd, because following a hint often changes the cluster for good. */
+/** Leases an etcd cluster under systemd for each test, because following a hint often changes the cluster for good. */
 @Tag("fleet")
 @Tag("thorough")
-@ExtendWith(FleetGuard.class)
 @SuppressWarnings("NullAway.Init") // Each test calls startCluster first.
 abstract class ClusterHintsTestBase {
     @TempDir
@@ -31,7 +29,7 @@ abstract class ClusterHintsTestBase {
     TestCluster cluster;
 
     void startCluster(DebianSuite suite, int members) throws IOException {
-        cluster = TestCluster.startWithExternalEtcd(suite, members);
+        cluster = ControlPlanes.leaseExternal(suite, members);
         shell = new OperatorShell(directory);
         var knownHosts = "    ansible_ssh_common_args: -o UserKnownHostsFile="
                 + cluster.directory().resolve("known_hosts");

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.runbook.cli.hints.IncidentSite.Job;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.CrashPoint;
-import dev.runbook.cli.testing.FleetGuard;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,7 +19,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -29,7 +27,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Kills a restore or a playbook, loses hosts or the state of the controller, and then runs only the commands that the output suggests. {@code -Dseed} and {@code -Dcases} select the generated cases.
  */
 @Tag("fleet")
-@ExtendWith(FleetGuard.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init")
 class HintsLeadOutTest {

@@ -4,6 +4,7 @@ import dev.runbook.api.model.CommandText;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.CliResult;
 import dev.runbook.cli.testing.CliRunner;
+import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.CrashPoint;
 import dev.runbook.cli.testing.OperatorShell;
 import dev.runbook.fleet.DebianSuite;
@@ -38,7 +39,7 @@ final class IncidentSite implements AutoCloseable {
     private static final String USER_RUNS = "~ops/.local/state/runbook-hosts";
 
     private final Path directory;
-    private final TestCluster cluster = TestCluster.startWithExternalEtcd(DebianSuite.TRIXIE, HOSTS.size());
+    private final TestCluster cluster = ControlPlanes.leaseExternal(DebianSuite.TRIXIE, HOSTS.size());
     private final CliRunner cli;
     private final Map<Job, List<CrashPoint>> crashPoints = new EnumMap<>(Job.class);
     private final Set<String> lost = new TreeSet<>();

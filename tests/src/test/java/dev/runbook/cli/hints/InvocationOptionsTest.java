@@ -2,7 +2,6 @@ package dev.runbook.cli.hints;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.LocalHostInventory;
 import dev.runbook.cli.testing.OperatorShell;
 import java.io.IOException;
@@ -12,10 +11,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Checks that the options of an invocation appear in its suggested commands, and in no other output. */
-@ResourceLock(ControlPlanes.NO_FLEET)
 @Tag("slow")
 class InvocationOptionsTest {
     private static final String CONNECTION = "--known-hosts known.hosts";

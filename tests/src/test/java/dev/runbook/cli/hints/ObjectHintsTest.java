@@ -4,7 +4,6 @@ import static dev.runbook.cli.testing.OperatorShell.findCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.testing.CliRunner;
-import dev.runbook.cli.testing.FleetGuard;
 import dev.runbook.cli.testing.LocalKubernetes;
 import dev.runbook.cli.testing.OperatorShell;
 import dev.runbook.cli.testing.SampleStore;
@@ -15,7 +14,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -24,7 +22,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("fleet")
 @Tag("kubernetes")
 @Tag("thorough")
-@ExtendWith(FleetGuard.class)
 class ObjectHintsTest {
     private static final String UNDELETE = "runbook undelete --from STORE --wait 1s deployment/shop/web";
 

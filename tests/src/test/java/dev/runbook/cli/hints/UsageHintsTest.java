@@ -3,7 +3,6 @@ package dev.runbook.cli.hints;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.testing.CliRunner;
-import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.OperatorShell;
 import dev.runbook.cli.testing.SampleStore;
 import java.io.IOException;
@@ -15,12 +14,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Follows the hints about command lines, saved plans and recorded facts, with simulated hosts. */
-@ResourceLock(ControlPlanes.NO_FLEET)
 @Tag("slow")
 class UsageHintsTest {
     @TempDir

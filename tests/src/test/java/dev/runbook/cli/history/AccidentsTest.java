@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.runbook.cli.history.SampleApplication.Tool;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.CliResult;
-import dev.runbook.cli.testing.FleetGuard;
 import dev.runbook.cli.testing.OperatorShell;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -19,7 +18,6 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -30,7 +28,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Tag("fleet")
 @Tag("kubernetes")
-@ExtendWith(FleetGuard.class)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class AccidentsTest {
     /** The number of generated accidents without the archive. The same number follows with the archive. */

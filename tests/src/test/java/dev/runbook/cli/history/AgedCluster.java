@@ -6,6 +6,7 @@ import dev.runbook.cli.testing.CliResult;
 import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ClusterShell;
 import dev.runbook.cli.testing.ControlPlane;
+import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.OperatorShell;
 import dev.runbook.fleet.CertificateAuthority;
 import dev.runbook.fleet.DebianSuite;
@@ -31,7 +32,7 @@ final class AgedCluster implements AutoCloseable {
     private static final Path RESOURCES = CliRunner.home().resolve("tests/src/test/resources/accidents");
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
-    private final TestCluster fleet = TestCluster.startWithExternalEtcd(DebianSuite.TRIXIE, 1);
+    private final TestCluster fleet = ControlPlanes.leaseExternal(DebianSuite.TRIXIE, 1);
     private final TestClusterNode host = fleet.nodes().getFirst();
     private final Path directory;
     private final List<Process> processes = new ArrayList<>();

@@ -6,7 +6,7 @@ import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.CliResult;
 import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlane;
-import dev.runbook.cli.testing.FleetGuard;
+import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.OperatorShell;
 import dev.runbook.fleet.DebianSuite;
 import dev.runbook.fleet.LoginAccount;
@@ -21,12 +21,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Follows old values through compactions and a purged log on a real member. Each controller has its own state and cache. */
 @Tag("fleet")
-@ExtendWith(FleetGuard.class)
 class OldValuesTest {
     /** Writes as an API server does, so that the test needs none. The Lease sets the time in the log. */
     private static final String FUNCTIONS = """
@@ -50,7 +48,7 @@ class OldValuesTest {
 
     @BeforeEach
     void startFleet() {
-        fleet = TestCluster.startWithExternalEtcd(DebianSuite.TRIXIE, 1);
+        fleet = ControlPlanes.leaseExternal(DebianSuite.TRIXIE, 1);
     }
 
     @AfterEach

@@ -3,7 +3,6 @@ package dev.runbook.cli.history;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.cli.testing.FleetGuard;
 import dev.runbook.cli.testing.LocalKubernetes;
 import dev.runbook.engine.crypto.AgeDecryptionKeys;
 import dev.runbook.etcd.core.encryption.EncryptionConfiguration;
@@ -51,7 +50,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -63,7 +61,6 @@ import tools.jackson.databind.node.ObjectNode;
 /** Undoes accidents on a real API server, and recovers objects whose values are spread over etcd's history, a partly purged log and a backup. */
 @Tag("fleet")
 @Tag("kubernetes")
-@ExtendWith(FleetGuard.class)
 class UndeleteFromHistoryTest {
     private static final String ENCRYPTION = """
         apiVersion: apiserver.config.k8s.io/v1

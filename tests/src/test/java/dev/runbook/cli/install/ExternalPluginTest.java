@@ -3,7 +3,6 @@ package dev.runbook.cli.install;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.testing.CliRunner;
-import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.LocalHostInventory;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,12 +13,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Uses the jar of the example plugin with the packaged program and a real HAProxy. */
 @Tag("slow")
 @Tag("package")
-@ResourceLock(ControlPlanes.NO_FLEET)
 class ExternalPluginTest {
     private static final Path JAR = CliRunner.home().resolve("plugins/example/target/runbook-example.jar");
 

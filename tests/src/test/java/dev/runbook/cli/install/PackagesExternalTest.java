@@ -14,7 +14,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * Installs each package in a container without Java. The Maven profile {@code dist} runs this test after building the
@@ -23,7 +22,6 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @Tag("package")
 @Tag("fleet")
 @ExtendWith(FleetGuard.class)
-@ResourceLock(ControlPlanes.EXTERNAL_FLEET)
 class PackagesExternalTest {
     private static final Path PACKAGES = CliRunner.home().resolve("src/target/dist");
 

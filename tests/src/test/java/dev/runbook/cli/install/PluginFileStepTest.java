@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.CliResult;
 import dev.runbook.cli.testing.CliRunner;
-import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.LocalHostInventory;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,12 +15,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Tests that the example's {@code ini-value} step gets from the engine what the shipped file steps get. */
 @Tag("slow")
 @Tag("package")
-@ResourceLock(ControlPlanes.NO_FLEET)
 class PluginFileStepTest {
     private static final String EDIT = "  - ini-value: {path: /var/lib/app.ini, section: a, key: port, value: '81'}\n";
 

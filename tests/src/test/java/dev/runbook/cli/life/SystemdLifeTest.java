@@ -12,7 +12,7 @@ import dev.runbook.cli.testing.Completes;
 import dev.runbook.cli.testing.CompletionCheck;
 import dev.runbook.cli.testing.ControlPlane;
 import dev.runbook.cli.testing.ControlPlaneState;
-import dev.runbook.cli.testing.FleetGuard;
+import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.RunbookText;
 import dev.runbook.cli.testing.SampleStore;
 import dev.runbook.cli.testing.SigningKey;
@@ -40,7 +40,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -50,7 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>The cluster starts with etcd 3.4, and runs 3.5.16 after the second stage. Each stage can also be selected alone.
  */
 @Tag("fleet")
-@ExtendWith(FleetGuard.class)
+@Order(1) // the longest class
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @SuppressWarnings("NullAway.Init") // set before the first stage
@@ -76,7 +75,7 @@ class SystemdLifeTest implements CompletionCheck.Subject {
     @BeforeAll
     void startCluster(@TempDir Path temporary) {
         directory = temporary;
-        fleet = TestCluster.startWithExternalEtcd(DebianSuite.BOOKWORM, 3);
+        fleet = ControlPlanes.leaseExternal(DebianSuite.BOOKWORM, 3);
         members = ControlPlane.external(fleet);
         first = fleet.nodes().getFirst();
         last = fleet.nodes().getLast();

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.CliResult;
 import dev.runbook.cli.testing.CliRunner;
-import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.RunbookText;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,13 +22,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 import org.xml.sax.SAXException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Runs the example CI jobs from docs/how-to/use-in-ci.md line by line in a temporary checkout. */
-@ResourceLock(ControlPlanes.SECOND_NO_FLEET)
 @SuppressWarnings("NullAway.Init") // set before every test
 @Tag("slow")
 class CiDocTest {

@@ -6,10 +6,8 @@ import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlane;
 import dev.runbook.cli.testing.ControlPlanes;
-import dev.runbook.cli.testing.FleetGuard;
 import dev.runbook.fleet.DebianSuite;
 import dev.runbook.fleet.LoginAccount;
-import dev.runbook.fleet.TestCluster;
 import dev.runbook.fleet.TestClusterNode;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,9 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * Resizes a cluster from five members to three, back to five, then to one, and finally to three different members. A
@@ -28,15 +24,13 @@ import org.junit.jupiter.api.parallel.ResourceLock;
  */
 @Tag("fleet")
 @Tag("thorough")
-@ExtendWith(FleetGuard.class)
-@ResourceLock(ControlPlanes.SECOND_EXTERNAL_FLEET)
 class ClusterSizesExternalTest {
     @TempDir
     private Path directory;
 
     @Test
     void preservesWritesWhileClusterShrinksAndGrows() throws IOException {
-        try (var fleet = TestCluster.startWithExternalEtcd(DebianSuite.TRIXIE, 5)) {
+        try (var fleet = ControlPlanes.leaseExternal(DebianSuite.TRIXIE, 5)) {
             var members = ControlPlane.external(fleet);
             var nodes = fleet.nodes();
             members.awaitHealthy();

@@ -5,18 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlane;
+import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.CrashPoint;
-import dev.runbook.cli.testing.FleetGuard;
 import dev.runbook.fleet.DebianSuite;
 import dev.runbook.fleet.LoginAccount;
-import dev.runbook.fleet.TestCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -25,7 +23,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("fleet")
 @Tag("thorough")
-@ExtendWith(FleetGuard.class)
 class UpgradeCrashTest {
     private static final int POINTS = 20;
 
@@ -35,7 +32,7 @@ class UpgradeCrashTest {
     @Test
     void leavesAllMembersOnSameVersionAfterControllerCrash() throws IOException {
         var binaries = EtcdTestBinaries.extract(DebianSuite.TRIXIE, directory);
-        var members = ControlPlane.external(TestCluster.startWithExternalEtcd(DebianSuite.BOOKWORM, 3));
+        var members = ControlPlane.external(ControlPlanes.leaseExternal(DebianSuite.BOOKWORM, 3));
         try (var _ = members.fleet()) {
             members.mapNodes(node -> node.exec("mkdir /root/old; cp /usr/bin/etcd /usr/bin/etcdctl /root/old/")
                     .requireSuccess("save the old binaries"));

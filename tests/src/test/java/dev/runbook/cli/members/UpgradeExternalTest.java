@@ -5,16 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlane;
-import dev.runbook.cli.testing.FleetGuard;
+import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.fleet.DebianSuite;
 import dev.runbook.fleet.LoginAccount;
-import dev.runbook.fleet.TestCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -22,7 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
  * patch version and reverts that upgrade.
  */
 @Tag("fleet")
-@ExtendWith(FleetGuard.class)
 @Tag("thorough")
 class UpgradeExternalTest {
     private static final Path RUNBOOK = CliRunner.shippedRunbook("upgrade-etcd.yml");
@@ -33,7 +30,7 @@ class UpgradeExternalTest {
     @Test
     void keepsAllMembersOnSameVersionThroughUpgradeAndRevert() throws IOException {
         var binaries = EtcdTestBinaries.extract(DebianSuite.TRIXIE, directory);
-        var members = ControlPlane.external(TestCluster.startWithExternalEtcd(DebianSuite.BOOKWORM, 3));
+        var members = ControlPlane.external(ControlPlanes.leaseExternal(DebianSuite.BOOKWORM, 3));
         try (var fleet = members.fleet()) {
             members.awaitHealthy();
             var program = new CliRunner(directory.resolve("state"));

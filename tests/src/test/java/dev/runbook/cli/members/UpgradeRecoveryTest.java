@@ -5,24 +5,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlane;
-import dev.runbook.cli.testing.FleetGuard;
+import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.RunbookText;
 import dev.runbook.fleet.DebianSuite;
 import dev.runbook.fleet.LoginAccount;
-import dev.runbook.fleet.TestCluster;
 import dev.runbook.fleet.TestClusterNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests upgrades of real members that are interrupted, incomplete, or blocked by the members' data. */
 @Tag("fleet")
 @Tag("thorough")
-@ExtendWith(FleetGuard.class)
 class UpgradeRecoveryTest {
     private static final Path UPGRADE = CliRunner.shippedRunbook("upgrade-etcd.yml");
 
@@ -48,7 +45,7 @@ class UpgradeRecoveryTest {
                             test -e /root/proceed
                     """)
                 .writeTo(directory);
-        var members = ControlPlane.external(TestCluster.startWithExternalEtcd(DebianSuite.BOOKWORM, 3));
+        var members = ControlPlane.external(ControlPlanes.leaseExternal(DebianSuite.BOOKWORM, 3));
         try (var fleet = members.fleet()) {
             members.awaitHealthy();
             var program = new CliRunner(directory.resolve("state"));
@@ -96,7 +93,7 @@ class UpgradeRecoveryTest {
               - preflight:
               - stage-etcd: {version: 3.6.14, binaries: "{{ inputs.binaries }}"}
             """);
-        var members = ControlPlane.external(TestCluster.startWithExternalEtcd(DebianSuite.FORKY, 1));
+        var members = ControlPlane.external(ControlPlanes.leaseExternal(DebianSuite.FORKY, 1));
         try (var fleet = members.fleet()) {
             members.awaitHealthy();
             var node = fleet.nodes().getFirst();

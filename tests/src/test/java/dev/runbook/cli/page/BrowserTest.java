@@ -2,7 +2,6 @@ package dev.runbook.cli.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.engine.controller.UsageException;
 import dev.runbook.engine.controller.reports.html.RunReportPage;
 import java.io.IOException;
@@ -12,13 +11,11 @@ import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * Checks a report page in a real browser: no resource is blocked or missing, the content fits the window, and the page
  * is usable with only a keyboard.
  */
-@ResourceLock(ControlPlanes.NO_FLEET)
 @Tag("slow")
 class BrowserTest {
     private static final int TAB = 9;

@@ -2,7 +2,6 @@ package dev.runbook.cli.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.engine.controller.UsageException;
 import dev.runbook.engine.controller.reports.html.RunReportPage;
 import dev.runbook.engine.runtime.journal.RunEvent;
@@ -17,12 +16,10 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests the report pages of runs with various outcomes, and saves them in {@code target/pages} for review. */
-@ResourceLock(ControlPlanes.NO_FLEET)
 @Tag("slow")
 public class RunPageTest {
     @TempDir

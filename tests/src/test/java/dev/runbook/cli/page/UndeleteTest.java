@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.CliRunner;
-import dev.runbook.cli.testing.FleetGuard;
 import dev.runbook.cli.testing.LocalKubernetes;
 import dev.runbook.cli.testing.SampleStore;
 import java.nio.charset.StandardCharsets;
@@ -15,13 +14,11 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Finds a deleted namespace in backups, and undeletes it on a real API server. */
 @Tag("fleet")
 @Tag("kubernetes")
-@ExtendWith(FleetGuard.class)
 class UndeleteTest {
     private static final String SECRET =
             Base64.getEncoder().encodeToString("not-for-every-eye-to-see".getBytes(StandardCharsets.UTF_8));

@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -36,13 +35,11 @@ public class RecordRealRunsTest {
     @TempDir
     private Path directory;
 
-    /** Locks only the test clusters that the selected runs use, so that other tests do not wait unnecessarily. */
+    /** Locks the kubeadm cluster only if a selected run uses it. */
     public static final class Fleets implements ResourceLocksProvider {
         @Override
         public Set<Lock> provideForClass(Class<?> testClass) {
-            return runs().map(
-                            run -> new Lock(run.stacked() ? ControlPlanes.STACKED_FLEET : ControlPlanes.EXTERNAL_FLEET))
-                    .collect(Collectors.toSet());
+            return runs().anyMatch(RecordedRun::stacked) ? Set.of(new Lock(ControlPlanes.STACKED_FLEET)) : Set.of();
         }
     }
 

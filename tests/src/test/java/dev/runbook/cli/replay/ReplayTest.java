@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.step.RunIdentity;
 import dev.runbook.cli.testing.CliRunner;
-import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.engine.language.RunbookLoadResult;
 import dev.runbook.engine.language.RunbookLoader;
 import dev.runbook.engine.language.catalog.Catalog;
@@ -22,7 +21,6 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -30,7 +28,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Verifies that simulated hosts produce the same events, in the same order, as real hosts did in recorded runs,
  * including failed runs.
  */
-@ResourceLock(ControlPlanes.NO_FLEET)
 public class ReplayTest {
     /**
      * The recorded runs that are older than the change that made rollbacks delete uploaded and restored files. These

@@ -9,12 +9,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Tests recovery from quorum loss on etcd 3.4. {@code SystemdLifeTest} does the same on etcd 3.5. */
 @Tag("fleet")
 @ExtendWith(FleetGuard.class)
-@ResourceLock(ControlPlanes.EXTERNAL_FLEET)
 class LostQuorumTest {
     @Test
     @Tag("thorough")

@@ -1,23 +1,20 @@
 package dev.runbook.cli.services;
 
-import dev.runbook.cli.testing.FleetGuard;
+import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.engine.testkit.StepContract;
 import dev.runbook.fleet.DebianSuite;
-import dev.runbook.fleet.TestCluster;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the test kit on the {@code reboot} step. A container that is started again stands in for a reboot. */
 @Tag("fleet")
 @Tag("thorough")
-@ExtendWith(FleetGuard.class)
 class RebootStepTest {
     @Test
     void passesTheStepContract(@TempDir Path directory) throws Exception {
-        try (var fleet = TestCluster.startWithExternalEtcd(DebianSuite.TRIXIE, 3)) {
+        try (var fleet = ControlPlanes.leaseExternal(DebianSuite.TRIXIE, 3)) {
             var node = fleet.nodes().getFirst();
             node.enableContainerRestartOnReboot();
             var host = new SystemdHost(fleet, node, directory);

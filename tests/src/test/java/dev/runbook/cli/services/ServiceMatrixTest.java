@@ -23,7 +23,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * Applies every state of the {@code service} step to many kinds of units on real systemd, and then fails the run. The
@@ -33,7 +32,6 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @Tag("fleet")
 @Tag("thorough")
 @ExtendWith(FleetGuard.class)
-@ResourceLock(ControlPlanes.EXTERNAL_FLEET)
 class ServiceMatrixTest {
     /** The deliberate differences, which docs/reference/services.md explains. */
     private static final String DIFFERENCES = """

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.runbook.cli.services.SystemdHost.Ending;
 import dev.runbook.cli.services.SystemdHost.Recovery;
 import dev.runbook.cli.testing.ClusterShell;
-import dev.runbook.cli.testing.FleetGuard;
 import dev.runbook.fleet.DebianSuite;
 import dev.runbook.fleet.TestCluster;
 import dev.runbook.fleet.TestClusterImages;
@@ -21,7 +20,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -32,7 +30,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * with the whole host before the run, and a successful run with the host after the Ansible module has run.
  */
 @Tag("fleet")
-@ExtendWith(FleetGuard.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SystemStepsTest {
     private static final String LAST_STEP_FAILS = "- command: {argv: [sh, -c, 'exit 42'], read_only: true}\n";

@@ -8,7 +8,7 @@ import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.CliResult;
 import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlane;
-import dev.runbook.cli.testing.FleetGuard;
+import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.ObjectStorage;
 import dev.runbook.fleet.DebianSuite;
 import dev.runbook.fleet.LoginAccount;
@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -31,7 +30,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("fleet")
 @Tag("thorough")
-@ExtendWith(FleetGuard.class)
 class RealSizeTest {
     private static final Path RESTORE = CliRunner.shippedRunbook("restore.yml");
 
@@ -45,7 +43,7 @@ class RealSizeTest {
 
     @Test
     void restoresHalfGigabyteDatabaseFromFileAndFromStore() throws Exception {
-        var members = ControlPlane.external(TestCluster.startWithExternalEtcd(DebianSuite.TRIXIE, 3));
+        var members = ControlPlane.external(ControlPlanes.leaseExternal(DebianSuite.TRIXIE, 3));
         try (var fleet = members.fleet();
                 var storage = ObjectStorage.start(directory.resolve("s3"), gateway(fleet))) {
             restore(members, "500M");
@@ -90,7 +88,7 @@ class RealSizeTest {
     /** This test requires 64 GB of disk space. */
     @Test
     void restoresEightGigabyteDatabase() throws Exception {
-        var members = ControlPlane.external(TestCluster.startWithExternalEtcd(DebianSuite.TRIXIE, 3));
+        var members = ControlPlane.external(ControlPlanes.leaseExternal(DebianSuite.TRIXIE, 3));
         try (var fleet = members.fleet()) {
             fleet.nodes()
                     .forEach(node -> node.exec(

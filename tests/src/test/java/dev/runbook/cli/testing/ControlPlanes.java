@@ -2,59 +2,38 @@ package dev.runbook.cli.testing;
 
 import dev.runbook.fleet.DebianSuite;
 import dev.runbook.fleet.TestCluster;
-import java.util.EnumMap;
+import dev.runbook.fleet.TestClusterPool;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
- * The real control planes that tests share. Each is started by the first test that needs it and is removed by a
- * shutdown hook. Every test must leave its control plane healthy and verify that.
+ * The real control planes of the tests. Clusters under systemd come from a pool, which resets them after each lease.
+ * The kubeadm cluster is shared, so every test must leave it healthy and verify that. Shutdown hooks remove them all.
  */
 public final class ControlPlanes {
-    /** The resource lock that gives a test class exclusive use of the external etcd test cluster. */
-    public static final String EXTERNAL_FLEET = "external";
-
-    /** The resource lock for a second external etcd test cluster, which long tests use. */
-    public static final String SECOND_EXTERNAL_FLEET = "second-external";
-
+    /**
+     * The resource lock that gives a test class exclusive use of the kubeadm cluster. Put it on the class. A method
+     * that has waited for the lock keeps it while it waits for a free worker, which stalls all other kubeadm tests.
+     */
     public static final String STACKED_FLEET = "stacked";
 
-    /**
-     * The JUnit resource lock for CPU-bound test classes that need no test cluster. These classes run one at a time, in
-     * parallel with the tests that use a test cluster.
-     */
-    public static final String NO_FLEET = "none";
-
-    /**
-     * A second queue for the longest classes that need no test cluster. A single queue would outlast the tests on
-     * clusters, and leave a CPU core idle.
-     */
-    public static final String SECOND_NO_FLEET = "second-none";
-
-    private static final Map<DebianSuite, ControlPlane> EXTERNAL = new EnumMap<>(DebianSuite.class);
-    private static final Object SECOND_LOCK = new Object();
-    private static Optional<ControlPlane> second = Optional.empty();
+    private static final TestClusterPool POOL = new TestClusterPool();
     private static final Object STACKED_LOCK = new Object();
     private static Optional<ControlPlane> stacked = Optional.empty();
 
     private ControlPlanes() {}
 
-    public static ControlPlane external(DebianSuite suite) {
-        synchronized (EXTERNAL) {
-            var running =
-                    discardIfBroken(Optional.ofNullable(EXTERNAL.get(suite))).orElseGet(() -> startExternal(suite));
-            EXTERNAL.put(suite, running);
-            return FleetGuard.resumeIfPaused(running);
-        }
+    /** Leases an etcd cluster under systemd. The caller may leave it in any state, and must close it. */
+    public static TestCluster leaseExternal(DebianSuite suite, int members) {
+        return POOL.lease(suite, members);
     }
 
-    public static ControlPlane secondExternal() {
-        synchronized (SECOND_LOCK) {
-            var running = discardIfBroken(second).orElseGet(() -> startExternal(DebianSuite.TRIXIE));
-            second = Optional.of(running);
-            return FleetGuard.resumeIfPaused(running);
-        }
+    /**
+     * Returns the three members under systemd that the tests of the current class share. {@link FleetGuard} keeps the
+     * lease until the class ends. Each test must leave the cluster healthy for the next test of the class.
+     */
+    public static ControlPlane external(DebianSuite suite) {
+        return FleetGuard.currentLeases().computeIfAbsent(suite, _ -> ControlPlane.external(leaseExternal(suite, 3)));
     }
 
     /**
@@ -73,16 +52,7 @@ public final class ControlPlanes {
 
     /** Returns the running control planes that the given resource lock protects. */
     static List<ControlPlane> protectedBy(String lock) {
-        return switch (lock) {
-            case EXTERNAL_FLEET -> List.copyOf(EXTERNAL.values());
-            case SECOND_EXTERNAL_FLEET -> second.stream().toList();
-            case STACKED_FLEET -> stacked.stream().toList();
-            default -> List.of();
-        };
-    }
-
-    private static ControlPlane startExternal(DebianSuite suite) {
-        return ControlPlane.external(TestCluster.startWithExternalEtcd(suite, 3));
+        return lock.equals(STACKED_FLEET) ? stacked.stream().toList() : List.of();
     }
 
     public static ControlPlane stacked() {

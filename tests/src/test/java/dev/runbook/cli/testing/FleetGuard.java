@@ -1,14 +1,17 @@
 package dev.runbook.cli.testing;
 
+import dev.runbook.fleet.DebianSuite;
 import dev.runbook.fleet.TestCluster;
 import java.lang.reflect.Method;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
@@ -19,24 +22,18 @@ import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
- * Prevents a failed test from passing a broken test cluster to later tests. After a failure, the test cluster is
- * checked. If it is unhealthy or still locked, the remaining tests of the class fail with that reason, and the next
- * class gets a new test cluster.
+ * Manages the clusters that the tests of a class share, and ends the leases of {@link ControlPlanes#external} after the
+ * class. After a failed test, the clusters are checked. If one is unhealthy or still locked, the remaining tests of the
+ * class fail with that reason, and the next class gets a reset or a new cluster.
  */
 public final class FleetGuard implements InvocationInterceptor, BeforeAllCallback, AfterAllCallback {
-    /**
-     * Two CPU cores can run only two test clusters at a time. With a third cluster, etcd members respond too slowly for
-     * the CLI's timeouts. At most one of the two is a kubeadm cluster, because those classes share a resource lock.
-     */
-    private static final Semaphore PERMITS = new Semaphore(2, true);
+    /** The leases of the class that the current thread runs. JUnit runs a class and its tests on one thread. */
+    private static final ThreadLocal<Map<DebianSuite, ControlPlane>> LEASES = new ThreadLocal<>();
 
     /** For each broken test cluster, a description of the test that broke it and how. */
     private static final Map<TestCluster, String> BROKEN = new ConcurrentHashMap<>();
 
-    /**
-     * The test clusters that are paused because no test class is using them. Their idle members and kubelets would
-     * otherwise use a third of the CPU time.
-     */
+    /** The kubeadm clusters that are paused between classes, because an idle one uses a third of a core. */
     private static final Set<TestCluster> PAUSED = ConcurrentHashMap.newKeySet();
 
     /** Returns the reason why a test cluster must no longer be used, or empty if it is usable. */
@@ -52,22 +49,27 @@ public final class FleetGuard implements InvocationInterceptor, BeforeAllCallbac
         return controlPlane;
     }
 
+    static Map<DebianSuite, ControlPlane> currentLeases() {
+        return Objects.requireNonNull(
+                LEASES.get(), "a shared cluster needs @ExtendWith(FleetGuard.class), and the thread of the test");
+    }
+
     @Override
-    public void beforeAll(ExtensionContext context) throws InterruptedException {
-        PERMITS.acquire();
-        // Packaging takes minutes on a busy machine. A cluster that waited for it would only slow it down.
-        var _ = PackagedCli.command();
+    public void beforeAll(ExtensionContext context) {
+        LEASES.set(new EnumMap<>(DebianSuite.class));
     }
 
     @Override
     public void afterAll(ExtensionContext context) {
-        try {
-            lockedControlPlanes(context).stream()
-                    .filter(controlPlane ->
-                            findBrokenReason(controlPlane).isEmpty() && PAUSED.add(controlPlane.fleet()))
-                    .forEach(controlPlane -> controlPlane.fleet().pause());
-        } finally {
-            PERMITS.release();
+        var leases = currentLeases();
+        LEASES.remove();
+        for (var leased : leases.values()) {
+            leased.fleet().close();
+        }
+        for (var locked : lockedControlPlanes(context)) {
+            if (findBrokenReason(locked).isEmpty() && PAUSED.add(locked.fleet())) {
+                locked.fleet().pause();
+            }
         }
     }
 
@@ -94,7 +96,7 @@ public final class FleetGuard implements InvocationInterceptor, BeforeAllCallbac
 
     private static void invokeGuarded(Invocation<@Nullable Void> invocation, ExtensionContext context)
             throws Throwable {
-        for (var controlPlane : lockedControlPlanes(context)) {
+        for (var controlPlane : sharedControlPlanes(context)) {
             var reason = findBrokenReason(controlPlane);
             if (reason.isPresent()) {
                 invocation.skip();
@@ -104,10 +106,16 @@ public final class FleetGuard implements InvocationInterceptor, BeforeAllCallbac
         try {
             invocation.proceed();
         } catch (Throwable e) {
-            lockedControlPlanes(context)
+            sharedControlPlanes(context)
                     .forEach(controlPlane -> checkFleetAfterFailure(controlPlane, context.getDisplayName(), e));
             throw e;
         }
+    }
+
+    private static List<ControlPlane> sharedControlPlanes(ExtensionContext context) {
+        var shared = new ArrayList<>(currentLeases().values());
+        shared.addAll(lockedControlPlanes(context));
+        return shared;
     }
 
     /** Returns the control planes that the test class's resource locks protect. */

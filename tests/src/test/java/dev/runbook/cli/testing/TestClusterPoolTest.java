@@ -62,6 +62,7 @@ class TestClusterPoolTest {
         mkdir /usr/bin/etcd
         rm -r /home/ops/.ssh
         ln -s /root/.ssh /home/ops/.ssh
+        echo 192.0.2.1 etcd2 >>/etc/hosts
         chmod 700 /srv
         chown ops /usr/local/bin
         mount -t tmpfs tmpfs /var/lib/etcd

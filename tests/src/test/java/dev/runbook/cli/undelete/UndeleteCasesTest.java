@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.CliRunner;
-import dev.runbook.cli.testing.FleetGuard;
 import dev.runbook.cli.testing.LocalKubernetes;
 import dev.runbook.cli.testing.SampleStore;
 import java.io.IOException;
@@ -23,7 +22,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -36,7 +34,6 @@ import tools.jackson.dataformat.yaml.YAMLMapper;
  */
 @Tag("fleet")
 @Tag("kubernetes")
-@ExtendWith(FleetGuard.class)
 @Tag("thorough")
 class UndeleteCasesTest {
     private static final Path CASES = CliRunner.home().resolve("tests/src/test/resources/undelete/cases");

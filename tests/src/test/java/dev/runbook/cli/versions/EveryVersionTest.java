@@ -48,7 +48,7 @@ class EveryVersionTest {
 
         private ControlPlane start(DebianSuite etcd) {
             return switch (this) {
-                case EXTERNAL -> ControlPlane.external(TestCluster.startWithExternalEtcd(etcd, 3));
+                case EXTERNAL -> ControlPlane.external(ControlPlanes.leaseExternal(etcd, 3));
                 case STACKED ->
                     ControlPlane.stacked(TestCluster.startWithStackedEtcd(
                             etcd == DebianSuite.BOOKWORM ? FOR_ETCD_3_4 : KubernetesVersion.DEFAULT, etcd, 3, _ -> {}));

@@ -6,9 +6,9 @@ import dev.runbook.cli.ExpectedRestoreState;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlane;
+import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.fleet.DebianSuite;
 import dev.runbook.fleet.LoginAccount;
-import dev.runbook.fleet.TestCluster;
 import dev.runbook.fleet.TestClusterNode;
 import java.nio.file.Path;
 import java.util.List;
@@ -35,7 +35,7 @@ class TopologyExternalTest {
 
     @Test
     void restoresAndRevertsMembersWithNonDefaultLayout(@TempDir Path directory) {
-        var members = ControlPlane.external(TestCluster.startWithExternalEtcd(DebianSuite.TRIXIE, 3));
+        var members = ControlPlane.external(ControlPlanes.leaseExternal(DebianSuite.TRIXIE, 3));
         try (var fleet = members.fleet()) {
             var nodes = fleet.nodes();
             nodes.forEach(node -> node.exec("systemctl stop etcd").requireSuccess("stop the member on " + node.name()));
