@@ -55,8 +55,7 @@ class DoctorExternalTest {
     }
 
     private static ControlPlane takeCluster() {
-        var taken = reusable.orElseGet(
-                () -> ControlPlane.external(ControlPlanes.leaseExternal(DebianSuite.TRIXIE, 3)));
+        var taken = reusable.orElseGet(() -> ControlPlane.external(ControlPlanes.leaseExternal(DebianSuite.TRIXIE, 3)));
         reusable = Optional.empty();
         return taken;
     }
