@@ -15,6 +15,8 @@ import dev.runbook.cli.demo.DemoCommand;
 import dev.runbook.cli.discovery.DiscoveredInventories;
 import dev.runbook.cli.discovery.InventoryCommand;
 import dev.runbook.cli.doctor.DoctorCommand;
+import dev.runbook.cli.environment.CommandEnvironment;
+import dev.runbook.cli.environment.CommandFactory;
 import dev.runbook.cli.history.HistoryCommand;
 import dev.runbook.cli.history.UndeleteCommand;
 import dev.runbook.cli.inventory.FactsCommand;
@@ -34,7 +36,6 @@ import dev.runbook.cli.snapshot.SnapshotCommand;
 import dev.runbook.cli.terminal.CommandError;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.ExternalPlugins;
-import dev.runbook.cli.terminal.HostChangeTracker;
 import dev.runbook.cli.terminal.ProgramVersion;
 import dev.runbook.cli.terminal.StateDirectory;
 import dev.runbook.cli.terminal.TerminalLossGuard;
@@ -50,11 +51,12 @@ import dev.runbook.engine.controller.reports.json.JsonLinesWriter;
 import dev.runbook.engine.formats.text.OutputStyle;
 import dev.runbook.engine.runtime.text.ControlCharacterEscaper;
 import dev.runbook.etcd.cluster.wal.HistoryCache;
+import java.io.PrintWriter;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -130,13 +132,11 @@ public final class Main implements Runnable {
             System.out.println(ProgramVersion.formatVersionLine());
             return;
         }
-        enableDiagnosticLog(List.of(arguments));
-        var args = prepareProcessOrExit(arguments);
-        new DecryptedFileCleaner(StateDirectory.openRunStore(), Clock.systemUTC())
-                .removeLeftoverFiles(note -> System.err.println(formatError(note)));
-        new HistoryCache(StateDirectory.resolveHistoryCache())
-                .removeExpiredFiles(note -> System.err.println(formatError(note)));
-        int code = executeCommandLine(args);
+        var process = CommandEnvironment.ofProcess();
+        enableDiagnosticLog(process, List.of(arguments));
+        var args = prepareProcessOrExit(process, arguments);
+        // The preparation may have replaced the streams.
+        int code = execute(process.withStreams(System.out, System.err), ExternalPlugins.listNamedJars(), args);
         if (code != 0 || hasOtherNonDaemonThreads()) {
             System.exit(code);
         }
@@ -144,13 +144,39 @@ public final class Main implements Runnable {
         // command's run time. The JVM exits when its last thread finishes.
     }
 
-    private static void enableDiagnosticLog(List<String> arguments) {
+    /**
+     * Runs a command and returns its exit code. Plugin jars and the diagnostic log belong to the process, so only
+     * {@link #main} sets them up.
+     */
+    public static int execute(CommandEnvironment environment, String... arguments) {
+        return execute(environment, List.of(), arguments);
+    }
+
+    private static int execute(CommandEnvironment environment, List<String> pluginJars, String[] arguments) {
+        try {
+            return new Invocation(pluginJars, List.of(), List.of()).run(() -> {
+                removeExpiredFiles(environment);
+                return parseAndRun(environment, arguments);
+            });
+        } finally {
+            environment.hosts().disconnectAll();
+        }
+    }
+
+    private static void removeExpiredFiles(CommandEnvironment environment) {
+        var state = new StateDirectory(environment);
+        Consumer<String> notes = note -> environment.err().println(formatError(note));
+        new DecryptedFileCleaner(state.openRunStore(), environment.clock()).removeLeftoverFiles(notes);
+        new HistoryCache(state.resolveHistoryCache()).removeExpiredFiles(notes);
+    }
+
+    private static void enableDiagnosticLog(CommandEnvironment process, List<String> arguments) {
         // The other arguments can contain secrets, as in `-e token=VALUE`.
         var command = arguments.isEmpty() || !arguments.getFirst().matches("[a-z]+")
                 ? ""
                 : ", command " + arguments.getFirst();
         DiagnosticLog.enable(
-                StateDirectory.resolveLogDirectory(),
+                new StateDirectory(process).resolveLogDirectory(),
                 arguments.contains("--debug"),
                 ProgramVersion.formatVersionLine() + command);
         Thread.setDefaultUncaughtExceptionHandler((_, error) -> {
@@ -160,17 +186,20 @@ public final class Main implements Runnable {
     }
 
     /** Sets up the output and the plugins, and returns the arguments of the command. */
-    private static String[] prepareProcessOrExit(String[] arguments) {
+    private static String[] prepareProcessOrExit(CommandEnvironment process, String[] arguments) {
         try {
             var args = ExternalPlugins.removeOptions(arguments);
             if (args.length > 0 && COMMANDS_THAT_EXECUTE_RUNS.contains(args[0])) {
-                TerminalLossGuard.install();
+                TerminalLossGuard.install(process);
             }
-            installInvocationWithPluginsOnly();
-            ExternalPlugins.install();
+            ExternalPlugins.install(process);
             return args;
         } catch (UsageException e) {
-            emitRejectionEvent(arguments, String.valueOf(e.getMessage()), ExitCode.BAD_INPUT);
+            emitRejectionEvent(
+                    process.withStreams(System.out, System.err),
+                    arguments,
+                    String.valueOf(e.getMessage()),
+                    ExitCode.BAD_INPUT);
             System.err.println(formatError(String.valueOf(e.getMessage())));
             System.exit(ExitCode.BAD_INPUT.number());
             return arguments;
@@ -186,8 +215,8 @@ public final class Main implements Runnable {
      * Builds the argument parser with only the required subcommands, because loading the options of every subcommand
      * takes longer than running most commands.
      */
-    static CommandLine buildCommandLine(String... args) {
-        var program = new CommandLine(new Main());
+    static CommandLine buildCommandLine(CommandEnvironment environment, String... args) {
+        var program = new CommandLine(new Main(), new CommandFactory(environment));
         var first = args.length == 0 ? "" : args[0];
         var named = COMMANDS.stream()
                 .filter(command -> command.getAnnotation(Command.class).name().equals(first))
@@ -196,6 +225,9 @@ public final class Main implements Runnable {
                 .forEach(program::addSubcommand);
         addStandardOptions(program.getCommandSpec());
         CommandOverview.installInUsageHelp(program.getCommandSpec().usageMessage());
+        program.registerConverter(Path.class, environment.directory()::resolve);
+        program.setOut(new PrintWriter(environment.out(), true));
+        program.setErr(new PrintWriter(environment.err(), true));
         // Otherwise, picocli would skip the unknown word in "backup list" and report an error of the command "list".
         program.getCommandSpec().parser().stopAtUnmatched(true);
         // In `-e @vars.yml`, the file contains YAML. picocli would expand the file into arguments and print them on
@@ -215,20 +247,18 @@ public final class Main implements Runnable {
         command.subcommands().values().forEach(each -> addStandardOptions(each.getCommandSpec()));
     }
 
-    /** Runs the CLI and returns the exit code, without exiting the process. */
-    static int executeCommandLine(String... args) {
-        HostChangeTracker.clearRecordedChanges();
-        var program = buildCommandLine(args);
+    private static int parseAndRun(CommandEnvironment environment, String[] args) {
+        var program = buildCommandLine(environment, args);
         return program.setCaseInsensitiveEnumValuesAllowed(true)
-                .setExecutionStrategy(Main::runParsedCommand)
-                .setParameterExceptionHandler(Main::handleUsageError)
+                .setExecutionStrategy(parsed -> runParsedCommand(environment, parsed))
+                .setParameterExceptionHandler((exception, parsed) -> handleUsageError(environment, exception, parsed))
                 .setExecutionExceptionHandler(
-                        (exception, commandLine, _) -> handleExecutionError(exception, commandLine, args))
-                .execute(HostOperand.insertInventoryOption(program.getCommandSpec(), args));
+                        (exception, commandLine, _) -> handleExecutionError(environment, exception, commandLine, args))
+                .execute(HostOperand.insertInventoryOption(environment, program.getCommandSpec(), args));
     }
 
     /** Runs a command. An unknown command is rejected even if it is followed by {@code --help}, which picocli allows. */
-    private static int runParsedCommand(CommandLine.ParseResult parsed) {
+    private static int runParsedCommand(CommandEnvironment environment, CommandLine.ParseResult parsed) {
         for (var command : parsed.asCommandLineList()) {
             if (!command.getSubcommands().isEmpty()
                     && !command.getUnmatchedArguments().isEmpty()) {
@@ -241,7 +271,7 @@ public final class Main implements Runnable {
                 return ExitCode.DONE.number();
             }
             installInvocation(last.getCommandSpec());
-            var discoveryFailure = DiscoveredInventories.replaceHosts(last.getCommandSpec());
+            var discoveryFailure = DiscoveredInventories.replaceHosts(environment, last.getCommandSpec());
             if (discoveryFailure.isPresent()) {
                 return discoveryFailure.get().number();
             }
@@ -267,20 +297,17 @@ public final class Main implements Runnable {
                 .map(ConnectionOptions::toArguments)
                 .orElse(List.of());
         Invocation.install(new Invocation(
-                ExternalPlugins.listNamedJars(),
+                Invocation.current().plugins(),
                 inventories.stream().map(Path::toString).toList(),
                 connectionArguments));
     }
 
-    private static void installInvocationWithPluginsOnly() {
-        Invocation.install(new Invocation(ExternalPlugins.listNamedJars(), List.of(), List.of()));
-    }
-
     /** Prints the reason why a command was rejected as a JSON Lines event, if {@code --json} was passed. */
-    private static void emitRejectionEvent(String[] args, String reason, ExitCode code) {
+    private static void emitRejectionEvent(
+            CommandEnvironment environment, String[] args, String reason, ExitCode code) {
         if (List.of(args).contains("--json")) {
             var line = JsonLinesWriter.write(new CliJsonOutput.CommandRefused(reason, code.number()));
-            System.out.println(ControlCharacterEscaper.escapeLine(line, OutputStyle.PLAIN));
+            environment.out().println(ControlCharacterEscaper.escapeLine(line, OutputStyle.PLAIN));
         }
     }
 
@@ -294,25 +321,28 @@ public final class Main implements Runnable {
                         .replaceAll("\n(?! |hint: )", "\n  ");
     }
 
-    private static int handleUsageError(CommandLine.ParameterException exception, String[] args) {
+    private static int handleUsageError(
+            CommandEnvironment environment, CommandLine.ParameterException exception, String[] args) {
         var err = exception.getCommandLine().getErr();
         var reason = UsageErrorFormatter.describeParseError(exception);
-        emitRejectionEvent(args, reason.replaceAll("\n(?=hint)", "; ").replaceAll("\n *", " "), ExitCode.BAD_INPUT);
+        emitRejectionEvent(
+                environment, args, reason.replaceAll("\n(?=hint)", "; ").replaceAll("\n *", " "), ExitCode.BAD_INPUT);
         err.println(formatError(reason));
         err.println("Run `" + exception.getCommandLine().getCommandSpec().qualifiedName() + " --help` for usage.");
         return ExitCode.BAD_INPUT.number();
     }
 
-    private static int handleExecutionError(Exception exception, CommandLine commandLine, String[] args) {
+    private static int handleExecutionError(
+            CommandEnvironment environment, Exception exception, CommandLine commandLine, String[] args) {
         var refusal = CommandError.of(exception);
         if (refusal.isPresent()) {
             var text = refusal.get().text();
-            emitRejectionEvent(args, text, refusal.get().code());
+            emitRejectionEvent(environment, args, text, refusal.get().code());
             commandLine.getErr().println(formatError(text));
             return refusal.get().code().number();
         }
-        var code = HostChangeTracker.mayHaveChangedHosts() ? ExitCode.STUCK : ExitCode.INTERNAL;
-        emitRejectionEvent(args, String.valueOf(exception.getMessage()), code);
+        var code = environment.hosts().mayHaveChanged() ? ExitCode.STUCK : ExitCode.INTERNAL;
+        emitRejectionEvent(environment, args, String.valueOf(exception.getMessage()), code);
         var err = commandLine.getErr();
         var plugin = PluginLoader.findResponsibleJar(exception);
         err.println(formatError(

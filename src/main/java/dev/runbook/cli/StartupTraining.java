@@ -1,6 +1,7 @@
 package dev.runbook.cli;
 
 import dev.runbook.cli.apply.ApplyWorkflow;
+import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.log.DiagnosticLog;
 import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.OutputOptions;
@@ -78,7 +79,7 @@ public final class StartupTraining {
     private StartupTraining() {}
 
     public static void main(String[] arguments) throws GeneralSecurityException, IOException, UsageException {
-        try (var logs = TemporaryDirectory.create(Terminal::printWarningAtExit)) {
+        try (var logs = TemporaryDirectory.create(CommandEnvironment.ofProcess()::printWarningAtExit)) {
             DiagnosticLog.enable(logs.path(), /* printsToStandardError= */ false, "training");
             train();
         }
@@ -87,13 +88,16 @@ public final class StartupTraining {
     private static void train() throws GeneralSecurityException, IOException, UsageException {
         loadListedClasses();
         runSshAlgorithms();
-        requireSuccess(Main.executeCommandLine("demo", "--simulate"));
+        requireSuccess(Main.execute(CommandEnvironment.ofProcess(), "demo", "--simulate"));
         // The name "simulated" could be a file of another user in the working directory.
-        var simulated = ShippedFileLocator.installationDirectory().resolve("inventory/simulated.yml");
+        var simulated = new ShippedFileLocator(CommandEnvironment.ofProcess())
+                .installationDirectory()
+                .resolve("inventory/simulated.yml");
         // The user's own settings may make doctor fail, which only leaves its classes out of the cache.
-        var _ = Main.executeCommandLine("doctor", "-i", simulated.toString(), "--duration", "2s");
-        Main.buildCommandLine("apply").parseArgs("apply", "restore", "-i", "simulated", "-e", "name=value", "--yes");
-        try (var directory = TemporaryDirectory.create(Terminal::printWarningAtExit)) {
+        var _ = Main.execute(CommandEnvironment.ofProcess(), "doctor", "-i", simulated.toString(), "--duration", "2s");
+        Main.buildCommandLine(CommandEnvironment.ofProcess(), "apply")
+                .parseArgs("apply", "restore", "-i", "simulated", "-e", "name=value", "--yes");
+        try (var directory = TemporaryDirectory.create(CommandEnvironment.ofProcess()::printWarningAtExit)) {
             // The runs create the files, change them, and find them unchanged.
             for (var release : List.of("first", "second", "second")) {
                 applyToLocalShells(directory.path(), PLAYBOOK, release);
@@ -113,7 +117,8 @@ public final class StartupTraining {
         var site = Files.writeString(directory.resolve("large.yml"), playbook);
         var hosts = Files.writeString(directory.resolve("hosts.ini"), "web[1:40] directory=/srv release=first\n");
         // The user's own settings may make the plan fail, which only leaves its methods out of the cache.
-        var _ = Main.executeCommandLine("plan", site.toString(), "-i", hosts.toString(), "--simulate");
+        var _ = Main.execute(
+                CommandEnvironment.ofProcess(), "plan", site.toString(), "-i", hosts.toString(), "--simulate");
     }
 
     /** Loads the classes that only connections to real hosts and members need. See src/dist/list-startup-classes. */
@@ -165,16 +170,18 @@ public final class StartupTraining {
         Files.writeString(directory.resolve("app.j2"), "host = {{ inventory_hostname }}\nrelease = {{ release }}\n");
         // The user's settings for Ansible could make the playbook fail.
         var settings = Files.writeString(directory.resolve("ansible.cfg"), "");
+        var environment = CommandEnvironment.ofProcess();
         var request = new RunbookLoadRequest(
                 Files.writeString(directory.resolve("site.yml"), playbook),
                 List.of(Files.writeString(directory.resolve("inventory.yml"), INVENTORY)),
                 RunbookTargetOptions.toInputArguments(List.of("directory=" + directory, "release=" + release)),
                 Optional.empty(),
                 Set.of(),
-                RunbookTargetOptions.readProcessEnvironment().with(Map.of("ANSIBLE_CONFIG", settings.toString())));
+                RunbookTargetOptions.toInvocationEnvironment(environment)
+                        .with(Map.of("ANSIBLE_CONFIG", settings.toString())));
         var factory = new NodeFactory(SshSettings.defaults(directory), ShellSettings.defaults());
         var workflow = new ApplyWorkflow(
-                ReportCollector.none(Terminal.forCurrentProcess(new OutputOptions()), Clock.systemUTC()),
+                ReportCollector.none(Terminal.of(environment, new OutputOptions()), Clock.systemUTC()),
                 Clock.systemUTC(),
                 RunStore.forDirectory(directory.resolve("state")),
                 _ -> hosts -> {
@@ -182,9 +189,9 @@ public final class StartupTraining {
                     hosts.forEach(host -> nodes.put(host.name(), factory.createLocalhostNode(host.name())));
                     return new NodeSet(nodes);
                 });
-        requireSuccess(
-                workflow.apply(request, new ConnectionOptions(), new ApplyWorkflow.ApplySettings(true, false, true))
-                        .number());
+        requireSuccess(workflow.apply(
+                        request, new ConnectionOptions(environment), new ApplyWorkflow.ApplySettings(true, false, true))
+                .number());
     }
 
     private static void requireSuccess(int status) {

@@ -11,6 +11,7 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import dev.runbook.cli.environment.CommandEnvironment;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -26,8 +27,9 @@ class CliArchitectureTest {
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
             .importPackages(CLI);
 
-    /** The other CLI packages that each CLI package may depend on. */
+    /** The other CLI packages that each CLI package may depend on, in addition to {@code environment}. */
     private static final Map<String, Set<String>> ALLOWED_DEPENDENCIES = Map.ofEntries(
+            Map.entry("environment", Set.of()),
             Map.entry("options", Set.of()),
             Map.entry("log", Set.of()),
             Map.entry("terminal", Set.of("options")),
@@ -63,6 +65,7 @@ class CliArchitectureTest {
                         "are of " + name + ", of " + allowed + ", or outside the command line",
                         other -> !other.getPackageName().startsWith(CLI)
                                 || subpackageOf(other).equals(name)
+                                || subpackageOf(other).equals("environment")
                                 || allowed.contains(subpackageOf(other))))
                 .check(CLASSES);
     }
@@ -88,6 +91,39 @@ class CliArchitectureTest {
                 .dependOnClassesThat()
                 .resideInAPackage("dev.runbook.fleet..")
                 .check(CLASSES);
+    }
+
+    /** Commands share a JVM in tests, so they must use their {@link CommandEnvironment}. */
+    @Test
+    void allowsOnlySetupOfProcessToUseItsState() {
+        var processState = Set.of(
+                "System.getenv",
+                "System.in",
+                "System.out",
+                "System.err",
+                "System.console",
+                "System.setOut",
+                "System.setErr",
+                "System.exit",
+                "Clock.systemUTC",
+                "Instant.now",
+                "ProcessBuilder.<init>",
+                "CommandEnvironment.ofProcess");
+        var users = CLASSES.stream()
+                .flatMap(type -> type.getAccessesFromSelf().stream())
+                .filter(access ->
+                        processState.contains(access.getTargetOwner().getSimpleName() + "." + access.getName()))
+                .map(access -> access.getOriginOwner().getName().replaceAll(".*\\.|\\$.*", ""));
+        assertThat(users.distinct())
+                .containsExactlyInAnyOrder(
+                        "Main",
+                        "StartupTraining",
+                        "CommandEnvironment",
+                        "LogConfigurator",
+                        "LogFileAppender",
+                        "PluginOutputRedirect",
+                        "TerminalLossGuard",
+                        "TerminalSize");
     }
 
     /** The JVM returns methods in no fixed order, so options on methods would make shell completions unstable. */

@@ -3,6 +3,7 @@ package dev.runbook.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.GoldenFiles;
+import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.usage.HostOperand;
 import java.io.IOException;
 import java.util.stream.Collectors;
@@ -20,14 +21,14 @@ class CommandReferenceTest {
     void keepsCommandReferenceUpToDate() throws IOException {
         GoldenFiles.assertReferencePageMatches(
                 "commands.md",
-                listVisibleCommands(Main.buildCommandLine())
+                listVisibleCommands(Main.buildCommandLine(CommandEnvironment.ofProcess()))
                         .map(CommandReferenceTest::renderSection)
                         .collect(Collectors.joining("\n\n")));
     }
 
     @Test
     void listsEveryCommandInHelpThatFitsOnOneScreen() {
-        var program = Main.buildCommandLine();
+        var program = Main.buildCommandLine(CommandEnvironment.ofProcess());
         var lines = program.getUsageMessage(Help.Ansi.OFF).lines().toList();
 
         assertThat(lines).hasSizeLessThanOrEqualTo(40).allMatch(line -> line.length() <= 80);
@@ -40,19 +41,23 @@ class CommandReferenceTest {
 
     @Test
     void showsExamplesThatParseInHelpOfEveryCommand() {
-        assertThat(listVisibleCommands(Main.buildCommandLine())).allSatisfy(command -> {
-            var name = command.getCommandSpec().qualifiedName();
-            assertThat(Stream.of(command.getCommandSpec().usageMessage().footer())
-                            .filter(line -> line.startsWith("  ")))
-                    .as(name)
-                    .isNotEmpty()
-                    .allSatisfy(example -> {
-                        assertThat(example).startsWith("  " + name);
-                        var words = example.substring("  runbook ".length()).split(" ", -1);
-                        var program = Main.buildCommandLine(words).setCaseInsensitiveEnumValuesAllowed(true);
-                        program.parseArgs(HostOperand.insertInventoryOption(program.getCommandSpec(), words));
-                    });
-        });
+        assertThat(listVisibleCommands(Main.buildCommandLine(CommandEnvironment.ofProcess())))
+                .allSatisfy(command -> {
+                    var name = command.getCommandSpec().qualifiedName();
+                    assertThat(Stream.of(command.getCommandSpec().usageMessage().footer())
+                                    .filter(line -> line.startsWith("  ")))
+                            .as(name)
+                            .isNotEmpty()
+                            .allSatisfy(example -> {
+                                assertThat(example).startsWith("  " + name);
+                                var words =
+                                        example.substring("  runbook ".length()).split(" ", -1);
+                                var program = Main.buildCommandLine(CommandEnvironment.ofProcess(), words)
+                                        .setCaseInsensitiveEnumValuesAllowed(true);
+                                program.parseArgs(HostOperand.insertInventoryOption(
+                                        CommandEnvironment.ofProcess(), program.getCommandSpec(), words));
+                            });
+                });
     }
 
     @ParameterizedTest
@@ -76,7 +81,10 @@ class CommandReferenceTest {
         assertThat(String.join(
                         " ",
                         HostOperand.insertInventoryOption(
-                                Main.buildCommandLine(words).getCommandSpec(), words)))
+                                CommandEnvironment.ofProcess(),
+                                Main.buildCommandLine(CommandEnvironment.ofProcess(), words)
+                                        .getCommandSpec(),
+                                words)))
                 .isEqualTo(expected == null ? typed : expected);
     }
 

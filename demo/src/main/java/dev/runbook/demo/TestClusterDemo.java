@@ -11,7 +11,6 @@ import dev.runbook.cli.inventory.BackupStoreConnector;
 import dev.runbook.cli.inventory.ClusterSession;
 import dev.runbook.cli.options.BackupKeyOptions;
 import dev.runbook.cli.options.ConnectionOptions;
-import dev.runbook.cli.options.ShippedFileLocator;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.ReportCollector;
 import dev.runbook.cli.terminal.Terminal;
@@ -30,7 +29,6 @@ import dev.runbook.fleet.TestCluster;
 import dev.runbook.fleet.TestClusterException;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -81,10 +79,11 @@ public final class TestClusterDemo implements ContainerDemo {
             throws UsageException, IOException {
         // The demo's run journals are deleted with the test cluster, so `runbook runs` does not list the demo's runs.
         var run = new ApplyWorkflow(
-                ReportCollector.none(terminal, Clock.systemUTC()),
-                Clock.systemUTC(),
+                ReportCollector.none(terminal, terminal.environment().clock()),
+                terminal.environment().clock(),
                 RunStore.forDirectory(fleet.directory().resolve("state")));
-        var connections = ConnectionOptions.withKnownHosts(fleet.directory().resolve("known_hosts"));
+        var connections = ConnectionOptions.withKnownHosts(
+                terminal.environment(), fleet.directory().resolve("known_hosts"));
         var inventories = List.of(fleet.inventory());
         var snapshot = fleet.directory().resolve("snapshot.db");
         scenario.createInitialData(terminal, fleet);
@@ -99,8 +98,7 @@ public final class TestClusterDemo implements ContainerDemo {
                 "2. Take a backup",
                 ": " + SuggestedCommand.apply("backup").withInputs("to=snapshot.db"));
         var backup = run.apply(
-                DemoCommand.buildRequest(
-                        ShippedFileLocator.installationDirectory(), "backup.yml", inventories, "to=" + snapshot),
+                DemoCommand.buildRequest(terminal.environment(), "backup.yml", inventories, "to=" + snapshot),
                 connections,
                 new ApplyWorkflow.ApplySettings(true, false, false));
         if (backup != ExitCode.DONE) {
@@ -125,13 +123,9 @@ public final class TestClusterDemo implements ContainerDemo {
                         + SuggestedCommand.apply("restore")
                                 .withInputs("snapshot=snapshot.db")
                                 .withInputs(until.isEmpty() ? List.of() : List.of("until=" + until)));
-        try (var scratch = TemporaryDirectory.create(Terminal::printWarningAtExit)) {
+        try (var scratch = TemporaryDirectory.create(terminal.environment()::printWarningAtExit)) {
             var restore = run.apply(
-                    DemoCommand.buildRequest(
-                                    ShippedFileLocator.installationDirectory(),
-                                    "restore.yml",
-                                    inventories,
-                                    "snapshot=" + snapshot)
+                    DemoCommand.buildRequest(terminal.environment(), "restore.yml", inventories, "snapshot=" + snapshot)
                             .with(new RunbookLoadRequest.InputArgument("until=" + until, "-e"))
                             .with(new BackupDownloadCache(
                                     terminal::printNote,
@@ -170,9 +164,10 @@ public final class TestClusterDemo implements ContainerDemo {
                 + SuggestedCommand.of("history", "undo", range).withInventory().with("--yes"));
         var arguments = new ArrayList<>(List.of(range, "-i", fleet.inventory().toString(), "--yes"));
         arguments.addAll(connections.toArguments());
-        boolean isUndone =
-                new CommandLine(new UndoChangeCommand(directories)).execute(arguments.toArray(String[]::new)) == 0
-                        && scenario.readContent(terminal, fleet).equals(before);
+        boolean isUndone = new CommandLine(new UndoChangeCommand(terminal.environment(), directories))
+                                .execute(arguments.toArray(String[]::new))
+                        == 0
+                && scenario.readContent(terminal, fleet).equals(before);
         terminal.println("");
         return isUndone;
     }
@@ -193,7 +188,7 @@ public final class TestClusterDemo implements ContainerDemo {
         terminal.println("$ " + SuggestedCommand.of("history").withInventory().with("--last", "2"));
         try (var session =
                         ClusterSession.open(terminal, inventories, connections).orElseThrow();
-                var scratch = TemporaryDirectory.create(Terminal::printWarningAtExit)) {
+                var scratch = TemporaryDirectory.create(terminal.environment()::printWarningAtExit)) {
             var history = new HistorySession(terminal, session, directories, scratch, false).history();
             var rows = HistoryRows.of(
                     ChangeSummarizer.read(

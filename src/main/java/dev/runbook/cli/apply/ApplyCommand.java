@@ -1,6 +1,7 @@
 package dev.runbook.cli.apply;
 
 import dev.runbook.cli.doctor.RefusedRunDiagnosis;
+import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.inventory.BackupStoreConnector;
 import dev.runbook.cli.inventory.CliHostConnector;
 import dev.runbook.cli.options.BackupKeyOptions;
@@ -13,14 +14,12 @@ import dev.runbook.cli.options.SnapshotDownloadOptions;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.ReportCollector;
 import dev.runbook.cli.terminal.StateDirectory;
-import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.DecryptedFileCleaner;
 import dev.runbook.engine.controller.RunIdentityGenerator;
 import dev.runbook.engine.controller.RunSecrets;
 import dev.runbook.engine.controller.UsageException;
 import dev.runbook.engine.runtime.planfile.SavedPlan;
 import dev.runbook.etcd.backup.catalog.BackupDownloadCache;
-import java.time.Clock;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -33,10 +32,10 @@ import picocli.CommandLine.Option;
                         + " fails.")
 public final class ApplyCommand implements Callable<Integer> {
     @Mixin
-    RunbookOptions options = new RunbookOptions();
+    final RunbookOptions options;
 
     @Mixin
-    NodeConnectionOptions nodes = new NodeConnectionOptions();
+    final NodeConnectionOptions nodes;
 
     @Mixin
     SkipUnreachableOptions completeness = new SkipUnreachableOptions();
@@ -56,26 +55,34 @@ public final class ApplyCommand implements Callable<Integer> {
     @Option(names = "--timings", description = "Show how long each step took.")
     boolean timings;
 
+    private final CommandEnvironment environment;
+
+    public ApplyCommand(CommandEnvironment environment) {
+        this.environment = environment;
+        options = new RunbookOptions(environment);
+        nodes = new NodeConnectionOptions(environment);
+    }
+
     @Override
     public Integer call() throws Exception {
-        var clock = Clock.systemUTC();
+        var clock = environment.clock();
         var target = options.target;
-        var reporting = ReportCollector.of(options, clock, "apply");
-        var store = StateDirectory.openRunStore();
+        var reporting = ReportCollector.of(environment, options, "apply");
+        var store = new StateDirectory(environment).openRunStore();
         var run = new ApplyWorkflow(reporting, clock, store, CliHostConnector::new, target.inventoryCheck());
         var settings = new ApplyWorkflow.ApplySettings(
                 confirmation.assumeYes, timings, true, details.isDetailed(), completeness.strict);
         var connections = nodes.connectionOptions();
         var identity = RunIdentityGenerator.createRunIdentity(store, clock);
         var decrypted = new DecryptedFileCleaner(store, clock);
-        try (var directory = decrypted.getDirectoryForRun(identity.id(), Terminal::printWarningAtExit)) {
+        try (var directory = decrypted.getDirectoryForRun(identity.id(), environment::printWarningAtExit)) {
             var backups = new BackupDownloadCache(
                     reporting.terminal()::printNote,
                     new BackupStoreConnector(keys, connections),
                     directory,
                     downloads.isDownloadEnabled());
             var code = reporting.runAndWriteReports(() -> {
-                var saved = PlanFile.tryRead(target.runbook());
+                var saved = PlanFile.tryRead(environment, target.runbook());
                 return saved.isPresent()
                         ? run.apply(
                                 requireNoOverrides(saved.get()),

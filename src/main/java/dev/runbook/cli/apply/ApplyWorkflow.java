@@ -197,6 +197,7 @@ public final class ApplyWorkflow {
         var engine = new Engine(store, connectors.apply(connections.simulate(simulated)), clock);
         Invocation.installDefaultInventories(saved.call().inventories());
         var request = RunbookTargetOptions.buildInventoryRequest(
+                terminal.environment(),
                 inventories.isEmpty()
                         ? saved.call().inventories().stream().map(Path::of).toList()
                         : inventories);

@@ -3,6 +3,7 @@ package dev.runbook.cli.apply;
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.RunIdentity;
 import dev.runbook.cli.doctor.RefusedRunDiagnosis;
+import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.inventory.BackupStoreConnector;
 import dev.runbook.cli.inventory.CliHostConnector;
 import dev.runbook.cli.options.BackupKeyOptions;
@@ -53,10 +54,10 @@ import picocli.CommandLine.Parameters;
         description = "Checks every host and shows what apply would do, including each flag change. Makes no changes.")
 public final class PlanCommand implements Callable<Integer> {
     @Mixin
-    RunbookOptions options = new RunbookOptions();
+    final RunbookOptions options;
 
     @Mixin
-    NodeConnectionOptions nodes = new NodeConnectionOptions();
+    final NodeConnectionOptions nodes;
 
     @Mixin
     SkipUnreachableOptions completeness = new SkipUnreachableOptions();
@@ -87,10 +88,18 @@ public final class PlanCommand implements Callable<Integer> {
     @Nullable
     Path file;
 
+    private final CommandEnvironment environment;
+
+    public PlanCommand(CommandEnvironment environment) {
+        this.environment = environment;
+        options = new RunbookOptions(environment);
+        nodes = new NodeConnectionOptions(environment);
+    }
+
     @Override
     public Integer call() throws Exception {
-        var clock = Clock.systemUTC();
-        var reporting = ReportCollector.of(options, clock, "plan");
+        var clock = environment.clock();
+        var reporting = ReportCollector.of(environment, options, "plan");
         var code = reporting.runAndWriteReports(() -> planRunbook(reporting, clock));
         if (code == ExitCode.PREFLIGHT) {
             RefusedRunDiagnosis.printIfClusterIsUnhealthy(
@@ -101,10 +110,10 @@ public final class PlanCommand implements Callable<Integer> {
 
     private ExitCode planRunbook(ReportCollector reporting, Clock clock) throws UsageException, IOException {
         var terminal = reporting.terminal();
-        var store = StateDirectory.openRunStore();
+        var store = new StateDirectory(environment).openRunStore();
         var run = RunIdentityGenerator.createRunIdentity(store, clock);
         var decrypted = new DecryptedFileCleaner(store, clock);
-        try (var directory = decrypted.getDirectoryForRun(run.id(), Terminal::printWarningAtExit)) {
+        try (var directory = decrypted.getDirectoryForRun(run.id(), environment::printWarningAtExit)) {
             var backups = new BackupDownloadCache(
                     terminal::printNote,
                     new BackupStoreConnector(keys, nodes.connectionOptions()),
@@ -240,11 +249,17 @@ public final class PlanCommand implements Callable<Integer> {
         @Mixin
         PlanVerbosityOptions details = new PlanVerbosityOptions();
 
+        private final CommandEnvironment environment;
+
+        ShowPlanCommand(CommandEnvironment environment) {
+            this.environment = environment;
+        }
+
         @Override
         public Integer call() throws UsageException {
-            var terminal = Terminal.forCurrentProcess(output);
+            var terminal = Terminal.of(environment, output);
             var saved = PlanFile.read(file);
-            var outage = DowntimeEstimate.of(saved.plan(), StateDirectory.openRunStore());
+            var outage = DowntimeEstimate.of(saved.plan(), new StateDirectory(environment).openRunStore());
             if (html != null) {
                 var context = new PlanReportPage.PlanPageContext(
                         saved.call(), outage.forecast(), saved.impact(), Optional.of(file.toString()));

@@ -1,5 +1,6 @@
 package dev.runbook.cli.apply;
 
+import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.engine.controller.UsageException;
 import dev.runbook.engine.language.catalog.Catalog;
 import dev.runbook.engine.language.inventory.source.TextFile;
@@ -13,8 +14,8 @@ final class PlanFile {
     private PlanFile() {}
 
     /** Reads a saved plan. Returns empty if the file is not a saved plan. */
-    static Optional<SavedPlan> tryRead(Path file) throws UsageException {
-        return switch (TextFile.read(file, file.toString())) {
+    static Optional<SavedPlan> tryRead(CommandEnvironment environment, Path file) throws UsageException {
+        return switch (TextFile.read(environment.resolve(file), file.toString())) {
             case TextFile.FileContents(var name, var text) ->
                 SavedPlanFile.isSavedPlan(text) ? Optional.of(read(name, text)) : Optional.empty();
             // Ignore the error here, because the runbook loader reports why the file cannot be read.

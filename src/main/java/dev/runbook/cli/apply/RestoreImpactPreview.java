@@ -18,6 +18,7 @@ import dev.runbook.etcd.operations.restore.RestoreSideEffect;
 import dev.runbook.etcd.operations.restore.RestoreSideEffectFinder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -79,7 +80,8 @@ final class RestoreImpactPreview {
      */
     void startComparison(Terminal terminal, boolean includedInReport) {
         if (includedInReport || !terminal.isJsonEnabled()) {
-            pendingComparison = NodeSet.startAsync(this::compareWithCluster);
+            pendingComparison = NodeSet.startAsync(
+                    () -> compareWithCluster(terminal.environment().clock().instant()));
         }
     }
 
@@ -116,7 +118,7 @@ final class RestoreImpactPreview {
                         .anyMatch(key -> key.keyAsString().startsWith("/registry/"));
     }
 
-    private List<String> compareWithCluster() {
+    private List<String> compareWithCluster(Instant now) {
         if (findRestoredSnapshot().isEmpty()) {
             return List.of();
         }
@@ -130,7 +132,7 @@ final class RestoreImpactPreview {
         try {
             var view = CachingSnapshotReader.of(ready.files()).keys(snapshot);
             lines.add(SnapshotDiffPrinter.describeAge(
-                    view, CachingSnapshotReader.of(ready.files()).describeOrigin(snapshot)));
+                    view, CachingSnapshotReader.of(ready.files()).describeOrigin(snapshot), now));
             var finder = new RestoreSideEffectFinder(view);
             boolean sideEffectsOnly = confirmed && isLargeWithDefaultPrefix(view);
             var prefixes = sideEffectsOnly ? RestoreSideEffectFinder.KEY_PREFIXES : SnapshotClusterComparator.ALL_KEYS;

@@ -6,7 +6,6 @@ import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.model.SuggestedCommand.Invocation;
 import dev.runbook.cli.terminal.ExitCode;
-import dev.runbook.cli.terminal.HostChangeTracker;
 import dev.runbook.cli.terminal.LiveProgressDisplay;
 import dev.runbook.cli.terminal.MonotonicClock;
 import dev.runbook.cli.terminal.SignalWatcher;
@@ -96,7 +95,7 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
     @Override
     public ProgressTracker onRunStarted(NodeSet fleet, RunCancellationSignal interrupt) {
         signals = Optional.of(SignalWatcher.startWatching(interrupt, terminal, this::currentRunPhase));
-        HostChangeTracker.markHostsChanged();
+        terminal.environment().hosts().markChanged();
         if (fleet.isSimulated()) {
             return ProgressTracker.NONE;
         }

@@ -2,6 +2,7 @@ package dev.runbook.cli.authoring;
 
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.StepType;
+import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
@@ -23,9 +24,15 @@ public final class ListStepTypesCommand implements Callable<Integer> {
     @Mixin
     OutputOptions output = new OutputOptions();
 
+    private final CommandEnvironment environment;
+
+    public ListStepTypesCommand(CommandEnvironment environment) {
+        this.environment = environment;
+    }
+
     @Override
     public Integer call() throws UsageException {
-        var terminal = Terminal.forCurrentProcess(output);
+        var terminal = Terminal.of(environment, output);
         if (type.isEmpty()) {
             for (StepType<?> stepType : Catalog.installed().types()) {
                 terminal.emitJson(JsonOutputMapper.of(stepType));

@@ -1,5 +1,6 @@
 package dev.runbook.cli.authoring;
 
+import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.engine.language.catalog.Catalog;
 import dev.runbook.engine.language.schema.JsonSchemas;
@@ -34,13 +35,19 @@ public final class SchemaCommand implements Callable<Integer> {
             description = "The schema to print: runbook (default) or inventory.")
     SchemaKind kind = SchemaKind.RUNBOOK;
 
+    private final CommandEnvironment environment;
+
+    public SchemaCommand(CommandEnvironment environment) {
+        this.environment = environment;
+    }
+
     @Override
     public Integer call() {
         var schema = switch (kind) {
             case RUNBOOK -> JsonSchemas.generateRunbookSchema(Catalog.installed());
             case INVENTORY -> JsonSchemas.generateInventorySchema();
         };
-        System.out.print(schema);
+        environment.out().print(schema);
         return ExitCode.DONE.number();
     }
 }

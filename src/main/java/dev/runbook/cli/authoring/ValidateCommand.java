@@ -1,7 +1,9 @@
 package dev.runbook.cli.authoring;
 
 import dev.runbook.api.model.Problem;
+import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.options.RunbookOptions;
+import dev.runbook.cli.options.UnresolvedPathConverter;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.ReportCollector;
 import dev.runbook.cli.terminal.Terminal;
@@ -16,7 +18,6 @@ import dev.runbook.engine.language.RunbookLoader.ValidationResult;
 import dev.runbook.engine.language.catalog.Catalog;
 import dev.runbook.engine.language.lint.Linter;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -36,11 +37,12 @@ public final class ValidateCommand implements Callable<Integer> {
     private static final String ALL_RULES = "";
 
     @Mixin
-    RunbookOptions options = new RunbookOptions();
+    final RunbookOptions options;
 
     @Parameters(
             index = "1..*",
             paramLabel = "RUNBOOK",
+            converter = UnresolvedPathConverter.class,
             description = "Additional runbooks to validate with the same inventories and inputs.")
     List<Path> moreRunbooks = new ArrayList<>();
 
@@ -67,13 +69,20 @@ public final class ValidateCommand implements Callable<Integer> {
     @Nullable
     String ruleToExplain;
 
+    private final CommandEnvironment environment;
+
+    public ValidateCommand(CommandEnvironment environment) {
+        this.environment = environment;
+        options = new RunbookOptions(environment);
+    }
+
     @Override
     public Integer call() throws Exception {
         if (ruleToExplain != null) {
-            explainLintRule(Terminal.forCurrentProcess(options.output), ruleToExplain);
+            explainLintRule(Terminal.of(environment, options.output), ruleToExplain);
             return ExitCode.DONE.number();
         }
-        var reporting = ReportCollector.of(options, Clock.systemUTC(), "validate");
+        var reporting = ReportCollector.of(environment, options, "validate");
         if (sarif != null) {
             reporting.enableSarif(sarif);
         }

@@ -1,5 +1,6 @@
 package dev.runbook.cli.backups;
 
+import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.inventory.BackupStoreConnector;
 import dev.runbook.cli.options.BackupKeyOptions;
 import dev.runbook.cli.options.ConnectionOptions;
@@ -20,13 +21,20 @@ final class BackupAccessOptions {
     BackupKeyOptions keys = new BackupKeyOptions();
 
     @Mixin
-    ConnectionOptions connections = new ConnectionOptions();
+    final ConnectionOptions connections;
 
     @Mixin
     OutputOptions output = new OutputOptions();
 
+    final CommandEnvironment environment;
+
+    BackupAccessOptions(CommandEnvironment environment) {
+        this.environment = environment;
+        connections = new ConnectionOptions(environment);
+    }
+
     Terminal createTerminal() {
-        return Terminal.forCurrentProcess(output);
+        return Terminal.of(environment, output);
     }
 
     /** Opens a backup store, which the caller must close. */

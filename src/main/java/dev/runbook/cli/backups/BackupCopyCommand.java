@@ -1,5 +1,6 @@
 package dev.runbook.cli.backups;
 
+import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.UsageException;
@@ -12,7 +13,6 @@ import dev.runbook.etcd.backup.catalog.BackupJsonOutput;
 import dev.runbook.etcd.backup.catalog.DownloadProgressReporter;
 import dev.runbook.etcd.backup.store.BackupStore;
 import java.io.IOException;
-import java.time.Instant;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -43,7 +43,14 @@ final class BackupCopyCommand implements Callable<Integer> {
     boolean all;
 
     @Mixin
-    BackupAccessOptions access = new BackupAccessOptions();
+    final BackupAccessOptions access;
+
+    private final CommandEnvironment environment;
+
+    BackupCopyCommand(CommandEnvironment environment) {
+        this.environment = environment;
+        access = new BackupAccessOptions(environment);
+    }
 
     @Override
     public Integer call() throws IOException, UsageException {
@@ -66,7 +73,10 @@ final class BackupCopyCommand implements Callable<Integer> {
         var result = ExitCode.DONE;
         try (var source = access.openStore(from)) {
             var copier = new BackupCopier(source, target, new DownloadProgressReporter(terminal::printNote));
-            for (var cluster : BackupCatalog.read(source, access.readAllowedSigners(), Instant.now())
+            for (var cluster : BackupCatalog.read(
+                            source,
+                            access.readAllowedSigners(),
+                            environment.clock().instant())
                     .clusters()) {
                 for (var backup : cluster.backups()) {
                     if (backup.findProblem().isPresent()) {

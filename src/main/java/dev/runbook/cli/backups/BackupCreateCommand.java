@@ -2,6 +2,7 @@ package dev.runbook.cli.backups;
 
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.SensitiveString;
+import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.inventory.BackupStoreConnector;
 import dev.runbook.cli.options.BackupEncryptionOptions;
 import dev.runbook.cli.options.BackupKeyOptions;
@@ -28,7 +29,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -93,10 +93,17 @@ final class BackupCreateCommand implements Callable<Integer> {
     Integer minutes;
 
     @Mixin
-    ConnectionOptions connections = new ConnectionOptions();
+    final ConnectionOptions connections;
 
     @Mixin
     OutputOptions output = new OutputOptions();
+
+    private final CommandEnvironment environment;
+
+    BackupCreateCommand(CommandEnvironment environment) {
+        this.environment = environment;
+        connections = new ConnectionOptions(environment);
+    }
 
     @Override
     public Integer call() throws IOException, UsageException, NoSuitableMemberException {
@@ -107,13 +114,14 @@ final class BackupCreateCommand implements Callable<Integer> {
         }
         var recipients = encryption.recipients();
         var writer = new BackupStoreConnector(new BackupKeyOptions(), connections).createWriter();
-        var terminal = Terminal.forCurrentProcess(output);
+        var terminal = Terminal.of(environment, output);
         var members = createMemberSelector();
         var chosen = members.selectMemberForBackup(parseEndpoints());
         chosen.warnings().forEach(reason -> terminal.printNote("runbook: " + reason));
         var target = new BackupTarget(
                 url.replaceFirst("/+$", ""),
-                BackupName.generateForNewBackup(url, Instant.now()).baseName(),
+                BackupName.generateForNewBackup(url, environment.clock().instant())
+                        .baseName(),
                 BackupTarget.SNAPSHOT,
                 recipients,
                 encryption.signingKey());

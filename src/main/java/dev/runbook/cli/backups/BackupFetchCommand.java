@@ -1,5 +1,6 @@
 package dev.runbook.cli.backups;
 
+import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.StateDirectory;
 import dev.runbook.cli.terminal.Terminal;
@@ -16,7 +17,6 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
@@ -54,7 +54,14 @@ final class BackupFetchCommand implements Callable<Integer> {
     Path files;
 
     @Mixin
-    BackupAccessOptions access = new BackupAccessOptions();
+    final BackupAccessOptions access;
+
+    private final CommandEnvironment environment;
+
+    BackupFetchCommand(CommandEnvironment environment) {
+        this.environment = environment;
+        access = new BackupAccessOptions(environment);
+    }
 
     @Override
     public Integer call() throws IOException, UsageException {
@@ -107,8 +114,7 @@ final class BackupFetchCommand implements Callable<Integer> {
         }
     }
 
-    private static void writeArchive(BackupFetcher.FetchedHostArchive part, Path target)
-            throws IOException, UsageException {
+    private void writeArchive(BackupFetcher.FetchedHostArchive part, Path target) throws IOException, UsageException {
         writeDecryptedFile(
                 target,
                 file -> Files.write(
@@ -121,10 +127,10 @@ final class BackupFetchCommand implements Callable<Integer> {
     }
 
     /** Writes a temporary file and renames it, so that a killed process never leaves a partial file at the target. */
-    private static void writeDecryptedFile(Path target, FileContentWriter content) throws IOException, UsageException {
+    private void writeDecryptedFile(Path target, FileContentWriter content) throws IOException, UsageException {
         var parent = target.toAbsolutePath().resolveSibling(".").normalize();
-        try (var scratch = new DecryptedFileCleaner(StateDirectory.openRunStore(), Clock.systemUTC())
-                .createTemporaryDirectoryIn(parent, Terminal::printWarningAtExit)) {
+        try (var scratch = new DecryptedFileCleaner(new StateDirectory(environment).openRunStore(), environment.clock())
+                .createTemporaryDirectoryIn(parent, environment::printWarningAtExit)) {
             var file = scratch.path().resolve("content");
             content.writeTo(file);
             DurableFile.publish(file, target);
@@ -137,7 +143,9 @@ final class BackupFetchCommand implements Callable<Integer> {
     private void fetchBackupPart(Terminal terminal, BackupHandle opened) throws IOException, UsageException {
         var part = opened.part();
         var extension = part.equals(BackupTarget.SNAPSHOT) ? part : part + ".tar";
-        var target = file != null ? file : Path.of(opened.backup().name().baseName() + "." + extension);
+        var target = file != null
+                ? file
+                : environment.directory().resolve(opened.backup().name().baseName() + "." + extension);
         requireFileAbsent(target);
         var fetcher = access.createFetcher(opened.store(), terminal);
         var manifest = fetcher.fetchManifest(opened.backup(), part);

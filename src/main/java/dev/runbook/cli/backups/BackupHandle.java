@@ -8,7 +8,6 @@ import dev.runbook.etcd.backup.catalog.BackupFinder;
 import dev.runbook.etcd.backup.catalog.BackupLocation;
 import dev.runbook.etcd.backup.store.BackupStore;
 import java.io.IOException;
-import java.time.Instant;
 import java.util.SortedMap;
 
 /** The backup that a command operates on, with its open store and the selected component (by default, the snapshot). */
@@ -24,7 +23,11 @@ record BackupHandle(BackupStore store, Backup backup, String part) implements Au
         var location = BackupLocation.parse(text);
         var store = access.openStore(location.store());
         try {
-            var found = BackupFinder.findBackup(store, location.choice(), access.readAllowedSigners(), Instant.now());
+            var found = BackupFinder.findBackup(
+                    store,
+                    location.choice(),
+                    access.readAllowedSigners(),
+                    terminal.environment().clock().instant());
             found.notes().forEach(terminal::printNote);
             return new BackupHandle(store, found.backup(), location.selectedPartName());
         } catch (IOException | RuntimeException e) {

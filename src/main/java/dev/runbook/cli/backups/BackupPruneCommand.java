@@ -1,5 +1,6 @@
 package dev.runbook.cli.backups;
 
+import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.options.OptionValues;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
@@ -15,7 +16,6 @@ import dev.runbook.etcd.backup.retention.RetentionPolicy;
 import dev.runbook.etcd.backup.store.BackupStoreException;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -107,10 +107,17 @@ final class BackupPruneCommand implements Callable<Integer> {
     boolean yes;
 
     @Mixin
-    BackupAccessOptions access = new BackupAccessOptions();
+    final BackupAccessOptions access;
 
     private long removed;
     private long bytes;
+
+    private final CommandEnvironment environment;
+
+    BackupPruneCommand(CommandEnvironment environment) {
+        this.environment = environment;
+        access = new BackupAccessOptions(environment);
+    }
 
     @Override
     public Integer call() throws IOException, UsageException {
@@ -119,7 +126,10 @@ final class BackupPruneCommand implements Callable<Integer> {
         boolean retained = false;
         try (var store = access.openStore(url)) {
             // List the backups immediately before pruning, so that no deletion is based on stale data.
-            var clusters = BackupCatalog.read(store, access.readAllowedSigners(), Instant.now())
+            var clusters = BackupCatalog.read(
+                            store,
+                            access.readAllowedSigners(),
+                            environment.clock().instant())
                     .clusters();
             var unknown = new ArrayList<>(named);
             clusters.forEach(cluster -> new BackupContinuity(cluster.backups())

@@ -1,11 +1,11 @@
 package dev.runbook.cli.backups;
 
+import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.engine.controller.UsageException;
 import dev.runbook.etcd.backup.BackupCheckResult;
 import dev.runbook.etcd.backup.catalog.BackupVerifier;
 import java.io.IOException;
-import java.time.Clock;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -47,7 +47,7 @@ final class BackupVerifyCommand implements Callable<Integer> {
     boolean runsDrill;
 
     @Mixin(name = "drill")
-    StoredBackupDrill drill = new StoredBackupDrill();
+    final StoredBackupDrill drill;
 
     @Spec
     CommandSpec spec = CommandSpec.create();
@@ -56,7 +56,15 @@ final class BackupVerifyCommand implements Callable<Integer> {
     TemporaryDirectoryOptions scratch = new TemporaryDirectoryOptions();
 
     @Mixin
-    BackupAccessOptions access = new BackupAccessOptions();
+    final BackupAccessOptions access;
+
+    private final CommandEnvironment environment;
+
+    BackupVerifyCommand(CommandEnvironment environment) {
+        this.environment = environment;
+        drill = new StoredBackupDrill(environment);
+        access = new BackupAccessOptions(environment);
+    }
 
     @Override
     public Integer call() throws IOException, UsageException {
@@ -77,10 +85,10 @@ final class BackupVerifyCommand implements Callable<Integer> {
     private ExitCode verifyIntegrity() throws IOException, UsageException {
         var terminal = access.createTerminal();
         try (var opened = BackupHandle.find(terminal, access, location);
-                var directory = scratch.create()) {
+                var directory = scratch.create(environment)) {
             var fetcher = access.createFetcher(opened.store(), terminal);
             BackupCheckResult check =
-                    new BackupVerifier(fetcher, Clock.systemUTC()).verify(opened.backup(), directory.path());
+                    new BackupVerifier(fetcher, environment.clock()).verify(opened.backup(), directory.path());
             terminal.printResult(
                     BackupFormatter.toJsonLine(check),
                     check.backup() + (check.passed() ? ": verified: " : ": DAMAGED: ") + check.result());

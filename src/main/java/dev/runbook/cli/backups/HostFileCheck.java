@@ -10,7 +10,6 @@ import dev.runbook.etcd.backup.catalog.BackupFetcher;
 import dev.runbook.etcd.backup.catalog.BackupJsonOutput;
 import dev.runbook.etcd.cluster.model.HostInstallationType;
 import java.io.IOException;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -24,7 +23,9 @@ record HostFileCheck(BackupAccessOptions access) {
         try (var opened = BackupHandle.find(terminal, access, location)) {
             stem = opened.backup().name().baseName();
             var fetcher = access.createFetcher(opened.store(), terminal);
-            findings = BackupCompletenessCheck.checkHostBackups(fetchHostFileBackups(opened, fetcher), Instant.now());
+            findings = BackupCompletenessCheck.checkHostBackups(
+                    fetchHostFileBackups(opened, fetcher),
+                    access.environment.clock().instant());
         }
         for (var finding : findings) {
             terminal.emitJson(

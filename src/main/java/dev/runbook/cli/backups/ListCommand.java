@@ -1,5 +1,6 @@
 package dev.runbook.cli.backups;
 
+import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.snapshot.DisplayFormatter;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.engine.controller.UsageException;
@@ -7,7 +8,6 @@ import dev.runbook.engine.formats.text.ByteSizeFormatter;
 import dev.runbook.etcd.backup.catalog.BackupCatalog;
 import dev.runbook.etcd.backup.catalog.BackupLocation;
 import java.io.IOException;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -29,7 +29,14 @@ final class ListCommand implements Callable<Integer> {
     String url = "";
 
     @Mixin
-    BackupAccessOptions access = new BackupAccessOptions();
+    final BackupAccessOptions access;
+
+    private final CommandEnvironment environment;
+
+    ListCommand(CommandEnvironment environment) {
+        this.environment = environment;
+        access = new BackupAccessOptions(environment);
+    }
 
     @Override
     public Integer call() throws IOException, UsageException {
@@ -39,7 +46,8 @@ final class ListCommand implements Callable<Integer> {
         }
         var terminal = access.createTerminal();
         try (var store = access.openStore(url)) {
-            var catalog = BackupCatalog.read(store, access.readAllowedSigners(), Instant.now());
+            var catalog = BackupCatalog.read(
+                    store, access.readAllowedSigners(), environment.clock().instant());
             catalog.ignoredChecks()
                     .forEach(check -> terminal.printNote("runbook: ignoring backup verification result " + check));
             if (catalog.clusters().isEmpty()) {

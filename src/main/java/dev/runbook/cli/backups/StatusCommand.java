@@ -1,5 +1,6 @@
 package dev.runbook.cli.backups;
 
+import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.options.OptionValues;
 import dev.runbook.cli.snapshot.DisplayFormatter;
 import dev.runbook.cli.terminal.AtomicFile;
@@ -56,7 +57,14 @@ final class StatusCommand implements Callable<Integer> {
     Path metrics;
 
     @Mixin
-    BackupAccessOptions access = new BackupAccessOptions();
+    final BackupAccessOptions access;
+
+    private final CommandEnvironment environment;
+
+    StatusCommand(CommandEnvironment environment) {
+        this.environment = environment;
+        access = new BackupAccessOptions(environment);
+    }
 
     @Override
     public Integer call() throws IOException, UsageException {
@@ -64,7 +72,7 @@ final class StatusCommand implements Callable<Integer> {
                 ? Optional.empty()
                 : Optional.of(OptionValues.parseDuration("--max-age", maxAge, "26h or 2d"));
         var terminal = access.createTerminal();
-        var now = Instant.now();
+        var now = environment.clock().instant();
         BackupCatalog catalog;
         try (var store = access.openStore(url)) {
             catalog = BackupCatalog.read(store, access.readAllowedSigners(), now);

@@ -1,6 +1,7 @@
 package dev.runbook.cli.backups;
 
 import dev.runbook.cli.apply.ApplyWorkflow;
+import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.options.InventoryOptions;
 import dev.runbook.cli.options.ReportOptions;
 import dev.runbook.cli.options.RunbookTargetOptions;
@@ -25,7 +26,7 @@ import picocli.CommandLine.Option;
 final class StoredBackupDrill {
 
     @Mixin
-    InventoryOptions inventory = new InventoryOptions();
+    final InventoryOptions inventory;
 
     @Option(
             names = {"-e", "--extra-vars"},
@@ -36,8 +37,15 @@ final class StoredBackupDrill {
     @Mixin
     ReportOptions reports = new ReportOptions();
 
+    private final CommandEnvironment environment;
+
+    StoredBackupDrill(CommandEnvironment environment) {
+        this.environment = environment;
+        inventory = new InventoryOptions(environment);
+    }
+
     ExitCode run(BackupVerifyCommand command) throws IOException, UsageException {
-        var clock = Clock.systemUTC();
+        var clock = environment.clock();
         var reporting = new ReportCollector(command.access.createTerminal(), reports, clock, "drill", command.location);
         return reporting.runAndWriteReports(() -> runDrill(command, reporting, clock));
     }
@@ -45,19 +53,24 @@ final class StoredBackupDrill {
     private ExitCode runDrill(BackupVerifyCommand command, ReportCollector reporting, Clock clock)
             throws IOException, UsageException {
         var terminal = reporting.terminal();
-        var runbook = ShippedFileLocator.resolveRunbook("drill");
+        var runbook = new ShippedFileLocator(environment).resolveRunbook("drill");
         try (var opened = BackupHandle.find(terminal, command.access, command.location);
-                var directory = command.scratch.create()) {
+                var directory = command.scratch.create(environment)) {
             var backup = opened.backup();
             var startTime = clock.instant();
             var file = directory.path().resolve(backup.name().baseName() + ".db");
             command.access.createFetcher(opened.store(), terminal).fetchToFile(backup, BackupTarget.SNAPSHOT, file);
             var inputs = new ArrayList<>(values);
             inputs.add("snapshot=" + file);
-            var code = new ApplyWorkflow(reporting, clock, StateDirectory.openRunStore())
+            var code = new ApplyWorkflow(reporting, clock, new StateDirectory(environment).openRunStore())
                     .apply(
                             RunbookTargetOptions.buildRequest(
-                                    runbook, inventory.requireInventories(), inputs, Optional.empty(), List.of()),
+                                    environment,
+                                    runbook,
+                                    inventory.requireInventories(),
+                                    inputs,
+                                    Optional.empty(),
+                                    List.of()),
                             command.access.connections,
                             new ApplyWorkflow.ApplySettings(true, false, false));
             if (code != ExitCode.DONE) {

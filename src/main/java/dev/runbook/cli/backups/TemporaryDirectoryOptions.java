@@ -1,7 +1,7 @@
 package dev.runbook.cli.backups;
 
+import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.terminal.StateDirectory;
-import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.DecryptedFileCleaner;
 import dev.runbook.engine.controller.UsageException;
 import dev.runbook.engine.formats.io.TemporaryDirectory;
@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.time.Clock;
 import picocli.CommandLine.Option;
 
 /** The option that selects the directory in which a command temporarily stores a decrypted snapshot. */
@@ -21,13 +20,13 @@ final class TemporaryDirectoryOptions {
                     + " ${sys:java.io.tmpdir}.")
     Path directory = Path.of(System.getProperty("java.io.tmpdir"));
 
-    TemporaryDirectory create() throws UsageException {
+    TemporaryDirectory create(CommandEnvironment environment) throws UsageException {
         try {
             if (!Files.isDirectory(directory)) {
                 throw new NoSuchFileException(directory.toString());
             }
-            return new DecryptedFileCleaner(StateDirectory.openRunStore(), Clock.systemUTC())
-                    .createTemporaryDirectoryIn(directory, Terminal::printWarningAtExit);
+            return new DecryptedFileCleaner(new StateDirectory(environment).openRunStore(), environment.clock())
+                    .createTemporaryDirectoryIn(directory, environment::printWarningAtExit);
         } catch (IOException e) {
             throw new UsageException("cannot create a temporary directory in " + directory + " ("
                     + e.getClass().getSimpleName() + "); use --temp-dir DIR to specify a writable directory");

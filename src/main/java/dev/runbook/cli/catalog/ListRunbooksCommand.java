@@ -1,6 +1,7 @@
 package dev.runbook.cli.catalog;
 
 import dev.runbook.api.model.SuggestedCommand;
+import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.cli.options.ShippedFileLocator;
 import dev.runbook.cli.terminal.ExitCode;
@@ -20,10 +21,17 @@ public final class ListRunbooksCommand implements Callable<Integer> {
     @Mixin
     OutputOptions output = new OutputOptions();
 
+    private final CommandEnvironment environment;
+
+    public ListRunbooksCommand(CommandEnvironment environment) {
+        this.environment = environment;
+    }
+
     @Override
     public Integer call() throws UsageException {
-        var terminal = Terminal.forCurrentProcess(output);
-        var entries = RunbookCatalog.read(ShippedFileLocator.runbookDirectory()).entries();
+        var terminal = Terminal.of(environment, output);
+        var entries = RunbookCatalog.read(new ShippedFileLocator(environment).runbookDirectory())
+                .entries();
         entries.forEach(entry ->
                 terminal.emitJson(new CliJsonOutput.RunbookListed(entry.name(), entry.situation(), entry.useWhen())));
         terminal.printText(renderRunbookList(entries, terminal.style()));

@@ -1,9 +1,11 @@
 package dev.runbook.cli.catalog;
 
 import dev.runbook.api.model.Problem;
+import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.cli.options.RunbookTargetOptions;
 import dev.runbook.cli.options.ShippedFileLocator;
+import dev.runbook.cli.options.UnresolvedPathConverter;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.UsageException;
@@ -26,29 +28,37 @@ import picocli.CommandLine.Parameters;
 public final class ShowRunbookCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "RUNBOOK",
+            converter = UnresolvedPathConverter.class,
             description = "A runbook file (YAML), or the name of a shipped runbook, such as restore.")
     Path argument = Path.of("");
 
     @Mixin
     OutputOptions output = new OutputOptions();
 
+    private final CommandEnvironment environment;
+
+    public ShowRunbookCommand(CommandEnvironment environment) {
+        this.environment = environment;
+    }
+
     @Override
     public Integer call() throws UsageException {
-        var terminal = Terminal.forCurrentProcess(output);
-        var shipped = ShippedFileLocator.findRunbook(argument);
+        var terminal = Terminal.of(environment, output);
+        var shipped = new ShippedFileLocator(environment).findRunbook(argument);
         var file = shipped.orElse(argument);
-        if (!Files.exists(file)) {
+        if (!Files.exists(environment.resolve(file))) {
             throw new UsageException("there is no shipped runbook or file named " + argument + "; " + suggestName());
         }
         var problems = new ArrayList<Problem>();
-        var outline = RunbookOutline.read(file, RunbookTargetOptions.readProcessEnvironment(), problems::add);
+        var outline =
+                RunbookOutline.read(file, RunbookTargetOptions.toInvocationEnvironment(environment), problems::add);
         terminal.printProblems(problems);
         if (outline.isEmpty() || problems.stream().anyMatch(Problem::isError)) {
             return ExitCode.BAD_INPUT.number();
         }
         var useWhen = shipped.isEmpty()
                 ? Optional.<String>empty()
-                : RunbookCatalog.read(ShippedFileLocator.runbookDirectory())
+                : RunbookCatalog.read(new ShippedFileLocator(environment).runbookDirectory())
                         .find(argument.toString())
                         .map(RunbookCatalog.Entry::useWhen);
         var page = new RunbookHelpPage(argument.toString(), file, outline.get(), readHeaderComment(file), useWhen);
@@ -58,18 +68,20 @@ public final class ShowRunbookCommand implements Callable<Integer> {
     }
 
     private String suggestName() {
-        var similar = ShippedFileLocator.suggestRunbook(argument)
+        var similar = new ShippedFileLocator(environment)
+                .suggestRunbook(argument)
                 .map(List::of)
-                .orElseGet(() -> ShippedFileLocator.listRunbookNames().stream()
-                        .filter(name -> name.contains(argument.toString()))
-                        .toList());
+                .orElseGet(() -> new ShippedFileLocator(environment)
+                        .listRunbookNames().stream()
+                                .filter(name -> name.contains(argument.toString()))
+                                .toList());
         return similar.isEmpty()
                 ? "run `runbook list` to see the shipped runbooks"
                 : "did you mean " + String.join(" or ", similar) + "?";
     }
 
-    private static RunbookHeaderComment readHeaderComment(Path file) throws UsageException {
-        return switch (TextFile.read(file, file.toString())) {
+    private RunbookHeaderComment readHeaderComment(Path file) throws UsageException {
+        return switch (TextFile.read(environment.resolve(file), file.toString())) {
             case TextFile.FileContents(var _, var text) -> RunbookHeaderComment.parse(text);
             case TextFile.UnreadableFile(var problem) -> throw new UsageException(problem);
         };

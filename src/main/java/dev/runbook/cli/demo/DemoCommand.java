@@ -1,5 +1,6 @@
 package dev.runbook.cli.demo;
 
+import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.cli.options.RunbookTargetOptions;
 import dev.runbook.cli.options.ShippedFileLocator;
@@ -51,13 +52,19 @@ public final class DemoCommand implements Callable<Integer> {
     @Mixin
     OutputOptions output = new OutputOptions();
 
+    private final CommandEnvironment environment;
+
+    public DemoCommand(CommandEnvironment environment) {
+        this.environment = environment;
+    }
+
     @Override
     public Integer call() throws Exception {
-        return runDemo(Terminal.forCurrentProcess(output)).number();
+        return runDemo(Terminal.of(environment, output)).number();
     }
 
     private ExitCode runDemo(Terminal terminal) throws UsageException, IOException, InterruptedException {
-        var simulated = new SimulatedDemo(terminal, ShippedFileLocator.installationDirectory());
+        var simulated = new SimulatedDemo(terminal, new ShippedFileLocator(environment).installationDirectory());
         if (simulate) {
             if (kubernetes) {
                 throw new UsageException("--kubernetes starts a real cluster and cannot be combined with --simulate");
@@ -94,8 +101,11 @@ public final class DemoCommand implements Callable<Integer> {
         return simulated.run();
     }
 
-    private static boolean installContainerEngine() throws IOException, InterruptedException {
-        var setup = new ProcessBuilder(ShippedFileLocator.installationDirectory()
+    private boolean installContainerEngine() throws IOException, InterruptedException {
+        var setup = environment
+                .forChildProcesses()
+                .createProcessBuilder(new ShippedFileLocator(environment)
+                        .installationDirectory()
                         .resolve("fleet/setup")
                         .toString())
                 .inheritIO()
@@ -104,13 +114,19 @@ public final class DemoCommand implements Callable<Integer> {
     }
 
     /** Builds a request to run a shipped runbook with one {@code name=value} variable. */
-    public static RunbookLoadRequest buildRequest(Path home, String runbook, List<Path> inventories, String value) {
+    public static RunbookLoadRequest buildRequest(
+            CommandEnvironment environment, String runbook, List<Path> inventories, String value) {
         return RunbookTargetOptions.buildRequest(
-                home.resolve("runbooks").resolve(runbook), inventories, List.of(value), Optional.empty(), List.of());
+                environment,
+                new ShippedFileLocator(environment).runbookDirectory().resolve(runbook),
+                inventories,
+                List.of(value),
+                Optional.empty(),
+                List.of());
     }
 
     /** Returns the command name for hints: {@code runbook} if installed, or {@code ./runbook} in a source checkout. */
-    private static String readCommandName() {
-        return System.getenv().getOrDefault("RUNBOOK_CALLED", "runbook");
+    private String readCommandName() {
+        return environment.variables().getOrDefault("RUNBOOK_CALLED", "runbook");
     }
 }

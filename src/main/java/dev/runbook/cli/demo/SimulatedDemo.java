@@ -22,7 +22,6 @@ import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
 import dev.runbook.etcd.cluster.simulation.SimulatedCluster;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
 
@@ -32,7 +31,7 @@ record SimulatedDemo(Terminal terminal, Path home) {
             new EtcdConnectionConfig("127.0.0.1", 2379, Optional.empty());
 
     ExitCode run() throws UsageException, IOException {
-        try (var directory = TemporaryDirectory.create(Terminal::printWarningAtExit)) {
+        try (var directory = TemporaryDirectory.create(terminal.environment()::printWarningAtExit)) {
             return run(directory.path());
         }
     }
@@ -40,15 +39,16 @@ record SimulatedDemo(Terminal terminal, Path home) {
     private ExitCode run(Path directory) throws UsageException, IOException {
         var style = terminal.style();
         var inventories = List.of(home.resolve("inventory/simulated.yml"));
-        var loaded = RunbookLoader.loadInventory(RunbookTargetOptions.buildInventoryRequest(inventories));
+        var loaded = RunbookLoader.loadInventory(
+                RunbookTargetOptions.buildInventoryRequest(terminal.environment(), inventories));
         if (!loaded.problems().isEmpty()) {
             terminal.printProblems(loaded.problems());
             return ExitCode.BAD_INPUT;
         }
         var sim = SimulatedNodeFactory.createSimulatedCluster(loaded.inventory().hosts());
         var run = new ApplyWorkflow(
-                ReportCollector.none(terminal, Clock.systemUTC()),
-                Clock.systemUTC(),
+                ReportCollector.none(terminal, terminal.environment().clock()),
+                terminal.environment().clock(),
                 RunStore.forDirectory(directory.resolve("state")),
                 _ -> _ -> new NodeSet(sim.asNodes()));
         terminal.println(
@@ -79,8 +79,8 @@ record SimulatedDemo(Terminal terminal, Path home) {
             ApplyWorkflow run, String runbook, List<Path> inventories, String value, boolean verbose)
             throws UsageException, IOException {
         return run.apply(
-                DemoCommand.buildRequest(home, runbook, inventories, value),
-                new ConnectionOptions().simulate(true),
+                DemoCommand.buildRequest(terminal.environment(), runbook, inventories, value),
+                new ConnectionOptions(terminal.environment()).simulate(true),
                 new ApplyWorkflow.ApplySettings(true, verbose, verbose));
     }
 

@@ -1,6 +1,7 @@
 package dev.runbook.cli.discovery;
 
 import dev.runbook.api.model.SuggestedCommand;
+import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.options.BackupKeyOptions;
 import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.OutputOptions;
@@ -71,14 +72,21 @@ final class DiscoverCommand implements Callable<Integer> {
     List<String> variables = new ArrayList<>();
 
     @Mixin
-    ConnectionOptions connections = new ConnectionOptions();
+    final ConnectionOptions connections;
 
     @Mixin
     OutputOptions output = new OutputOptions();
 
+    private final CommandEnvironment environment;
+
+    DiscoverCommand(CommandEnvironment environment) {
+        this.environment = environment;
+        connections = new ConnectionOptions(environment);
+    }
+
     @Override
     public Integer call() throws UsageException, InvalidSnapshotException, IOException {
-        var terminal = Terminal.forCurrentProcess(output);
+        var terminal = Terminal.of(environment, output);
         if ((first == null) == (snapshot == null)) {
             throw new UsageException("specify exactly one source: either USER@HOST or --from SNAPSHOT");
         }

@@ -32,7 +32,7 @@ record DiscoveredCluster(
     /** Compares the member list with the sources on the hosts and with the saved inventories. */
     List<MembershipConflict> findConflicts() throws UsageException {
         return discoverer.findConflicts(
-                hosts, SavedInventories.listMembers(discoverer.createAddressMatcher(hosts), login.port()));
+                hosts, savedInventories().listMembers(discoverer.createAddressMatcher(hosts), login.port()));
     }
 
     /** Compares the member list with each snapshot that a plan has read. */
@@ -84,8 +84,8 @@ record DiscoveredCluster(
         }
         // To proceed without a peer that is known to run would leave two clusters.
         if (!isSplit && !hasUnidentifiedPeer) {
-            var file =
-                    SavedInventories.saveProposal(seed + "-listed", login.renderInventory(hosts.membership(), listed));
+            var file = savedInventories()
+                    .saveProposal(seed + "-listed", login.renderInventory(hosts.membership(), listed));
             hint.add("If you have verified that the cluster consists only of " + formatNames(listed) + ", run "
                     + nextCommand.apply(file).inBackticks());
         }
@@ -104,10 +104,11 @@ record DiscoveredCluster(
 
     /** Saves an inventory that also has the hosts of the conflicts, except those of another cluster. */
     Path saveAllHosts(List<MembershipConflict> conflicts) throws UsageException {
-        return SavedInventories.saveProposal(
-                seed + "-all",
-                "# Review this file. The sources of the discovery disagree about the hosts of this cluster.\n"
-                        + login.renderInventory(hosts.membership(), listAllHosts(conflicts)));
+        return savedInventories()
+                .saveProposal(
+                        seed + "-all",
+                        "# Review this file. The sources of the discovery disagree about the hosts of this cluster.\n"
+                                + login.renderInventory(hosts.membership(), listAllHosts(conflicts)));
     }
 
     private List<DiscoveredHost> listHostsOfMemberList(List<MembershipConflict> conflicts) {
@@ -132,6 +133,10 @@ record DiscoveredCluster(
             }
         }
         return all;
+    }
+
+    private SavedInventories savedInventories() {
+        return new SavedInventories(login.options().environment());
     }
 
     static String formatNames(List<DiscoveredHost> hosts) {

@@ -1,6 +1,7 @@
 package dev.runbook.cli.discovery;
 
 import dev.runbook.api.model.Problem;
+import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.inventory.TerminalHostKeyPrompt;
 import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.InventoryOptions;
@@ -31,22 +32,23 @@ public final class DiscoveredInventories {
     private DiscoveredInventories() {}
 
     /** Discovers and saves the inventories. Returns an exit code if a discovery failed and its reason was printed. */
-    public static Optional<ExitCode> replaceHosts(CommandSpec command) throws UsageException {
+    public static Optional<ExitCode> replaceHosts(CommandEnvironment environment, CommandSpec command)
+            throws UsageException {
         var option = command.findOption("--inventory");
         var connections = Mixins.find(command, ConnectionOptions.class);
         if (option == null || connections.isEmpty()) {
             return Optional.empty();
         }
-        if (command.name().equals("history")) {
+        if (command.name().equals("history") && environment.console().isPresent()) {
             // While the user verifies a fingerprint, etcd may compact the history that this command has to save.
-            TerminalHostKeyPrompt.INSTANCE.setAdvice(
+            TerminalHostKeyPrompt.setAdvice(
                     "The old values are not saved yet. One host is enough, and 'no' skips this one.");
         }
         boolean runsRunbook = Set.of("plan", "apply").contains(command.name());
         var inventories = new ArrayList<>(option.<List<Path>>getValue());
         for (int index = 0; index < inventories.size(); index++) {
             var host = inventories.get(index).toString();
-            if (!InventoryOptions.isHost(host)) {
+            if (!InventoryOptions.isHost(environment, host)) {
                 if (runsRunbook && !connections.get().simulate()) {
                     addLoneMemberCheck(command, inventories.get(index), connections.get());
                 }
@@ -55,8 +57,8 @@ public final class DiscoveredInventories {
             if (command.commandLine().getParseResult().hasMatchedOption("--simulate")) {
                 throw new UsageException("--simulate does not connect to " + host + "; pass an inventory file with -i");
             }
-            var terminal = Terminal.forCurrentProcess(
-                    Mixins.find(command, OutputOptions.class).orElseThrow());
+            var terminal = Terminal.of(
+                    environment, Mixins.find(command, OutputOptions.class).orElseThrow());
             var first = DiscoverCommand.parseDestination(host);
             var login = SshLoginSettings.of(Optional.of(first), List.of(), connections.get());
             // The command itself reports the hosts that it cannot reach.
@@ -78,7 +80,7 @@ public final class DiscoveredInventories {
                             login,
                             discoverer,
                             hosts,
-                            new RepeatedCommand(command, host)::withInventory);
+                            new RepeatedCommand(environment, command, host)::withInventory);
                     var conflicts = cluster.findConflicts();
                     if (conflicts.isEmpty()) {
                         inventories.set(index, save(terminal, cluster, runsRunbook));
@@ -113,12 +115,16 @@ public final class DiscoveredInventories {
 
     private static void addLoneMemberCheck(CommandSpec command, Path inventory, ConnectionOptions connections)
             throws UsageException {
-        var member = SavedInventories.findLoneMember(inventory);
+        var environment = connections.environment();
+        var member = new SavedInventories(environment).findLoneMember(inventory);
         if (member.isPresent()) {
-            var terminal = Terminal.forCurrentProcess(
-                    Mixins.find(command, OutputOptions.class).orElseThrow());
+            var terminal = Terminal.of(
+                    environment, Mixins.find(command, OutputOptions.class).orElseThrow());
             var check = new LoneMemberCheck(
-                    member.get(), connections, terminal, new RepeatedCommand(command, inventory.toString()));
+                    member.get(),
+                    connections,
+                    terminal,
+                    new RepeatedCommand(environment, command, inventory.toString()));
             Mixins.find(command, InventoryOptions.class).ifPresent(options -> options.addCheck(check));
         }
     }
@@ -143,7 +149,7 @@ public final class DiscoveredInventories {
         var hosts = cluster.hosts().listHosts();
         cluster.login().suggestJumpHost(terminal, cluster.seed(), cluster.hosts());
         var text = cluster.login().renderInventory(membership, hosts);
-        var file = SavedInventories.save(cluster.seed(), text);
+        var file = new SavedInventories(terminal.environment()).save(cluster.seed(), text);
         if (printsInventory) {
             text.lines().forEach(terminal::printNote);
         }

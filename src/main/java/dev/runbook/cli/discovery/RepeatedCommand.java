@@ -1,6 +1,7 @@
 package dev.runbook.cli.discovery;
 
 import dev.runbook.api.model.SuggestedCommand;
+import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.Mixins;
 import dev.runbook.cli.options.RunbookTargetOptions;
@@ -15,7 +16,7 @@ import picocli.CommandLine.Model.CommandSpec;
  *
  * @param host the value of {@code -i} to replace
  */
-record RepeatedCommand(CommandSpec command, String host) {
+record RepeatedCommand(CommandEnvironment environment, CommandSpec command, String host) {
     private static final Pattern ASSIGNMENT = Pattern.compile("(\\w+)=.*", Pattern.DOTALL);
 
     SuggestedCommand withInventory(Path inventory) {
@@ -23,7 +24,7 @@ record RepeatedCommand(CommandSpec command, String host) {
         var words = new ArrayList<>(List.of(command.qualifiedName().split(" ", -1)));
         parsed.matchedPositionalsSet().forEach(operand -> words.addAll(operand.originalStringValues()));
         // SuggestedCommand repeats these options, but neither a password command nor --accept-new-host-keys.
-        var connectionOptions = CommandSpec.forAnnotatedObject(new ConnectionOptions());
+        var connectionOptions = CommandSpec.forAnnotatedObject(new ConnectionOptions(environment));
         for (var option : parsed.matchedOptionsSet()) {
             if (connectionOptions.findOption(option.longestName()) != null) {
                 continue;

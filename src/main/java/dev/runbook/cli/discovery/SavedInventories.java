@@ -2,6 +2,7 @@ package dev.runbook.cli.discovery;
 
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.Sha256;
+import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.options.RunbookTargetOptions;
 import dev.runbook.cli.terminal.AtomicFile;
 import dev.runbook.cli.terminal.StateDirectory;
@@ -19,17 +20,16 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /** The inventories that discovery has written to the state directory. */
-final class SavedInventories {
-    private SavedInventories() {}
+record SavedInventories(CommandEnvironment environment) {
 
     /** Saves an inventory on which all sources agree. Later discoveries are compared with it. */
-    static Path save(String host, String text) throws UsageException {
-        return write(StateDirectory.resolveInventoryDirectory(), host, text);
+    Path save(String host, String text) throws UsageException {
+        return write(new StateDirectory(environment).resolveInventoryDirectory(), host, text);
     }
 
     /** Saves an inventory for the user to review. A proposal is no evidence for later discoveries. */
-    static Path saveProposal(String name, String text) throws UsageException {
-        return write(StateDirectory.resolveInventoryDirectory().resolve("proposed"), name, text);
+    Path saveProposal(String name, String text) throws UsageException {
+        return write(new StateDirectory(environment).resolveInventoryDirectory().resolve("proposed"), name, text);
     }
 
     /** Names the file after its content, because an earlier run needs its own inventory to resume or revert. */
@@ -51,11 +51,11 @@ final class SavedInventories {
      *
      * @param port the SSH port, which distinguishes machines behind one address
      */
-    static List<MemberReference> listMembers(Predicate<String> isInCluster, Optional<String> port)
-            throws UsageException {
+    List<MemberReference> listMembers(Predicate<String> isInCluster, Optional<String> port) throws UsageException {
         var references = new ArrayList<MemberReference>();
         for (var file : listFiles()) {
-            var loaded = RunbookLoader.loadInventory(RunbookTargetOptions.buildInventoryRequest(List.of(file)));
+            var loaded =
+                    RunbookLoader.loadInventory(RunbookTargetOptions.buildInventoryRequest(environment, List.of(file)));
             var error = loaded.problems().stream().filter(Problem::isError).findFirst();
             if (error.isPresent()) {
                 throw new UsageException("cannot read the saved inventory " + file + ": "
@@ -76,20 +76,23 @@ final class SavedInventories {
     }
 
     /** Returns the etcd host of a saved inventory that has exactly one. Returns empty for any other file. */
-    static Optional<InventoryHost> findLoneMember(Path file) throws UsageException {
-        var directory = StateDirectory.resolveInventoryDirectory().normalize();
-        if (!directory.equals(file.toAbsolutePath().normalize().getParent())) {
+    Optional<InventoryHost> findLoneMember(Path file) throws UsageException {
+        var directory =
+                new StateDirectory(environment).resolveInventoryDirectory().normalize();
+        if (!directory.equals(
+                environment.resolve(file).toAbsolutePath().normalize().getParent())) {
             return Optional.empty();
         }
         // The command itself reports an invalid inventory.
-        var members = RunbookLoader.loadInventory(RunbookTargetOptions.buildInventoryRequest(List.of(file)))
+        var members = RunbookLoader.loadInventory(
+                        RunbookTargetOptions.buildInventoryRequest(environment, List.of(file)))
                 .inventory()
                 .listHostsInGroup("etcd");
         return members.size() == 1 ? Optional.of(members.getFirst()) : Optional.empty();
     }
 
-    private static List<Path> listFiles() throws UsageException {
-        var directory = StateDirectory.resolveInventoryDirectory();
+    private List<Path> listFiles() throws UsageException {
+        var directory = new StateDirectory(environment).resolveInventoryDirectory();
         if (!Files.isDirectory(directory)) {
             return List.of();
         }

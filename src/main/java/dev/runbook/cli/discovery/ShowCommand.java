@@ -2,6 +2,7 @@ package dev.runbook.cli.discovery;
 
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SourcePosition;
+import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.options.InventoryOptions;
 import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.cli.options.RunbookTargetOptions;
@@ -33,7 +34,7 @@ import picocli.CommandLine.Option;
                         + " any host.")
 final class ShowCommand implements Callable<Integer> {
     @Mixin
-    InventoryOptions inventory = new InventoryOptions();
+    final InventoryOptions inventory;
 
     @Option(names = "--graph", description = "Show the groups as a tree, like `ansible-inventory --graph`.")
     boolean graph;
@@ -48,11 +49,18 @@ final class ShowCommand implements Callable<Integer> {
     @Mixin
     OutputOptions output = new OutputOptions();
 
+    private final CommandEnvironment environment;
+
+    ShowCommand(CommandEnvironment environment) {
+        this.environment = environment;
+        inventory = new InventoryOptions(environment);
+    }
+
     @Override
     public Integer call() {
-        var terminal = Terminal.forCurrentProcess(output);
-        var loaded =
-                RunbookLoader.loadInventory(RunbookTargetOptions.buildInventoryRequest(inventory.requireInventories()));
+        var terminal = Terminal.of(environment, output);
+        var loaded = RunbookLoader.loadInventory(
+                RunbookTargetOptions.buildInventoryRequest(environment, inventory.requireInventories()));
         terminal.printProblems(loaded.problems());
         terminal.printLines(graph ? renderTree(loaded.inventory()) : renderHosts(loaded.inventory()));
         return (loaded.problems().stream().anyMatch(Problem::isError) ? ExitCode.BAD_INPUT : ExitCode.DONE).number();
@@ -64,7 +72,7 @@ final class ShowCommand implements Callable<Integer> {
             lines.add("%-20s %-40s %s"
                     .formatted(host.name(), describeConnection(host), String.join(", ", host.groups())));
             if (verbose) {
-                ConnectionSetting.listForHost(host, RunbookTargetOptions.readProcessEnvironment())
+                ConnectionSetting.listForHost(host, RunbookTargetOptions.toInvocationEnvironment(environment))
                         .forEach(origin -> lines.add(
                                 "    %s = %s  (%s)".formatted(origin.name(), origin.value(), origin.source())));
             }

@@ -24,7 +24,6 @@ import dev.runbook.etcd.cluster.discovery.InventoryRenderer;
 import dev.runbook.etcd.cluster.discovery.InventoryRenderer.ConnectionVariable;
 import dev.runbook.etcd.cluster.discovery.MemberHostMatcher;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -54,7 +53,8 @@ record SshLoginSettings(List<ConnectionVariable> variables, Map<String, String> 
         var secrets = new LinkedHashMap<String, String>();
         first.flatMap(SshDestination::user)
                 .or(options::user)
-                .or(() -> first.flatMap(host -> findConfiguredUser(host.address())))
+                .or(() -> first.flatMap(
+                        host -> findConfiguredUser(options.environment().home(), host.address())))
                 .ifPresent(user -> variables.put(USER, new ConnectionVariable(USER, user, "")));
         first.flatMap(SshDestination::port)
                 .ifPresent(port -> variables.put(PORT, new ConnectionVariable(PORT, port.toString(), "")));
@@ -62,7 +62,13 @@ record SshLoginSettings(List<ConnectionVariable> variables, Map<String, String> 
                 .ifPresent(key -> variables.put(
                         KEY,
                         new ConnectionVariable(
-                                KEY, key.toAbsolutePath().normalize().toString(), "")));
+                                KEY,
+                                options.environment()
+                                        .resolve(key)
+                                        .toAbsolutePath()
+                                        .normalize()
+                                        .toString(),
+                                "")));
         for (var text : assignments) {
             var equals = text.indexOf('=');
             if (!text.startsWith("ansible_") || equals < 0) {
@@ -95,9 +101,8 @@ record SshLoginSettings(List<ConnectionVariable> variables, Map<String, String> 
     }
 
     /** Returns the user from the SSH configuration of a host. The other hosts may have no entry of their own. */
-    private static Optional<String> findConfiguredUser(String host) {
-        var environment = RunbookTargetOptions.readProcessEnvironment();
-        return SshConfigFile.readUserAndSystemConfigs(Optional.empty(), environment.home(), host).values().stream()
+    private static Optional<String> findConfiguredUser(Path home, String host) {
+        return SshConfigFile.readUserAndSystemConfigs(Optional.empty(), home, host).values().stream()
                 .flatMap(file -> file.settings().getOrDefault("user", List.of()).stream())
                 .findFirst();
     }
@@ -108,7 +113,11 @@ record SshLoginSettings(List<ConnectionVariable> variables, Map<String, String> 
             throw new UsageException(
                     "the name or address of a member contains \"{\"; check the member list, and write the inventory by hand");
         }
-        return InventoryRenderer.render(membership, found, variables, LocalDate.now(ZoneOffset.UTC));
+        return InventoryRenderer.render(
+                membership,
+                found,
+                variables,
+                LocalDate.now(options.environment().clock().withZone(ZoneOffset.UTC)));
     }
 
     ClusterDiscoverer<UsageException> createDiscoverer(Terminal terminal, Consumer<List<Problem>> report)
@@ -116,7 +125,8 @@ record SshLoginSettings(List<ConnectionVariable> variables, Map<String, String> 
         var password = SudoPasswordProvider.readSudoPassword(options);
         return new ClusterDiscoverer<>(
                 (addresses, keys, problems) -> open(addresses, keys, password, problems),
-                fleet -> FactGatheringProgress.gatherFacts(terminal, fleet, Map.of(), Clock.systemUTC()),
+                fleet -> FactGatheringProgress.gatherFacts(
+                        terminal, fleet, Map.of(), options.environment().clock()),
                 createSshConfigHostMatcher(),
                 report);
     }
@@ -150,6 +160,7 @@ record SshLoginSettings(List<ConnectionVariable> variables, Map<String, String> 
         variables.forEach(variable -> values.add(variable.name() + "=" + variable.value()));
         secrets.forEach((name, value) -> values.add(name + "=" + value));
         var request = RunbookTargetOptions.buildRequest(
+                        options.environment(),
                         Path.of(""),
                         List.of(Path.of(String.join(",", addresses) + ",")),
                         values,
@@ -169,7 +180,7 @@ record SshLoginSettings(List<ConnectionVariable> variables, Map<String, String> 
     }
 
     private Predicate<String> createSshConfigHostMatcher() {
-        var surroundings = RunbookTargetOptions.readProcessEnvironment();
+        var surroundings = RunbookTargetOptions.toInvocationEnvironment(options.environment());
         var configFile = findVariable("ansible_ssh_common_args")
                 .flatMap(text -> SshArguments.parse(text).configuration());
         return name -> !name.isEmpty()

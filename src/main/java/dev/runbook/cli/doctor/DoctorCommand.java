@@ -2,6 +2,7 @@ package dev.runbook.cli.doctor;
 
 import static dev.runbook.etcd.cluster.health.HealthHistory.SAMPLE_INTERVAL;
 
+import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.inventory.BackupStoreConnector;
 import dev.runbook.cli.options.BackupKeyOptions;
 import dev.runbook.cli.options.ConnectionOptions;
@@ -33,7 +34,6 @@ import dev.runbook.etcd.doctor.reports.HealthReportPage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -101,16 +101,24 @@ public final class DoctorCommand implements Callable<Integer> {
     Path metrics;
 
     @Mixin
-    InventoryOptions inventory = new InventoryOptions();
+    final InventoryOptions inventory;
 
     @Mixin
     BackupKeyOptions keys = new BackupKeyOptions();
 
     @Mixin
-    ConnectionOptions connections = new ConnectionOptions();
+    final ConnectionOptions connections;
 
     @Mixin
     OutputOptions output = new OutputOptions();
+
+    private final CommandEnvironment environment;
+
+    public DoctorCommand(CommandEnvironment environment) {
+        this.environment = environment;
+        inventory = new InventoryOptions(environment);
+        connections = new ConnectionOptions(environment);
+    }
 
     @Override
     public Integer call() throws UsageException, IOException, InterruptedException {
@@ -124,7 +132,7 @@ public final class DoctorCommand implements Callable<Integer> {
         for (var file : Stream.of(html, metrics).filter(Objects::nonNull).toList()) {
             ReportFile.requireWritable(file);
         }
-        var terminal = Terminal.forCurrentProcess(output);
+        var terminal = Terminal.of(environment, output);
         var inventories = inventory.requireInventories();
         var latest = findLatestBackups(terminal);
         var opened = DoctorSession.open(terminal, inventories, connections);
@@ -205,7 +213,12 @@ public final class DoctorCommand implements Callable<Integer> {
         var location = BackupLocation.parse(
                 backups.contains("://")
                         ? backups
-                        : Path.of(backups).toAbsolutePath().normalize().toString());
+                        : environment
+                                .directory()
+                                .resolve(backups)
+                                .toAbsolutePath()
+                                .normalize()
+                                .toString());
         return LatestBackup.find(
                 location, new BackupStoreConnector(keys, connections), keys.toArguments(), terminal::printNote);
     }
@@ -238,7 +251,11 @@ public final class DoctorCommand implements Callable<Integer> {
             AtomicFile.writePublic(
                     html,
                     HealthReportPage.render(
-                            diagnosis, evidence.measurements(), history.intervals(), history.start(), Instant.now()));
+                            diagnosis,
+                            evidence.measurements(),
+                            history.intervals(),
+                            history.start(),
+                            environment.clock().instant()));
         }
         if (metrics != null) {
             writeMetrics(terminal, metrics, evidence, diagnosis);

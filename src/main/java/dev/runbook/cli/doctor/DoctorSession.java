@@ -62,11 +62,14 @@ record DoctorSession(Terminal terminal, EvidenceCollector collector, ShellComman
                 SudoPasswordProvider.determineSudoPasswordStatus(connections) == SudoPasswordAvailability.GIVEN;
         var commands = new ShellCommandBuilder(
                 Invocation.current(), connections.toSshArguments(), sudoNeedsPassword, settings);
-        var localRuns =
-                new LocalRunRecords(Set.copyOf(StateDirectory.openRunStore().listRuns()), LockOwnerName::hasExited);
+        var localRuns = new LocalRunRecords(
+                Set.copyOf(new StateDirectory(terminal.environment())
+                        .openRunStore()
+                        .listRuns()),
+                LockOwnerName::hasExited);
         var nodes = new CliHostConnector(connections.withoutReconnecting())
                 .open(selected.get().hosts());
-        var clock = nodes.findVirtualClock().orElse(Clock.systemUTC());
+        var clock = nodes.findVirtualClock().orElse(terminal.environment().clock());
         return Optional.of(new DoctorSession(
                 terminal,
                 new EvidenceCollector(nodes, addresses, selected.get().groups(), localRuns, clock),

@@ -82,8 +82,8 @@ public final class RefusedRunDiagnosis {
     private static boolean hasRealEtcdHosts(List<Path> inventories, ConnectionOptions connections)
             throws UsageException {
         var connector = new CliHostConnector(connections);
-        var inventory = RunbookLoader.loadInventory(
-                        connector.attachCredentials(RunbookTargetOptions.buildInventoryRequest(inventories)))
+        var inventory = RunbookLoader.loadInventory(connector.attachCredentials(
+                        RunbookTargetOptions.buildInventoryRequest(connections.environment(), inventories)))
                 .inventory();
         var hosts = inventory.findHosts(inventory.listHostsByGroup().getOrDefault("etcd", List.of()));
         return !hosts.isEmpty()

@@ -6,7 +6,6 @@ import dev.runbook.cli.inventory.ClusterSession;
 import dev.runbook.cli.options.ConfirmOptions;
 import dev.runbook.cli.options.OptionValues;
 import dev.runbook.cli.terminal.ExitCode;
-import dev.runbook.cli.terminal.HostChangeTracker;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.UsageException;
 import dev.runbook.engine.transport.shell.PemFileReader;
@@ -95,7 +94,10 @@ final class ApiWriteOptions {
             }
         }
         return ApiClient.create(new Kubeconfig(
-                Optional.ofNullable(kubeconfig), Optional.ofNullable(context), System.getenv(), System.err));
+                Optional.ofNullable(kubeconfig),
+                Optional.ofNullable(context),
+                terminal.environment().variables(),
+                terminal.environment().err()));
     }
 
     private static Optional<ApiClient> connectToAnyHost(Terminal terminal, ClusterSession session, String file) {
@@ -196,7 +198,7 @@ final class ApiWriteOptions {
             terminal.println("Nothing was changed.");
             return ExitCode.BAD_INPUT;
         }
-        HostChangeTracker.markHostsChanged();
+        terminal.environment().hosts().markChanged();
         var results = new ArrayList<>(UndeleteExecutor.execute(plan, client, parseWait(), terminal::printNote));
         plan.unrecoverable()
                 .forEach(object -> results.add(new ObjectResult(

@@ -1,5 +1,6 @@
 package dev.runbook.cli.history;
 
+import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.inventory.BackupStoreConnector;
 import dev.runbook.cli.inventory.ClusterSession;
 import dev.runbook.cli.options.BackupKeyOptions;
@@ -84,7 +85,7 @@ public final class HistoryCommand implements Callable<Integer> {
     boolean all;
 
     @Mixin
-    InventoryOptions inventory = new InventoryOptions();
+    final InventoryOptions inventory;
 
     @Mixin
     DecryptionOptions decryption = new DecryptionOptions();
@@ -93,10 +94,18 @@ public final class HistoryCommand implements Callable<Integer> {
     BackupKeyOptions keys = new BackupKeyOptions();
 
     @Mixin
-    ConnectionOptions connections = new ConnectionOptions();
+    final ConnectionOptions connections;
 
     @Mixin
     OutputOptions output = new OutputOptions();
+
+    private final CommandEnvironment environment;
+
+    public HistoryCommand(CommandEnvironment environment) {
+        this.environment = environment;
+        inventory = new InventoryOptions(environment);
+        connections = new ConnectionOptions(environment);
+    }
 
     @Override
     public Integer call() throws UsageException, IOException, InvalidSnapshotException, UnreachablePointException {
@@ -104,7 +113,7 @@ public final class HistoryCommand implements Callable<Integer> {
             throw new UsageException("--last " + last + " is invalid; the value must be at least 1");
         }
         var start = parseStart();
-        var terminal = Terminal.forCurrentProcess(output);
+        var terminal = Terminal.of(environment, output);
         if (from != null && inventory.inventories().isEmpty()) {
             searchBackups(terminal, from);
             return ExitCode.DONE.number();
@@ -114,9 +123,9 @@ public final class HistoryCommand implements Callable<Integer> {
             return ExitCode.BAD_INPUT.number();
         }
         try (var session = opened.get();
-                var directory = TemporaryDirectory.create(Terminal::printWarningAtExit)) {
-            var sources =
-                    new HistorySession(terminal, session, HistorySession.Directories.ofUser(), directory, from != null);
+                var directory = TemporaryDirectory.create(environment::printWarningAtExit)) {
+            var sources = new HistorySession(
+                    terminal, session, HistorySession.Directories.ofUser(environment), directory, from != null);
             var stores = new BackupStoreConnector(keys, connections);
             if (from != null) {
                 sources.continueBackup(from, stores, window -> ClusterHistory.startsBefore(window, start));
@@ -155,9 +164,9 @@ public final class HistoryCommand implements Callable<Integer> {
             throw new UsageException(option + " needs the logs of the etcd members; pass -i FILE, or omit " + option);
         }
         try (var backups = SnapshotHistory.open(
-                List.of(location),
+                List.of(environment.resolveLocation(location)),
                 new BackupStoreConnector(keys, connections),
-                StateDirectory.resolveIndexCache(),
+                new StateDirectory(environment).resolveIndexCache(),
                 Optional.empty(),
                 terminal::printNote)) {
             var changes = new BackupSearch(backups, object, all)

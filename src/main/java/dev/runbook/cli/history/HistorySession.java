@@ -1,6 +1,7 @@
 package dev.runbook.cli.history;
 
 import dev.runbook.api.model.SuggestedCommand;
+import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.inventory.BackupStoreConnector;
 import dev.runbook.cli.inventory.ClusterSession;
 import dev.runbook.cli.terminal.StateDirectory;
@@ -35,8 +36,9 @@ import java.util.stream.Stream;
 public final class HistorySession {
     /** The directories for the downloads and for the old values. */
     public record Directories(Path cache, Path keptValues) {
-        static Directories ofUser() {
-            return new Directories(StateDirectory.resolveHistoryCache(), StateDirectory.resolveKeptValues());
+        static Directories ofUser(CommandEnvironment environment) {
+            var state = new StateDirectory(environment);
+            return new Directories(state.resolveHistoryCache(), state.resolveKeptValues());
         }
     }
 
@@ -121,7 +123,7 @@ public final class HistorySession {
         try {
             var window = BackupWindow.read(
                     logs,
-                    location,
+                    terminal.environment().resolveLocation(location),
                     new BackupDownloadCache(terminal::printNote, stores, scratch, true),
                     terminal::printNote);
             if (isUsable.test(window.changes())) {
@@ -140,9 +142,13 @@ public final class HistorySession {
             List<String> locations, BackupStoreConnector stores, Optional<EncryptionConfiguration> encryption)
             throws IOException {
         return SnapshotHistory.open(
-                history.backup().isPresent() ? List.of() : locations,
+                history.backup().isPresent()
+                        ? List.of()
+                        : locations.stream()
+                                .map(terminal.environment()::resolveLocation)
+                                .toList(),
                 stores,
-                StateDirectory.resolveIndexCache(),
+                new StateDirectory(terminal.environment()).resolveIndexCache(),
                 encryption,
                 terminal::printNote);
     }

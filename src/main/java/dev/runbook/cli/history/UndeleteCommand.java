@@ -1,5 +1,6 @@
 package dev.runbook.cli.history;
 
+import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.inventory.BackupStoreConnector;
 import dev.runbook.cli.inventory.ClusterSession;
 import dev.runbook.cli.options.BackupKeyOptions;
@@ -23,7 +24,6 @@ import dev.runbook.etcd.objects.undelete.UndeleteException;
 import dev.runbook.etcd.objects.undelete.UndeleteOptions;
 import dev.runbook.etcd.objects.undelete.UndeletePlanner;
 import java.io.IOException;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -105,7 +105,7 @@ public final class UndeleteCommand implements Callable<Integer> {
     boolean overwrite;
 
     @Mixin
-    InventoryOptions inventory = new InventoryOptions();
+    final InventoryOptions inventory;
 
     @Option(names = "--skip-unreadable", description = "Skip objects that cannot be decoded, and restore the rest.")
     boolean skipUnreadable;
@@ -131,16 +131,24 @@ public final class UndeleteCommand implements Callable<Integer> {
     BackupKeyOptions keys = new BackupKeyOptions();
 
     @Mixin
-    ConnectionOptions connections = new ConnectionOptions();
+    final ConnectionOptions connections;
 
     @Mixin
     OutputOptions output = new OutputOptions();
+
+    private final CommandEnvironment environment;
+
+    public UndeleteCommand(CommandEnvironment environment) {
+        this.environment = environment;
+        inventory = new InventoryOptions(environment);
+        connections = new ConnectionOptions(environment);
+    }
 
     @Override
     public Integer call()
             throws IOException, InvalidSnapshotException, UsageException, InterruptedException,
                     UnreachablePointException {
-        var terminal = Terminal.forCurrentProcess(output);
+        var terminal = Terminal.of(environment, output);
         var selection = parseSelection();
         if (locations.isEmpty() && inventory.inventories().isEmpty()) {
             throw new UsageException(
@@ -149,9 +157,9 @@ public final class UndeleteCommand implements Callable<Integer> {
         }
         if (inventory.inventories().isEmpty()) {
             try (var backups = SnapshotHistory.open(
-                            locations,
+                            locations.stream().map(environment::resolveLocation).toList(),
                             new BackupStoreConnector(keys, connections),
-                            StateDirectory.resolveIndexCache(),
+                            new StateDirectory(environment).resolveIndexCache(),
                             decryption.loadConfiguration(),
                             terminal::printNote);
                     var client = api.connect(terminal, Optional.empty())) {
@@ -161,8 +169,9 @@ public final class UndeleteCommand implements Callable<Integer> {
         }
         try (var session = ClusterSession.openControlPlane(terminal, inventory.inventories(), connections)
                         .orElseThrow(() -> new UsageException("the inventory is invalid"));
-                var directory = TemporaryDirectory.create(Terminal::printWarningAtExit)) {
-            var sources = new HistorySession(terminal, session, HistorySession.Directories.ofUser(), directory, false);
+                var directory = TemporaryDirectory.create(environment::printWarningAtExit)) {
+            var sources = new HistorySession(
+                    terminal, session, HistorySession.Directories.ofUser(environment), directory, false);
             return undeleteFromHistory(terminal, selection, session, sources);
         }
     }
@@ -189,7 +198,7 @@ public final class UndeleteCommand implements Callable<Integer> {
             history.warnings().forEach(warning -> terminal.printNote("warning: " + warning));
             try (var client = api.connect(terminal, Optional.of(session))) {
                 var plan = new UndeletePlanner(backups, client, selection, buildOptions())
-                        .planFromHistory(history.changes(), Instant.now());
+                        .planFromHistory(history.changes(), environment.clock().instant());
                 return api.confirmAndExecute(terminal, plan, client).number();
             }
         }

@@ -1,5 +1,6 @@
 package dev.runbook.cli.history;
 
+import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.inventory.BackupStoreConnector;
 import dev.runbook.cli.inventory.ClusterSession;
 import dev.runbook.cli.options.BackupKeyOptions;
@@ -89,7 +90,7 @@ public final class UndoChangeCommand implements Callable<Integer> {
     boolean all;
 
     @Mixin
-    InventoryOptions inventory = new InventoryOptions();
+    final InventoryOptions inventory;
 
     @Mixin
     ApiWriteOptions api = new ApiWriteOptions();
@@ -101,20 +102,24 @@ public final class UndoChangeCommand implements Callable<Integer> {
     BackupKeyOptions keys = new BackupKeyOptions();
 
     @Mixin
-    ConnectionOptions connections = new ConnectionOptions();
+    final ConnectionOptions connections;
 
     @Mixin
     OutputOptions output = new OutputOptions();
 
+    private final CommandEnvironment environment;
     private final HistorySession.Directories directories;
 
-    public UndoChangeCommand() {
-        this(HistorySession.Directories.ofUser());
+    public UndoChangeCommand(CommandEnvironment environment) {
+        this(environment, HistorySession.Directories.ofUser(environment));
     }
 
     /** Creates a command that stores nothing in the directories of the user. */
-    public UndoChangeCommand(HistorySession.Directories directories) {
+    public UndoChangeCommand(CommandEnvironment environment, HistorySession.Directories directories) {
         this.directories = directories;
+        this.environment = environment;
+        inventory = new InventoryOptions(environment);
+        connections = new ConnectionOptions(environment);
     }
 
     @Override
@@ -124,10 +129,10 @@ public final class UndoChangeCommand implements Callable<Integer> {
         var ranges = parseRanges();
         long first = RevisionRange.span(ranges).first();
         long last = RevisionRange.span(ranges).last();
-        var terminal = Terminal.forCurrentProcess(output);
+        var terminal = Terminal.of(environment, output);
         try (var session = ClusterSession.openControlPlane(terminal, inventory.requireInventories(), connections)
                         .orElseThrow(() -> new UsageException("the inventory is invalid"));
-                var directory = TemporaryDirectory.create(Terminal::printWarningAtExit)) {
+                var directory = TemporaryDirectory.create(environment::printWarningAtExit)) {
             var sources = new HistorySession(terminal, session, directories, directory, from != null);
             var encryption = decryption.loadConfiguration(terminal, session);
             var history = readRange(terminal, sources, first, last, encryption);

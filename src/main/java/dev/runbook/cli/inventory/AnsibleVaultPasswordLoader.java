@@ -2,8 +2,6 @@ package dev.runbook.cli.inventory;
 
 import dev.runbook.api.model.SensitiveString;
 import dev.runbook.cli.options.ConnectionOptions;
-import dev.runbook.cli.options.OptionValues;
-import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.language.inventory.vault.AnsibleVaultPasswordProvider;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -22,17 +20,18 @@ public record AnsibleVaultPasswordLoader(ConnectionOptions options) implements A
     public List<SensitiveString> find(Optional<Path> configured) throws PasswordUnavailableException {
         var passwords = new ArrayList<SensitiveString>();
         if (options.askVaultPassword) {
-            var console = Terminal.findConsole()
+            var console = options.environment()
+                    .console()
                     .orElseThrow(() -> new PasswordUnavailableException(
                             "--ask-vault-pass requires a terminal; use --vault-password-file FILE instead"));
             options.promptForPassword("Vault password: ", console).ifPresent(passwords::add);
         }
         for (var file : options.vaultPasswordFiles) {
-            passwords.add(read(file));
+            passwords.add(read(options.environment().resolve(file)));
         }
         if (passwords.isEmpty()) {
-            var defaultFile = OptionValues.readVariable("ANSIBLE_VAULT_PASSWORD_FILE")
-                    .map(Path::of)
+            var defaultFile = options.environment()
+                    .findPathVariable("ANSIBLE_VAULT_PASSWORD_FILE")
                     .or(() -> configured);
             if (defaultFile.isPresent()) {
                 passwords.add(read(defaultFile.get()));
@@ -41,7 +40,7 @@ public record AnsibleVaultPasswordLoader(ConnectionOptions options) implements A
         return passwords;
     }
 
-    private static SensitiveString read(Path file) throws PasswordUnavailableException {
+    private SensitiveString read(Path file) throws PasswordUnavailableException {
         try {
             var text = Files.isExecutable(file) ? runPasswordScript(file) : Files.readString(file);
             return new SensitiveString(text.strip());
@@ -50,8 +49,10 @@ public record AnsibleVaultPasswordLoader(ConnectionOptions options) implements A
         }
     }
 
-    private static String runPasswordScript(Path script) throws IOException, PasswordUnavailableException {
-        var process = new ProcessBuilder(script.toAbsolutePath().toString())
+    private String runPasswordScript(Path script) throws IOException, PasswordUnavailableException {
+        var process = options.environment()
+                .forChildProcesses()
+                .createProcessBuilder(script.toAbsolutePath().toString())
                 .redirectInput(ProcessBuilder.Redirect.INHERIT)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();

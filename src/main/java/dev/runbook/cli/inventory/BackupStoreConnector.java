@@ -4,7 +4,6 @@ import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SensitiveString;
 import dev.runbook.cli.options.BackupKeyOptions;
 import dev.runbook.cli.options.ConnectionOptions;
-import dev.runbook.cli.options.OptionValues;
 import dev.runbook.engine.controller.UsageException;
 import dev.runbook.engine.crypto.AgeDecryptionKeys;
 import dev.runbook.engine.crypto.AllowedSigners;
@@ -57,8 +56,7 @@ public record BackupStoreConnector(BackupKeyOptions keys, ConnectionOptions conn
 
     @Override
     public AgeDecryptionKeys readAgeIdentities() throws IOException {
-        var file = keys.ageIdentityFile()
-                .or(() -> OptionValues.readVariable("RUNBOOK_AGE_IDENTITY").map(Path::of));
+        var file = keys.ageIdentityFile().or(() -> connections.environment().findPathVariable("RUNBOOK_AGE_IDENTITY"));
         var identities = file.isEmpty() ? AgeDecryptionKeys.NONE : AgeDecryptionKeys.read(file.get());
         return keys.passphraseFile().isEmpty()
                 ? identities

@@ -3,7 +3,6 @@ package dev.runbook.cli.inventory;
 import dev.runbook.api.model.SensitiveString;
 import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.terminal.ProgramVersion;
-import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.DefaultHostConnector;
 import dev.runbook.engine.controller.HostConnector;
 import dev.runbook.engine.controller.SimulatedNodeFactory;
@@ -13,11 +12,11 @@ import dev.runbook.engine.language.inventory.AnsibleSettings;
 import dev.runbook.engine.language.inventory.InventoryHost;
 import dev.runbook.engine.transport.NodeSet;
 import dev.runbook.engine.transport.factory.TransportExtension;
+import dev.runbook.engine.transport.local.LocalEnvironment;
 import dev.runbook.engine.transport.shell.script.ShellSettings;
 import dev.runbook.engine.transport.ssh.SshSettings;
 import dev.runbook.etcd.cluster.simulation.RecordedClusterFactory;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -42,7 +41,7 @@ public record CliHostConnector(ConnectionOptions options, boolean allowsNewHostK
         return isSimulated(hosts)
                 ? new NodeSet(RecordedClusterFactory.createSimulatedCluster(hosts, options.facts())
                         .asNodes())
-                : createConnector(password).open(hosts);
+                : options.environment().hosts().track(createConnector(password).open(hosts));
     }
 
     @Override
@@ -53,6 +52,11 @@ public record CliHostConnector(ConnectionOptions options, boolean allowsNewHostK
     @Override
     public Optional<TransportExtension.Controller> findController() throws UsageException {
         return createConnector(Optional.empty()).findController();
+    }
+
+    @Override
+    public LocalEnvironment localEnvironment() {
+        return options.environment().forChildProcesses();
     }
 
     /** Returns a request with the login, the sudo setting and the sources of passwords from the command line. */
@@ -75,24 +79,31 @@ public record CliHostConnector(ConnectionOptions options, boolean allowsNewHostK
     }
 
     private SshSettings buildSshSettings() throws UsageException {
-        var key = options.privateKey();
+        var environment = options.environment();
+        var key = options.privateKey().map(environment::resolve);
         if (key.isPresent() && !Files.isReadable(key.get())) {
             throw new UsageException(
                     "cannot read --private-key " + key.get() + "; check the path and the file permissions");
         }
-        var defaults = SshSettings.defaults(Path.of(System.getProperty("user.home")));
-        var agent = System.getenv("SSH_AUTH_SOCK");
+        var defaults = SshSettings.defaults(environment.home());
+
         var settings = new SshSettings(
-                options.knownHosts.isEmpty() ? defaults.knownHosts() : options.knownHosts,
-                allowsNewHostKeys && options.acceptNewHostKeys,
-                Duration.ofSeconds(options.connectTimeoutSeconds),
-                defaults.keepAlive(),
-                key.map(List::of).orElse(defaults.defaultKeys()),
-                agent == null || agent.isEmpty() ? Optional.empty() : Optional.of(Path.of(agent)),
-                Optional.of(new SshSettings.OpenSshConfigLocation(
-                        Path.of(System.getProperty("user.home")), Optional.empty(), options.knownHosts.isEmpty())));
-        return allowsNewHostKeys && Terminal.findConsole().isPresent()
-                ? settings.withPrompt(TerminalHostKeyPrompt.INSTANCE)
+                        options.knownHosts.isEmpty()
+                                ? defaults.knownHosts()
+                                : options.knownHosts.stream()
+                                        .map(environment::resolve)
+                                        .toList(),
+                        allowsNewHostKeys && options.acceptNewHostKeys,
+                        Duration.ofSeconds(options.connectTimeoutSeconds),
+                        defaults.keepAlive(),
+                        key.map(List::of).orElse(defaults.defaultKeys()),
+                        environment.findPathVariable("SSH_AUTH_SOCK"),
+                        Optional.of(new SshSettings.OpenSshConfigLocation(
+                                environment.home(), Optional.empty(), options.knownHosts.isEmpty())))
+                .withLocalEnvironment(localEnvironment());
+        return allowsNewHostKeys && environment.console().isPresent()
+                ? settings.withPrompt(
+                        new TerminalHostKeyPrompt(environment.console().get()))
                 : settings;
     }
 }

@@ -65,7 +65,7 @@ public record ClusterSession(NodeSet fleet, ClusterFacts facts) implements AutoC
             throw new UsageException("no inventory specified; use -i FILE or -i [USER@]HOST");
         }
         var loaded = RunbookLoader.loadInventory(new CliHostConnector(connections)
-                .attachCredentials(RunbookTargetOptions.buildInventoryRequest(inventories)));
+                .attachCredentials(RunbookTargetOptions.buildInventoryRequest(connections.environment(), inventories)));
         var group = loaded.inventory().groups().get(ETCD_GROUP);
         List<InventoryHost> hosts = loaded.inventory().hosts().stream()
                 .filter(host -> group == null
@@ -93,7 +93,10 @@ public record ClusterSession(NodeSet fleet, ClusterFacts facts) implements AutoC
         var fleet = new CliHostConnector(connections).open(hosts);
         var facts = new LinkedHashMap<String, HostFacts>();
         var unreachable = new ArrayList<Problem>();
-        NodeSet.runInParallel(fleet.nodes().keySet(), host -> gatherFacts(fleet, host))
+        NodeSet.runInParallel(
+                        fleet.nodes().keySet(),
+                        host -> gatherFacts(
+                                fleet, host, connections.environment().clock()))
                 .forEach((_, result) -> {
                     facts.putAll(result.facts().hosts());
                     unreachable.addAll(result.unreachable());
@@ -113,10 +116,10 @@ public record ClusterSession(NodeSet fleet, ClusterFacts facts) implements AutoC
         return new ClusterSession(fleet, new ClusterFacts(facts, Map.of()));
     }
 
-    private static ClusterFactCollector.CollectionResult gatherFacts(NodeSet fleet, String host) {
+    private static ClusterFactCollector.CollectionResult gatherFacts(NodeSet fleet, String host, Clock clock) {
         var singleNode = new LinkedHashMap<String, dev.runbook.engine.transport.Node>();
         singleNode.put(host, fleet.node(host));
-        return ClusterFactCollector.collectFacts(new NodeSet(singleNode), Map.of(), Clock.systemUTC());
+        return ClusterFactCollector.collectFacts(new NodeSet(singleNode), Map.of(), clock);
     }
 
     @Override

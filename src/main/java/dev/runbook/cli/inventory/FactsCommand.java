@@ -1,6 +1,7 @@
 package dev.runbook.cli.inventory;
 
 import dev.runbook.api.model.Problem;
+import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.InventoryOptions;
 import dev.runbook.cli.options.OutputOptions;
@@ -18,7 +19,6 @@ import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.file.FactsFile;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -45,7 +45,7 @@ public final class FactsCommand implements Callable<Integer> {
     String pattern;
 
     @Mixin
-    InventoryOptions inventory = new InventoryOptions();
+    final InventoryOptions inventory;
 
     @Option(
             names = {"-o", "--output"},
@@ -55,16 +55,25 @@ public final class FactsCommand implements Callable<Integer> {
     Path file;
 
     @Mixin
-    ConnectionOptions connections = new ConnectionOptions();
+    final ConnectionOptions connections;
 
     @Mixin
     OutputOptions output = new OutputOptions();
 
+    private final CommandEnvironment environment;
+
+    public FactsCommand(CommandEnvironment environment) {
+        this.environment = environment;
+        inventory = new InventoryOptions(environment);
+        connections = new ConnectionOptions(environment);
+    }
+
     @Override
     public Integer call() throws Exception {
-        var terminal = Terminal.forCurrentProcess(output);
+        var terminal = Terminal.of(environment, output);
         var request = new CliHostConnector(connections)
-                .attachCredentials(RunbookTargetOptions.buildInventoryRequest(inventory.requireInventories()));
+                .attachCredentials(
+                        RunbookTargetOptions.buildInventoryRequest(environment, inventory.requireInventories()));
         var selected = RunbookLoader.loadHosts(request, Optional.ofNullable(pattern));
         terminal.printProblems(selected.problems());
         if (selected.problems().stream().anyMatch(Problem::isError)
@@ -75,7 +84,7 @@ public final class FactsCommand implements Callable<Integer> {
     }
 
     private ExitCode recordFacts(Terminal terminal, HostSelectionResult selected) throws UsageException, IOException {
-        var clock = Clock.systemUTC();
+        var clock = environment.clock();
 
         try (var fleet = new CliHostConnector(connections).open(selected.hosts())) {
             SimulatedNodeFactory.notifyIfHostsAreSimulated(fleet, terminal::printNote);

@@ -18,7 +18,8 @@ public record InventoryConnectionFactory(Terminal terminal, List<Path> inventori
     /** Returns a connector for the inventory hosts, which prints any inventory errors and warnings. */
     public InventoryHostConnector hosts() {
         var nodes = new CliHostConnector(connections);
-        var request = nodes.attachCredentials(RunbookTargetOptions.buildInventoryRequest(inventories));
+        var request = nodes.attachCredentials(
+                RunbookTargetOptions.buildInventoryRequest(terminal.environment(), inventories));
         return new InventoryHostConnector(request, nodes, new PlanListener() {
             @Override
             public void onProblems(List<Problem> problems) {

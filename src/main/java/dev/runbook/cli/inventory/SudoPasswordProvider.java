@@ -2,9 +2,9 @@ package dev.runbook.cli.inventory;
 
 import dev.runbook.api.model.SensitiveString;
 import dev.runbook.cli.options.ConnectionOptions;
-import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.UsageException;
 import dev.runbook.engine.language.inventory.source.SudoPasswordAvailability;
+import dev.runbook.engine.transport.local.LocalEnvironment;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -33,7 +33,7 @@ public final class SudoPasswordProvider {
         return options.simulate()
                         || options.askBecomePassword
                         || options.becomePasswordFile().isPresent()
-                        || System.getenv(PASSWORD_VARIABLE) != null
+                        || options.environment().variables().get(PASSWORD_VARIABLE) != null
                         || findPasswordCommand(options).isPresent()
                 ? SudoPasswordAvailability.GIVEN
                 : SudoPasswordAvailability.NOT_GIVEN;
@@ -41,13 +41,15 @@ public final class SudoPasswordProvider {
 
     public static Optional<SensitiveString> readSudoPassword(ConnectionOptions options) throws UsageException {
         if (options.askBecomePassword) {
-            var console = Terminal.findConsole()
+            var console = options.environment()
+                    .console()
                     .orElseThrow(() -> new UsageException(
                             "--ask-become-pass requires a terminal; use --become-password-file FILE instead"));
             return options.promptForPassword("sudo password: ", console);
         }
         if (options.becomePasswordFile().isPresent()) {
-            var file = options.becomePasswordFile().get();
+            var file =
+                    options.environment().resolve(options.becomePasswordFile().get());
             // A command may connect several times, but a pipe can be read only once.
             return options.getOrObtainPassword("--become-password-file", () -> Optional.of(readPasswordFile(file)));
         }
@@ -57,9 +59,11 @@ public final class SudoPasswordProvider {
                     ? Optional.empty()
                     : options.getOrObtainPassword(
                             command.get().option(),
-                            () -> Optional.of(command.get().run()));
+                            () -> Optional.of(
+                                    command.get().run(options.environment().forChildProcesses())));
         }
-        return Optional.ofNullable(System.getenv(PASSWORD_VARIABLE)).map(SensitiveString::new);
+        return Optional.ofNullable(options.environment().variables().get(PASSWORD_VARIABLE))
+                .map(SensitiveString::new);
     }
 
     private static SensitiveString readPasswordFile(Path file) throws UsageException {
@@ -80,8 +84,8 @@ public final class SudoPasswordProvider {
         if (option.isPresent()) {
             return Optional.of(new PasswordCommand("--become-password-command", option.get(), COMMAND_TIMEOUT));
         }
-        var command = System.getenv(COMMAND_VARIABLE);
-        if (command == null || System.getenv(PASSWORD_VARIABLE) != null) {
+        var command = options.environment().variables().get(COMMAND_VARIABLE);
+        if (command == null || options.environment().variables().get(PASSWORD_VARIABLE) != null) {
             return Optional.empty();
         }
         return Optional.of(new PasswordCommand(COMMAND_VARIABLE, command, COMMAND_TIMEOUT));
@@ -99,9 +103,10 @@ public final class SudoPasswordProvider {
                 task -> Thread.ofPlatform().daemon().start(task);
         private static final int MAX_ERROR_LENGTH = 2000;
 
-        SensitiveString run() throws UsageException {
+        SensitiveString run(LocalEnvironment environment) throws UsageException {
             try {
-                var process = new ProcessBuilder("sh", "-c", command)
+                var process = environment
+                        .createProcessBuilder("sh", "-c", command)
                         .redirectInput(ProcessBuilder.Redirect.from(new File("/dev/null")))
                         .start();
                 try {

@@ -3,29 +3,27 @@ package dev.runbook.cli.inventory;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.transport.UnknownHostKeyException.HostKey;
 import dev.runbook.engine.transport.ssh.HostKeyPrompt;
+import java.io.Console;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Asks about an unknown host key on the terminal, and accepts the same answers as ssh. {@code --yes} does not apply. */
-public final class TerminalHostKeyPrompt implements HostKeyPrompt {
-    /** The prompt of this process. A command connects to a host several times, but asks about each key only once. */
-    public static final TerminalHostKeyPrompt INSTANCE = new TerminalHostKeyPrompt();
+public record TerminalHostKeyPrompt(Console console) implements HostKeyPrompt {
+    /** The answers on the one console of the process. A command connects to a host several times, but asks about each key only once. */
+    private static final Map<HostKey, Boolean> ANSWERS = new ConcurrentHashMap<>();
 
-    private final Map<HostKey, Boolean> answers = new ConcurrentHashMap<>();
-    private volatile String advice = "";
-
-    private TerminalHostKeyPrompt() {}
+    private static volatile String advice = "";
 
     /** Sets a line that is printed with every later question. */
-    public void setAdvice(String line) {
+    public static void setAdvice(String line) {
         advice = line;
     }
 
     @Override
     public boolean confirm(String host, HostKey key) {
-        return answers.computeIfAbsent(key, _ -> ask(host, key));
+        return ANSWERS.computeIfAbsent(key, _ -> ask(host, key));
     }
 
     private boolean ask(String host, HostKey key) {
@@ -37,13 +35,15 @@ public final class TerminalHostKeyPrompt implements HostKeyPrompt {
             question.add(advice);
         }
         question.add("Add the key to known_hosts and connect (yes/no/[fingerprint])? ");
-        var answer = Terminal.ask(question);
+        var answer = Terminal.ask(console, question);
         while (!answer.isEmpty() && !answer.equalsIgnoreCase("no")) {
             if (answer.equalsIgnoreCase("yes") || answer.equals(key.fingerprint())) {
                 return true;
             }
-            answer = Terminal.ask(List.of((answer.startsWith("SHA256:") ? "The fingerprints differ. " : "")
-                    + "Please type 'yes', 'no' or the fingerprint: "));
+            answer = Terminal.ask(
+                    console,
+                    List.of((answer.startsWith("SHA256:") ? "The fingerprints differ. " : "")
+                            + "Please type 'yes', 'no' or the fingerprint: "));
         }
         return false;
     }

@@ -3,6 +3,7 @@ package dev.runbook.cli.manual;
 import static java.util.stream.Collectors.joining;
 
 import dev.runbook.api.step.ValueType;
+import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.options.RunbookTargetOptions;
 import dev.runbook.cli.options.ShippedFileLocator;
 import dev.runbook.engine.formats.io.Resources;
@@ -17,14 +18,13 @@ import picocli.CommandLine.Model.CommandSpec;
  * Generates the completion script for bash, and its variant for zsh. picocli completes commands and options. The script
  * also contains the names and inputs of the shipped runbooks, so that completing them does not start a JVM.
  */
-final class BashCompletionScript {
-    private BashCompletionScript() {}
+record BashCompletionScript(CommandEnvironment environment) {
 
-    static String generateForBash(CommandSpec program) {
+    String generateForBash(CommandSpec program) {
         var commands = streamCommands(program)
                 .filter(BashCompletionScript::takesRunbook)
                 .toList();
-        var names = ShippedFileLocator.listRunbookNames();
+        var names = new ShippedFileLocator(environment).listRunbookNames();
         var options = AutoComplete.bash(program.name(), program.commandLine())
                 .replace("function _complete_runbook()", "function _runbook_complete_options()");
         return options
@@ -35,7 +35,7 @@ final class BashCompletionScript {
                         .replace(
                                 "@INPUT_CASES@",
                                 names.stream()
-                                        .map(BashCompletionScript::formatCaseBranchForRunbookInputs)
+                                        .map(this::formatCaseBranchForRunbookInputs)
                                         .collect(joining("\n")));
     }
 
@@ -43,7 +43,7 @@ final class BashCompletionScript {
      * Generates the completion script for zsh. The script can be sourced, or loaded from {@code fpath} under the name
      * {@code _runbook}.
      */
-    static String generateForZsh(CommandSpec program) {
+    String generateForZsh(CommandSpec program) {
         // Replace the compopt alias with a function. An alias applies only to code that is parsed later, and zsh parses
         // a completion file all at once.
         var functions = generateForBash(program).replace("alias compopt=complete", "compopt() { :; }");
@@ -79,11 +79,11 @@ final class BashCompletionScript {
                 .collect(joining(" "));
     }
 
-    private static String formatCaseBranchForRunbookInputs(String runbook) {
+    private String formatCaseBranchForRunbookInputs(String runbook) {
         // A damaged runbook must not disable the completion of everything else. Running the runbook reports the damage.
         var inputs = RunbookOutline.read(
-                        ShippedFileLocator.resolveRunbook(runbook),
-                        RunbookTargetOptions.readProcessEnvironment(),
+                        new ShippedFileLocator(environment).resolveRunbook(runbook),
+                        RunbookTargetOptions.toInvocationEnvironment(environment),
                         _ -> {})
                 .stream()
                 .flatMap(outline -> outline.inputs().stream())

@@ -1,5 +1,6 @@
 package dev.runbook.cli.manual;
 
+import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.options.ShippedFileLocator;
 import dev.runbook.cli.terminal.ExitCode;
 import java.nio.file.Path;
@@ -40,27 +41,34 @@ public final class CompletionCommand implements Callable<Integer> {
     @Spec
     CommandSpec spec = CommandSpec.create();
 
+    private final CommandEnvironment environment;
+
+    public CompletionCommand(CommandEnvironment environment) {
+        this.environment = environment;
+    }
+
     @Override
     public Integer call() {
-        System.out.print(
-                switch (shell) {
-                    case BASH -> BashCompletionScript.generateForBash(spec.root());
-                    case ZSH -> BashCompletionScript.generateForZsh(spec.root());
-                    case FISH -> generateFishScript(spec.root());
-                });
+        environment
+                .out()
+                .print(
+                        switch (shell) {
+                            case BASH -> new BashCompletionScript(environment).generateForBash(spec.root());
+                            case ZSH -> new BashCompletionScript(environment).generateForZsh(spec.root());
+                            case FISH -> generateFishScript(spec.root());
+                        });
         return ExitCode.DONE.number();
     }
 
     /** Generates a fish completion script, with one line for each command and option. */
-    private static String generateFishScript(CommandSpec program) {
+    private String generateFishScript(CommandSpec program) {
         var lines = new ArrayList<String>();
         lines.add("# fish completion for " + program.name() + ".");
         addFishCompletions(program, program, List.of(), lines);
         return String.join("\n", lines) + "\n";
     }
 
-    private static void addFishCompletions(
-            CommandSpec program, CommandSpec command, List<String> path, List<String> lines) {
+    private void addFishCompletions(CommandSpec program, CommandSpec command, List<String> path, List<String> lines) {
         var start = "complete -c " + program.name() + " -n " + quoteForFish(buildFishCondition(command, path));
         command.subcommands().forEach((name, child) -> {
             if (!child.getCommandSpec().usageMessage().hidden()) {
@@ -76,7 +84,8 @@ public final class CompletionCommand implements Callable<Integer> {
                 .filter(argument -> argument.completionCandidates() != null)
                 .forEach(argument -> lines.add(start + " -a " + formatCandidates(argument)));
         if (BashCompletionScript.takesRunbook(command)) {
-            lines.add(start + " -a " + quoteForFish(String.join(" ", ShippedFileLocator.listRunbookNames())));
+            lines.add(start + " -a "
+                    + quoteForFish(String.join(" ", new ShippedFileLocator(environment).listRunbookNames())));
         }
         command.options().stream()
                 .filter(option -> !option.hidden())

@@ -1,6 +1,7 @@
 package dev.runbook.cli.options;
 
 import dev.runbook.api.model.SensitiveString;
+import dev.runbook.cli.environment.CommandEnvironment;
 import java.io.Console;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -34,6 +35,7 @@ public final class ConnectionOptions {
 
     @Option(
             names = "--known-hosts",
+            converter = UnresolvedPathConverter.class,
             paramLabel = "FILE",
             description =
                     "A file of trusted host keys in OpenSSH format. Can be repeated. Default: ~/.ssh/known_hosts.")
@@ -41,6 +43,7 @@ public final class ConnectionOptions {
 
     @Option(
             names = "--private-key",
+            converter = UnresolvedPathConverter.class,
             paramLabel = "FILE",
             description =
                     "The SSH private key for hosts that have no key in the inventory. Default: the keys in ~/.ssh.")
@@ -60,6 +63,7 @@ public final class ConnectionOptions {
 
     @Option(
             names = "--become-password-file",
+            converter = UnresolvedPathConverter.class,
             paramLabel = "FILE",
             description =
                     "Read the sudo password from the first line of a file. Alternatively, set RUNBOOK_BECOME_PASSWORD.")
@@ -76,6 +80,7 @@ public final class ConnectionOptions {
 
     @Option(
             names = "--vault-password-file",
+            converter = UnresolvedPathConverter.class,
             paramLabel = "FILE",
             description =
                     "A file that contains the Ansible Vault password, or an executable that prints it. Used to decrypt"
@@ -104,12 +109,18 @@ public final class ConnectionOptions {
     private boolean simulate;
     private Optional<Path> facts = Optional.empty();
 
+    private final CommandEnvironment environment;
+
+    public ConnectionOptions(CommandEnvironment environment) {
+        this.environment = environment;
+    }
+
     /**
      * Creates connection options with the given known_hosts file, for commands that start their own hosts, such as the
      * demo.
      */
-    public static ConnectionOptions withKnownHosts(Path knownHosts) {
-        var options = new ConnectionOptions();
+    public static ConnectionOptions withKnownHosts(CommandEnvironment environment, Path knownHosts) {
+        var options = new ConnectionOptions(environment);
         options.knownHosts.add(knownHosts);
         return options;
     }
@@ -130,6 +141,11 @@ public final class ConnectionOptions {
     public ConnectionOptions facts(Optional<Path> file) {
         facts = file;
         return this;
+    }
+
+    /** Returns the environment, which provides the SSH agent, passwords and the terminal for prompts. */
+    public CommandEnvironment environment() {
+        return environment;
     }
 
     public Optional<Path> facts() {

@@ -1,6 +1,7 @@
 package dev.runbook.cli.options;
 
 import dev.runbook.api.model.Problem;
+import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.engine.controller.PlanResult;
 import dev.runbook.engine.controller.UsageException;
 import dev.runbook.engine.formats.ssh.SshConfigFile;
@@ -24,6 +25,7 @@ public final class InventoryOptions {
 
     @Option(
             names = {"-i", "--inventory"},
+            converter = UnresolvedPathConverter.class,
             paramLabel = "FILE",
             description =
                     "An Ansible inventory in YAML or INI format, a directory of inventories, or a comma-separated host"
@@ -33,6 +35,12 @@ public final class InventoryOptions {
     List<Path> inventories = new ArrayList<>();
 
     private final List<InventoryCheck> checks = new ArrayList<>();
+
+    private final CommandEnvironment environment;
+
+    public InventoryOptions(CommandEnvironment environment) {
+        this.environment = environment;
+    }
 
     /** Adds the check of an inventory that was discovered from a host. */
     public void addCheck(InventoryCheck check) {
@@ -51,18 +59,18 @@ public final class InventoryOptions {
      * Returns whether a word is {@code [USER@]HOST[:PORT]} and not a file. A name without a user must be in the SSH
      * configuration or resolve, so that a mistyped file name is still reported as a missing file.
      */
-    public static boolean isHost(String word) {
+    public static boolean isHost(CommandEnvironment environment, String word) {
         var host = SshDestination.parse(word);
         if (host.isEmpty()
                 || word.matches("(?s)[\\d-]+|[-@].*|.*[/,=\\s].*|.*\\.(ya?ml|ini|json|db)")
-                || Files.exists(ShippedFileLocator.resolveInventory(Path.of(word)))) {
+                || Files.exists(
+                        environment.resolve(new ShippedFileLocator(environment).resolveInventory(Path.of(word))))) {
             return false;
         }
         var name = host.get().address();
         try {
             return host.get().user().isPresent()
-                    || SshConfigFile.readUserAndSystemConfigs(
-                                    Optional.empty(), Path.of(System.getProperty("user.home")), name)
+                    || SshConfigFile.readUserAndSystemConfigs(Optional.empty(), environment.home(), name)
                             .values()
                             .stream()
                             .anyMatch(SshConfigFile::definesHost)
@@ -73,7 +81,9 @@ public final class InventoryOptions {
     }
 
     public List<Path> inventories() {
-        return inventories.stream().map(ShippedFileLocator::resolveInventory).toList();
+        return inventories.stream()
+                .map(new ShippedFileLocator(environment)::resolveInventory)
+                .toList();
     }
 
     /** Returns the inventories, and fails if none were given. Used by commands that have no other source of hosts. */

@@ -9,6 +9,7 @@ import picocli.CommandLine.Option;
 public final class InventoryOverrideOptions {
     @Option(
             names = {"-i", "--inventory"},
+            converter = UnresolvedPathConverter.class,
             paramLabel = "FILE",
             description =
                     "An inventory that contains the hosts of the run. Can be repeated. Default: the inventories that"

@@ -1,5 +1,6 @@
 package dev.runbook.cli.options;
 
+import dev.runbook.cli.environment.CommandEnvironment;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -9,7 +10,7 @@ import picocli.CommandLine.Spec;
 /** The options for connecting to hosts or replacing them with simulated hosts. */
 public final class NodeConnectionOptions {
     @Mixin
-    ConnectionOptions connections = new ConnectionOptions();
+    final ConnectionOptions connections;
 
     @Spec(Spec.Target.MIXEE)
     CommandSpec spec = CommandSpec.create();
@@ -21,6 +22,10 @@ public final class NodeConnectionOptions {
 
     @Mixin
     FactsFileOptions factsOptions = new FactsFileOptions();
+
+    public NodeConnectionOptions(CommandEnvironment environment) {
+        connections = new ConnectionOptions(environment);
+    }
 
     /** Returns the connection options. Rejects {@code --facts} without {@code --simulate}. */
     public ConnectionOptions connectionOptions() {

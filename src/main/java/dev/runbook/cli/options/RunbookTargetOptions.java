@@ -1,6 +1,7 @@
 package dev.runbook.cli.options;
 
 import dev.runbook.api.model.SensitiveString;
+import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.engine.crypto.AgeDecryptionKeys;
 import dev.runbook.engine.crypto.BackupCryptoException;
 import dev.runbook.engine.language.RunOptions;
@@ -31,6 +32,7 @@ public final class RunbookTargetOptions {
     // The runbook argument is optional in picocli, because the `plan show` subcommand does not take it.
     @Parameters(
             paramLabel = "RUNBOOK",
+            converter = UnresolvedPathConverter.class,
             arity = "0..1",
             description = "A runbook file (YAML), or the name of a runbook that is shipped with this program, such as"
                     + " restore. The apply command also accepts a saved plan.")
@@ -38,7 +40,7 @@ public final class RunbookTargetOptions {
     Path runbook;
 
     @Mixin
-    InventoryOptions inventory = new InventoryOptions();
+    final InventoryOptions inventory;
 
     @Option(
             names = {"-e", "--extra-vars"},
@@ -77,6 +79,13 @@ public final class RunbookTargetOptions {
             description = "Allow the tasks of a playbook to make etcd or the Kubernetes API unavailable.")
     boolean allowsOutage;
 
+    private final CommandEnvironment environment;
+
+    public RunbookTargetOptions(CommandEnvironment environment) {
+        this.environment = environment;
+        inventory = new InventoryOptions(environment);
+    }
+
     /** Returns the runbook's path. A name without a path, such as {@code restore}, resolves to a shipped runbook. */
     public Path runbook() {
         return resolveRunbook(requireRunbookArgument());
@@ -92,8 +101,8 @@ public final class RunbookTargetOptions {
     }
 
     private Optional<Path> findShippedRunbook(Path name) {
-        var shipped = ShippedFileLocator.findRunbook(name);
-        if (shipped.isPresent() && Files.isRegularFile(name)) {
+        var shipped = new ShippedFileLocator(environment).findRunbook(name);
+        if (shipped.isPresent() && Files.isRegularFile(environment.resolve(name))) {
             throw new ParameterException(
                     spec.commandLine(),
                     name
@@ -106,7 +115,9 @@ public final class RunbookTargetOptions {
 
     /** Returns the name of a similar shipped runbook if the requested runbook file does not exist. */
     public Optional<String> suggestRunbook() {
-        return Files.exists(runbook()) ? Optional.empty() : ShippedFileLocator.suggestRunbook(requireRunbookArgument());
+        return Files.exists(environment.resolve(runbook()))
+                ? Optional.empty()
+                : new ShippedFileLocator(environment).suggestRunbook(requireRunbookArgument());
     }
 
     private Path requireRunbookArgument() {
@@ -143,13 +154,13 @@ public final class RunbookTargetOptions {
 
     /** Builds the request to load the given runbook with the inventories and inputs that these options specify. */
     public RunbookLoadRequest buildRequest(Path file) {
-        return buildRequest(file, inventories(), values, Optional.ofNullable(limit), List.of())
+        return buildRequest(environment, file, inventories(), values, Optional.ofNullable(limit), List.of())
                 .with(buildOptions())
                 .withUnreachableHosts(Optional.ofNullable(unreachable));
     }
 
-    public static RunbookLoadRequest buildInventoryRequest(List<Path> inventories) {
-        return buildRequest(Path.of(""), inventories, List.of(), Optional.empty(), List.of());
+    public static RunbookLoadRequest buildInventoryRequest(CommandEnvironment environment, List<Path> inventories) {
+        return buildRequest(environment, Path.of(""), inventories, List.of(), Optional.empty(), List.of());
     }
 
     /** Converts the values of the {@code -e} option to runbook input arguments. */
@@ -160,29 +171,35 @@ public final class RunbookTargetOptions {
     }
 
     public static RunbookLoadRequest buildRequest(
-            Path runbook, List<Path> inventories, List<String> values, Optional<String> limit, List<String> tags) {
+            CommandEnvironment environment,
+            Path runbook,
+            List<Path> inventories,
+            List<String> values,
+            Optional<String> limit,
+            List<String> tags) {
         return new RunbookLoadRequest(
                 runbook,
                 inventories,
                 toInputArguments(values),
                 limit,
                 new LinkedHashSet<>(tags),
-                readProcessEnvironment());
+                toInvocationEnvironment(environment));
     }
 
-    public static InvocationEnvironment readProcessEnvironment() {
+    /** Returns the environment in which the engine loads runbooks and inventories. */
+    public static InvocationEnvironment toInvocationEnvironment(CommandEnvironment environment) {
         return new InvocationEnvironment(
-                        Path.of("").toAbsolutePath(),
-                        Path.of(System.getProperty("user.home")),
-                        System.getProperty("user.name"))
-                .with(System.getenv())
-                .with(new AgeIdentityLocator())
-                .withShippedRunbooks(
-                        ShippedFileLocator.runbookDirectory().toAbsolutePath().normalize());
+                        environment.directory().toAbsolutePath(), environment.home(), System.getProperty("user.name"))
+                .with(environment.variables())
+                .with(new AgeIdentityLocator(environment))
+                .withShippedRunbooks(new ShippedFileLocator(environment)
+                        .runbookDirectory()
+                        .toAbsolutePath()
+                        .normalize());
     }
 
     /** Finds the user's age private keys, in RUNBOOK_AGE_IDENTITY and in the locations that SOPS searches. */
-    private static final class AgeIdentityLocator implements AgeIdentities {
+    private record AgeIdentityLocator(CommandEnvironment environment) implements AgeIdentities {
         private static final String KEY = "SOPS_AGE_KEY";
 
         @Override
@@ -200,12 +217,13 @@ public final class RunbookTargetOptions {
                 locations.add(name);
                 var file = readEnvironmentVariable(name);
                 if (file.isPresent()) {
-                    keys.addAll(AgeDecryptionKeys.read(Path.of(file.get())).keys());
+                    keys.addAll(AgeDecryptionKeys.read(environment.directory().resolve(file.get()))
+                            .keys());
                 }
             }
             var defaultFile = readEnvironmentVariable("XDG_CONFIG_HOME")
-                    .map(Path::of)
-                    .orElse(Path.of(System.getProperty("user.home"), ".config"))
+                    .map(environment.directory()::resolve)
+                    .orElse(environment.home().resolve(".config"))
                     .resolve("sops/age/keys.txt");
             locations.add(defaultFile.toString());
             if (Files.exists(defaultFile)) {
@@ -214,8 +232,8 @@ public final class RunbookTargetOptions {
             return new SearchResult(new AgeDecryptionKeys(keys, Optional.empty()), locations);
         }
 
-        private static Optional<String> readEnvironmentVariable(String name) {
-            return Optional.ofNullable(System.getenv(name)).filter(value -> !value.isBlank());
+        private Optional<String> readEnvironmentVariable(String name) {
+            return environment.findVariable(name).filter(value -> !value.isBlank());
         }
     }
 }

@@ -1,6 +1,7 @@
 package dev.runbook.cli.options;
 
 import dev.runbook.api.model.Problem;
+import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.engine.formats.text.Secrets;
 import dev.runbook.engine.language.RunbookLoader;
 import java.util.ArrayList;
@@ -19,9 +20,9 @@ public final class SecretOptions {
     /**
      * Reads the runbook's secret inputs from the {@code -e} arguments, and reports errors and warnings to the consumer.
      */
-    public Secrets loadSecrets(Consumer<Problem> problems) {
+    public Secrets loadSecrets(CommandEnvironment environment, Consumer<Problem> problems) {
         return RunbookLoader.loadSecrets(
-                RunbookTargetOptions.buildInventoryRequest(List.of())
+                RunbookTargetOptions.buildInventoryRequest(environment, List.of())
                         .withValues(RunbookTargetOptions.toInputArguments(secretValues)),
                 problems);
     }

@@ -1,5 +1,6 @@
 package dev.runbook.cli.options;
 
+import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.engine.formats.text.SpellingSuggester;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -8,35 +9,33 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Locates the runbooks and inventories that are shipped with the CLI. */
-public final class ShippedFileLocator {
+public record ShippedFileLocator(CommandEnvironment environment) {
     private static final String EXTENSION = ".yml";
-
-    private ShippedFileLocator() {}
 
     /**
      * Returns {@code RUNBOOK_HOME}, the directory that contains the shipped runbooks and inventories. The launcher
      * script sets this variable.
      */
-    public static Path installationDirectory() {
-        return Path.of(Optional.ofNullable(System.getenv("RUNBOOK_HOME")).orElse("."));
+    public Path installationDirectory() {
+        return environment.directory().resolve(environment.variables().getOrDefault("RUNBOOK_HOME", "."));
     }
 
     /** Returns the path of the launcher script, in an installed package or in a source checkout. */
-    public static Path findLauncher() {
+    public Path findLauncher() {
         var packaged = installationDirectory().resolve("bin/runbook");
         return Files.exists(packaged) ? packaged : installationDirectory().resolve("runbook");
     }
 
-    public static Path runbookDirectory() {
+    public Path runbookDirectory() {
         return installationDirectory().resolve("runbooks");
     }
 
     /** Returns the file of a shipped runbook, such as {@code rejoin}. */
-    public static Path resolveRunbook(String name) {
+    public Path resolveRunbook(String name) {
         return runbookDirectory().resolve(name + EXTENSION);
     }
 
-    public static List<String> listRunbookNames() {
+    public List<String> listRunbookNames() {
         var files = runbookDirectory().toFile().list((_, name) -> name.endsWith(EXTENSION));
         return files == null
                 ? List.of()
@@ -47,7 +46,7 @@ public final class ShippedFileLocator {
     }
 
     /** Returns the shipped runbook with the given name, or empty if the name is unknown or the argument is a path. */
-    public static Optional<Path> findRunbook(Path argument) {
+    public Optional<Path> findRunbook(Path argument) {
         return isNameWithoutPathOrExtension(argument) && listRunbookNames().contains(argument.toString())
                 ? Optional.of(resolveRunbook(argument.toString()))
                 : Optional.empty();
@@ -58,10 +57,10 @@ public final class ShippedFileLocator {
      * unchanged. The other shipped inventories cannot be selected by name, because their example addresses may belong
      * to real hosts.
      */
-    static Path resolveInventory(Path argument) {
+    Path resolveInventory(Path argument) {
         if (!isNameWithoutPathOrExtension(argument)
                 || !argument.toString().startsWith("simulated")
-                || Files.exists(argument)) {
+                || Files.exists(environment.resolve(argument))) {
             return argument;
         }
         var shipped = installationDirectory().resolve("inventory").resolve(argument + EXTENSION);
@@ -69,7 +68,7 @@ public final class ShippedFileLocator {
     }
 
     /** Returns the shipped runbook whose name is closest to that of a missing file, for a "did you mean" hint. */
-    public static Optional<String> suggestRunbook(Path missing) {
+    public Optional<String> suggestRunbook(Path missing) {
         return SpellingSuggester.findMostSimilarName(
                 stripExtension(String.valueOf(missing.getFileName())), listRunbookNames());
     }

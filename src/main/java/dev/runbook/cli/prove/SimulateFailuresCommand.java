@@ -1,6 +1,7 @@
 package dev.runbook.cli.prove;
 
 import dev.runbook.cli.apply.PlanningProgressPrinter;
+import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.inventory.BackupStoreConnector;
 import dev.runbook.cli.inventory.CliHostConnector;
 import dev.runbook.cli.options.BackupKeyOptions;
@@ -11,7 +12,6 @@ import dev.runbook.cli.options.RunbookOptions;
 import dev.runbook.cli.options.ShippedFileLocator;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.ReportCollector;
-import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.Engine;
 import dev.runbook.engine.controller.RunStore;
 import dev.runbook.engine.controller.UsageException;
@@ -47,18 +47,25 @@ import picocli.CommandLine.Mixin;
         })
 public final class SimulateFailuresCommand implements Callable<Integer> {
     @Mixin
-    RunbookOptions options = new RunbookOptions();
+    final RunbookOptions options;
 
     @Mixin
     FactsFileOptions factsOptions = new FactsFileOptions();
 
+    private final CommandEnvironment environment;
+
+    public SimulateFailuresCommand(CommandEnvironment environment) {
+        this.environment = environment;
+        options = new RunbookOptions(environment);
+    }
+
     @Override
     public Integer call() throws Exception {
-        var clock = Clock.systemUTC();
-        var reporting = ReportCollector.of(options, clock, "prove");
+        var clock = environment.clock();
+        var reporting = ReportCollector.of(environment, options, "prove");
         return reporting
                 .runAndWriteReports(() -> {
-                    try (var directory = TemporaryDirectory.create(Terminal::printWarningAtExit)) {
+                    try (var directory = TemporaryDirectory.create(environment::printWarningAtExit)) {
                         return simulateFailures(reporting, clock, directory);
                     }
                 })
@@ -68,13 +75,14 @@ public final class SimulateFailuresCommand implements Callable<Integer> {
     private ExitCode simulateFailures(ReportCollector reporting, Clock clock, TemporaryDirectory scratch)
             throws UsageException, IOException {
         var directory = scratch.path();
-        var connections = new ConnectionOptions().simulate(true).facts(factsOptions.factsFile());
+        var connections = new ConnectionOptions(environment).simulate(true).facts(factsOptions.factsFile());
         var terminal = reporting.terminal();
         var access = new BackupStoreConnector(new BackupKeyOptions(), connections);
         var request =
                 options.target.buildRequest().with(new BackupDownloadCache(terminal::printNote, access, scratch, true));
         if (request.inventories().isEmpty()) {
-            var shipped = ShippedFileLocator.installationDirectory().resolve("inventory");
+            var shipped =
+                    new ShippedFileLocator(environment).installationDirectory().resolve("inventory");
             request = withInventoriesAndValues(
                     request, SimulatedClusterSelector.selectInventoryFiles(request, shipped, directory), List.of());
         }

@@ -2,6 +2,7 @@ package dev.runbook.cli.runs;
 
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SuggestedCommand;
+import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.inventory.InventoryConnectionFactory;
 import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.InventoryOverrideOptions;
@@ -19,7 +20,6 @@ import dev.runbook.engine.controller.reports.json.JsonOutputEnums;
 import dev.runbook.engine.controller.reports.json.RunJsonOutputMapper;
 import dev.runbook.engine.runtime.journal.UnsupportedJournalException;
 import java.io.IOException;
-import java.time.Clock;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -44,11 +44,18 @@ abstract sealed class AbstractRunListCommand implements Callable<Integer>
     InventoryOverrideOptions inventory = new InventoryOverrideOptions();
 
     @Mixin
-    ConnectionOptions connections = new ConnectionOptions();
+    final ConnectionOptions connections;
+
+    private final CommandEnvironment environment;
+
+    AbstractRunListCommand(CommandEnvironment environment) {
+        this.environment = environment;
+        connections = new ConnectionOptions(environment);
+    }
 
     @Override
     public Integer call() throws Exception {
-        var terminal = Terminal.forCurrentProcess(output);
+        var terminal = Terminal.of(environment, output);
         if (fromNode != null) {
             return new RemoteRunLister(
                             terminal, new InventoryConnectionFactory(terminal, inventory.inventories(), connections))
@@ -60,11 +67,11 @@ abstract sealed class AbstractRunListCommand implements Callable<Integer>
                     "-i can only be used with --from-node HOST; listing the runs on this machine does not require an"
                             + " inventory");
         }
-        var store = StateDirectory.openRunStore();
+        var store = new StateDirectory(environment).openRunStore();
         for (var run : store.listRuns()) {
             printRun(terminal, store, run);
         }
-        new DecryptedFileCleaner(store, Clock.systemUTC())
+        new DecryptedFileCleaner(store, environment.clock())
                 .describeRetainedFiles()
                 .forEach(terminal::printNote);
         new KeptValueCleanup(terminal).printDirectories();

@@ -2,6 +2,7 @@ package dev.runbook.cli.runs;
 
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SuggestedCommand.Invocation;
+import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.inventory.InventoryConnectionFactory;
 import dev.runbook.cli.options.RunManagementOptions;
 import dev.runbook.cli.options.RunSelectionOptions;
@@ -15,7 +16,6 @@ import dev.runbook.engine.controller.TakeoverResult;
 import dev.runbook.engine.controller.UsageException;
 import dev.runbook.engine.formats.text.Secrets;
 import java.io.IOException;
-import java.time.Clock;
 import java.util.ArrayList;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
@@ -31,7 +31,14 @@ abstract sealed class AbstractRunRecoveryCommand implements Callable<Integer>
     RunSelectionOptions selection = new RunSelectionOptions();
 
     @Mixin
-    RunManagementOptions options = new RunManagementOptions();
+    final RunManagementOptions options;
+
+    final CommandEnvironment environment;
+
+    AbstractRunRecoveryCommand(CommandEnvironment environment) {
+        this.environment = environment;
+        options = new RunManagementOptions(environment);
+    }
 
     abstract RecoveryRequest.Purpose purpose();
 
@@ -44,7 +51,7 @@ abstract sealed class AbstractRunRecoveryCommand implements Callable<Integer>
 
     @Override
     public Integer call() throws Exception {
-        var terminal = Terminal.forCurrentProcess(options.output);
+        var terminal = Terminal.of(environment, options.output);
         var problems = new ArrayList<Problem>();
         var secrets = loadSecrets(problems::add);
         terminal.printProblems(problems);
@@ -53,7 +60,7 @@ abstract sealed class AbstractRunRecoveryCommand implements Callable<Integer>
         }
         var connections = options.connections;
         var hosts = new InventoryConnectionFactory(terminal, selection.inventories(), connections).hosts();
-        var engine = new Engine(StateDirectory.openRunStore(), hosts.connector(), Clock.systemUTC());
+        var engine = new Engine(new StateDirectory(environment).openRunStore(), hosts.connector(), environment.clock());
         // Do not prompt again if the user has already confirmed taking over the run. The exception is a revert, because
         // it loses writes.
         boolean confirmed = options.assumeYes()

@@ -1,6 +1,7 @@
 package dev.runbook.cli.runs;
 
 import dev.runbook.api.model.SuggestedCommand;
+import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.inventory.InventoryConnectionFactory;
 import dev.runbook.cli.options.InventoryOverrideOptions;
 import dev.runbook.cli.options.OptionValues;
@@ -12,7 +13,6 @@ import dev.runbook.engine.controller.CleanupPlan;
 import dev.runbook.engine.controller.DecryptedFileCleaner;
 import dev.runbook.engine.controller.Engine;
 import dev.runbook.engine.controller.UsageException;
-import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,13 +59,20 @@ final class CleanRunsCommand implements Callable<Integer> {
     InventoryOverrideOptions inventory = new InventoryOverrideOptions();
 
     @Mixin
-    RunManagementOptions options = new RunManagementOptions();
+    final RunManagementOptions options;
+
+    private final CommandEnvironment environment;
+
+    CleanRunsCommand(CommandEnvironment environment) {
+        this.environment = environment;
+        options = new RunManagementOptions(environment);
+    }
 
     @Override
     public Integer call() throws Exception {
-        var terminal = Terminal.forCurrentProcess(options.output);
-        var store = StateDirectory.openRunStore();
-        var clock = Clock.systemUTC();
+        var terminal = Terminal.of(environment, options.output);
+        var store = new StateDirectory(environment).openRunStore();
+        var clock = environment.clock();
         var age = parseMinimumAge();
         int skipped = keep == null ? 0 : keep;
         if (skipped < 0) {

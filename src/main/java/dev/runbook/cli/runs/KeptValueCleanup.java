@@ -14,7 +14,8 @@ import java.util.Optional;
 /** Lists and removes the old values that {@code history} has kept. They may be the only copy, so the user must name them. */
 record KeptValueCleanup(Terminal terminal) {
     void printDirectories() throws IOException {
-        for (var directory : KeptChanges.listDirectories(StateDirectory.resolveKeptValues())) {
+        for (var directory :
+                KeptChanges.listDirectories(new StateDirectory(terminal.environment()).resolveKeptValues())) {
             terminal.printNote(describe(directory) + " To remove them, run "
                     + SuggestedCommand.of("runs", "clean", String.valueOf(directory.getFileName()))
                             .inBackticks() + ".");
@@ -22,7 +23,7 @@ record KeptValueCleanup(Terminal terminal) {
     }
 
     Optional<Path> findDirectory(String id) throws IOException {
-        return KeptChanges.listDirectories(StateDirectory.resolveKeptValues()).stream()
+        return KeptChanges.listDirectories(new StateDirectory(terminal.environment()).resolveKeptValues()).stream()
                 .filter(directory -> String.valueOf(directory.getFileName()).equals(id))
                 .findFirst();
     }
@@ -34,7 +35,7 @@ record KeptValueCleanup(Terminal terminal) {
             return false;
         }
         KeptChanges.remove(directory);
-        new HistoryCache(StateDirectory.resolveHistoryCache()).removeFiles("", Instant.MAX);
+        new HistoryCache(new StateDirectory(terminal.environment()).resolveHistoryCache()).removeFiles("", Instant.MAX);
         terminal.println("Removed the old values, and the cached databases and logs.");
         return true;
     }

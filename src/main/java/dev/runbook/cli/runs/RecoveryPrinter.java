@@ -1,7 +1,6 @@
 package dev.runbook.cli.runs;
 
 import dev.runbook.api.model.Problem;
-import dev.runbook.cli.terminal.HostChangeTracker;
 import dev.runbook.cli.terminal.LiveProgressDisplay;
 import dev.runbook.cli.terminal.MonotonicClock;
 import dev.runbook.cli.terminal.Terminal;
@@ -11,7 +10,6 @@ import dev.runbook.engine.controller.reports.FailureFormatter;
 import dev.runbook.engine.controller.reports.live.PendingHostsProgress;
 import dev.runbook.engine.runtime.execute.RunOutcome;
 import dev.runbook.engine.transport.NodeSet;
-import java.time.Clock;
 import java.util.List;
 
 /** Prints the progress of a takeover, a revert or a cleanup, and asks its questions at the terminal. */
@@ -39,12 +37,13 @@ record RecoveryPrinter(Terminal terminal, boolean assumeYes) implements Recovery
     @Override
     public ProgressTracker onWaitingForHosts(NodeSet fleet) {
         var progress = new PendingHostsProgress(
-                new MonotonicClock(Clock.systemUTC()), fleet.nodes().keySet());
+                new MonotonicClock(terminal.environment().clock()),
+                fleet.nodes().keySet());
         return LiveProgressDisplay.start(terminal, progress)::close;
     }
 
     @Override
     public void beforeChange() {
-        HostChangeTracker.markHostsChanged();
+        terminal.environment().hosts().markChanged();
     }
 }

@@ -1,6 +1,7 @@
 package dev.runbook.cli.runs;
 
 import dev.runbook.api.model.Problem;
+import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.options.SecretOptions;
 import dev.runbook.cli.options.UnknownOutcomeOptions;
 import dev.runbook.cli.terminal.ExitCode;
@@ -29,6 +30,10 @@ public final class ResumeCommand extends AbstractRunRecoveryCommand {
     @Mixin
     SecretOptions secrets = new SecretOptions();
 
+    public ResumeCommand(CommandEnvironment environment) {
+        super(environment);
+    }
+
     @Override
     RecoveryRequest.Purpose purpose() {
         return RecoveryRequest.Purpose.RESUME;
@@ -36,7 +41,7 @@ public final class ResumeCommand extends AbstractRunRecoveryCommand {
 
     @Override
     Secrets loadSecrets(Consumer<Problem> problems) {
-        return secrets.loadSecrets(problems);
+        return secrets.loadSecrets(environment, problems);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.runbook.cli.runs;
 
+import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.engine.controller.PreviousRun;
 import dev.runbook.engine.controller.RecoveryRequest;
@@ -51,6 +52,10 @@ public final class RevertCommand extends AbstractRunRecoveryCommand {
             names = {"-v", "--details"},
             description = "Show every step and action of the plan, and every check of the result.")
     boolean details;
+
+    public RevertCommand(CommandEnvironment environment) {
+        super(environment);
+    }
 
     @Override
     RecoveryRequest.Purpose purpose() {

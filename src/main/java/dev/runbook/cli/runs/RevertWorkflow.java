@@ -84,7 +84,7 @@ record RevertWorkflow(
         terminal.println("Reverting run " + earlier.runId() + ": the members will return to etcd " + change.version()
                 + " one at a time. No writes will be lost.");
         var code = applyRunbook(buildRequest(
-                ShippedFileLocator.resolveRunbook(change.runbook()),
+                new ShippedFileLocator(session.terminal().environment()).resolveRunbook(change.runbook()),
                 Stream.concat(change.inputs().stream(), values.stream()).toList()));
         if (code == ExitCode.PREFLIGHT && change.restoreCommand().isPresent()) {
             terminal.printNote(
@@ -121,7 +121,8 @@ record RevertWorkflow(
         // after the salvage has succeeded, because the retained data may have been lost since.
         var salvaged = snapshot.resolveSibling("retained-new.db");
         Files.deleteIfExists(salvaged);
-        var code = applyRunbook(reversal.buildSalvageRequest(ShippedFileLocator.resolveRunbook("salvage"), salvaged));
+        var code = applyRunbook(reversal.buildSalvageRequest(
+                new ShippedFileLocator(session.terminal().environment()).resolveRunbook("salvage"), salvaged));
         if (code != ExitCode.DONE) {
             suggestOtherSources(code, reversal, earlier);
             return code;
@@ -176,7 +177,13 @@ record RevertWorkflow(
     }
 
     private RunbookLoadRequest buildRequest(Path runbook, List<String> inputs) {
-        return RunbookTargetOptions.buildRequest(runbook, session.inventory().inventories(), inputs, limit, List.of())
+        return RunbookTargetOptions.buildRequest(
+                        session.terminal().environment(),
+                        runbook,
+                        session.inventory().inventories(),
+                        inputs,
+                        limit,
+                        List.of())
                 .withUnreachableHosts(unreachable);
     }
 

@@ -1,5 +1,6 @@
 package dev.runbook.cli.runs;
 
+import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.ReportFile;
@@ -36,9 +37,17 @@ import picocli.CommandLine.Parameters;
             CleanRunsCommand.class
         })
 public final class RunsCommand extends AbstractRunListCommand {
+    public RunsCommand(CommandEnvironment environment) {
+        super(environment);
+    }
+
     /** The {@code runbook runs list} command, which is equivalent to {@code runbook runs}. */
     @Command(name = "list", description = "Lists the runs. Equivalent to `runbook runs`.")
-    static final class ListRunsCommand extends AbstractRunListCommand {}
+    static final class ListRunsCommand extends AbstractRunListCommand {
+        ListRunsCommand(CommandEnvironment environment) {
+            super(environment);
+        }
+    }
 
     /** The {@code runbook runs show RUN} command, which prints the actions and the state of a run. */
     @Command(name = "show", description = "Shows the actions and the status of a run.")
@@ -57,10 +66,16 @@ public final class RunsCommand extends AbstractRunListCommand {
         @Mixin
         OutputOptions output = new OutputOptions();
 
+        private final CommandEnvironment environment;
+
+        ShowRunCommand(CommandEnvironment environment) {
+            this.environment = environment;
+        }
+
         @Override
         public Integer call() throws Exception {
-            var terminal = Terminal.forCurrentProcess(output);
-            var store = StateDirectory.openRunStore();
+            var terminal = Terminal.of(environment, output);
+            var store = new StateDirectory(environment).openRunStore();
             if (html != null) {
                 ReportFile.writePage(terminal, html, renderPage(store, run, store.requireEvents(run)));
                 return ExitCode.DONE.number();

@@ -1,5 +1,6 @@
 package dev.runbook.cli.runs;
 
+import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.inventory.InventoryConnectionFactory;
 import dev.runbook.cli.options.InventoryOptions;
 import dev.runbook.cli.options.RunManagementOptions;
@@ -7,7 +8,6 @@ import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.StateDirectory;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.Engine;
-import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -32,10 +32,10 @@ public final class UnlockCommand implements Callable<Integer> {
     List<String> names = new ArrayList<>();
 
     @Mixin
-    InventoryOptions inventory = new InventoryOptions();
+    final InventoryOptions inventory;
 
     @Mixin
-    RunManagementOptions options = new RunManagementOptions();
+    final RunManagementOptions options;
 
     @Option(
             names = "--force",
@@ -43,9 +43,17 @@ public final class UnlockCommand implements Callable<Integer> {
                     "Release a lock even if its owner is still connected, or its unfinished run has stopped etcd.")
     boolean force;
 
+    private final CommandEnvironment environment;
+
+    public UnlockCommand(CommandEnvironment environment) {
+        this.environment = environment;
+        inventory = new InventoryOptions(environment);
+        options = new RunManagementOptions(environment);
+    }
+
     @Override
     public Integer call() throws Exception {
-        var terminal = Terminal.forCurrentProcess(options.output);
+        var terminal = Terminal.of(environment, options.output);
         var hosts = new InventoryConnectionFactory(terminal, inventory.inventories(), options.connections).hosts();
         var opened = names.isEmpty() ? hosts.openAllHosts() : hosts.open(names);
         if (opened.isEmpty()) {
@@ -53,7 +61,8 @@ public final class UnlockCommand implements Callable<Integer> {
         }
         try (var fleet = opened.get()) {
             try (var withSudo = hosts.openWithSudoWhereNeeded(fleet)) {
-                var engine = new Engine(StateDirectory.openRunStore(), hosts.connector(), Clock.systemUTC());
+                var engine = new Engine(
+                        new StateDirectory(environment).openRunStore(), hosts.connector(), environment.clock());
                 return new UnlockWorkflow(terminal, engine, fleet, withSudo)
                         .unlock(options.assumeYes(), force)
                         .number();

@@ -2,7 +2,6 @@ package dev.runbook.cli.runs;
 
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.cli.terminal.ExitCode;
-import dev.runbook.cli.terminal.HostChangeTracker;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.Engine;
 import dev.runbook.engine.controller.UnlockPlan;
@@ -55,7 +54,7 @@ record UnlockWorkflow(Terminal terminal, Engine engine, NodeSet fleet, NodeSet w
         if (!assumeYes && !terminal.confirm(question)) {
             return ExitCode.BAD_INPUT;
         }
-        HostChangeTracker.markHostsChanged();
+        terminal.environment().hosts().markChanged();
         var failed = engine.unlock(plan, force);
         failed.forEach(terminal::printNote);
         if (failed.isEmpty()) {

@@ -1,6 +1,7 @@
 package dev.runbook.cli.runs;
 
 import dev.runbook.cli.apply.RunProgressPrinter;
+import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.StateDirectory;
@@ -17,7 +18,6 @@ import dev.runbook.engine.runtime.journal.JournalFile;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -40,15 +40,21 @@ final class WatchRunCommand implements Callable<Integer> {
     @Mixin
     OutputOptions output = new OutputOptions();
 
+    private final CommandEnvironment environment;
+
+    WatchRunCommand(CommandEnvironment environment) {
+        this.environment = environment;
+    }
+
     @Override
     public Integer call() throws Exception {
-        var terminal = Terminal.forCurrentProcess(output);
-        var store = StateDirectory.openRunStore();
+        var terminal = Terminal.of(environment, output);
+        var store = new StateDirectory(environment).openRunStore();
         var events = store.requireEvents(run);
         RunLock.findLockHolder(store, run)
                 .ifPresent(holder -> terminal.printNote("Run " + run + " is being executed by " + holder + ", "
                         + RunStatusFormatter.describeRunStatus(events) + ". Ctrl-C stops watching, not the run."));
-        try (var view = new RunProgressPrinter(terminal, Clock.systemUTC(), false, 0, Optional.empty())) {
+        try (var view = new RunProgressPrinter(terminal, environment.clock(), false, 0, Optional.empty())) {
             return printResult(terminal, view, followJournal(store, view)).number();
         }
     }

@@ -1,5 +1,6 @@
 package dev.runbook.cli.schedule;
 
+import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.options.BackupEncryptionOptions;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.engine.controller.UsageException;
@@ -69,7 +70,14 @@ final class InClusterScheduleCommand implements Callable<Integer> {
     BackupEncryptionOptions encryption = new BackupEncryptionOptions();
 
     @Mixin
-    ScheduleOptions schedule = new ScheduleOptions();
+    final ScheduleOptions schedule;
+
+    private final CommandEnvironment environment;
+
+    InClusterScheduleCommand(CommandEnvironment environment) {
+        this.environment = environment;
+        schedule = new ScheduleOptions(environment);
+    }
 
     @Override
     public Integer call() throws UsageException, BackupCryptoException {
@@ -89,7 +97,7 @@ final class InClusterScheduleCommand implements Callable<Integer> {
                     endpoints.isEmpty() ? List.of("https://127.0.0.1:2379") : endpoints,
                     files,
                     recipients,
-                    encryption.signingKey().map(ScheduledCommandLine::toAbsolutePath),
+                    encryption.signingKey().map(new ScheduledCommandLine(environment)::toAbsolutePath),
                     schedule.times(),
                     schedule.zone(),
                     schedule.runTimeout());

@@ -1,5 +1,6 @@
 package dev.runbook.cli.schedule;
 
+import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.options.RunbookTargetOptions;
 import dev.runbook.cli.options.ShippedFileLocator;
 import dev.runbook.cli.options.SkipUnreachableOptions;
@@ -38,13 +39,13 @@ final class RenderScheduleCommand implements Callable<Integer> {
     SchedulerType scheduler = new SchedulerType();
 
     @Mixin
-    RunbookTargetOptions target = new RunbookTargetOptions();
+    final RunbookTargetOptions target;
 
     @Mixin
     SkipUnreachableOptions completeness = new SkipUnreachableOptions();
 
     @Mixin
-    ScheduleOptions schedule = new ScheduleOptions();
+    final ScheduleOptions schedule;
 
     @Option(
             names = "--image",
@@ -74,6 +75,14 @@ final class RenderScheduleCommand implements Callable<Integer> {
         boolean kubernetes;
     }
 
+    private final CommandEnvironment environment;
+
+    RenderScheduleCommand(CommandEnvironment environment) {
+        this.environment = environment;
+        target = new RunbookTargetOptions(environment);
+        schedule = new ScheduleOptions(environment);
+    }
+
     @Override
     public Integer call() throws UsageException {
         if (scheduler.kubernetes != (image != null) || (clusters != null && !scheduler.kubernetes)) {
@@ -91,7 +100,7 @@ final class RenderScheduleCommand implements Callable<Integer> {
         }
         try {
             var paths = clusterInventories.stream()
-                    .map(ScheduledCommandLine::toAbsolutePath)
+                    .map(new ScheduledCommandLine(environment)::toAbsolutePath)
                     .toList();
             schedule.writeFiles(terminal, renderScheduleFiles(buildScheduledRun(loaded.get()), paths));
         } catch (InvalidScheduleException e) {
@@ -110,7 +119,12 @@ final class RenderScheduleCommand implements Callable<Integer> {
             inventories.addAll(clusterInventories.isEmpty() ? List.of() : List.of(clusterInventories.get(index)));
             var loaded = new RunbookLoader(Catalog.installed())
                     .load(RunbookTargetOptions.buildRequest(
-                                    request.runbook(), inventories, target.values, request.limit(), List.of())
+                                    environment,
+                                    request.runbook(),
+                                    inventories,
+                                    target.values,
+                                    request.limit(),
+                                    List.of())
                             .with(request.options())
                             .withUnreachableHosts(request.unreachable()));
             switch (loaded) {
@@ -133,15 +147,14 @@ final class RenderScheduleCommand implements Callable<Integer> {
     private ScheduledRun buildScheduledRun(RunbookLoadResult.LoadedRunbook loaded) throws UsageException {
         var inventory = Optional.ofNullable(clusters)
                 .or(() -> target.inventories().stream().findFirst());
+        var commandLine = new ScheduledCommandLine(environment);
         return new ScheduledRun(
                 schedule.resolveName(ScheduledCommandLine.buildScheduleName(target.runbook(), inventory)),
                 loaded.runbook().name().replaceAll("\\s+", " "),
-                ScheduledCommandLine.toAbsolutePath(ShippedFileLocator.findLauncher()),
-                ScheduledCommandLine.toAbsolutePath(target.runbook()),
-                target.inventories().stream()
-                        .map(ScheduledCommandLine::toAbsolutePath)
-                        .toList(),
-                ScheduledCommandLine.resolveValues(target.values, loaded),
+                commandLine.toAbsolutePath(new ShippedFileLocator(environment).findLauncher()),
+                commandLine.toAbsolutePath(target.runbook()),
+                target.inventories().stream().map(commandLine::toAbsolutePath).toList(),
+                commandLine.resolveValues(target.values, loaded),
                 ScheduledCommandLine.buildApplyOptions(target.buildRequest(), completeness.strict),
                 scheduler.systemd ? schedule.validateSystemdCalendarExpression() : schedule.times(),
                 schedule.zone(),

@@ -1,5 +1,6 @@
 package dev.runbook.cli.schedule;
 
+import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.UsageException;
@@ -69,6 +70,12 @@ final class ScheduleOptions {
     @Mixin
     OutputOptions output = new OutputOptions();
 
+    private final CommandEnvironment environment;
+
+    ScheduleOptions(CommandEnvironment environment) {
+        this.environment = environment;
+    }
+
     String times() {
         return times.strip();
     }
@@ -76,7 +83,9 @@ final class ScheduleOptions {
     /** Returns the calendar expression after validating it with systemd-analyze, if that command is installed. */
     String validateSystemdCalendarExpression() throws UsageException {
         try {
-            var check = new ProcessBuilder("systemd-analyze", "calendar", "--", times())
+            var check = environment
+                    .forChildProcesses()
+                    .createProcessBuilder("systemd-analyze", "calendar", "--", times())
                     .redirectErrorStream(true)
                     .start();
             if (!check.waitFor(VALIDATION_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
@@ -122,7 +131,7 @@ final class ScheduleOptions {
     }
 
     Terminal createTerminal() {
-        return Terminal.forCurrentProcess(output);
+        return Terminal.of(environment, output);
     }
 
     /** Prints the rendered files, or writes them to the output directory without overwriting existing files. */

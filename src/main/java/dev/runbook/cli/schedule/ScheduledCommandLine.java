@@ -1,6 +1,7 @@
 package dev.runbook.cli.schedule;
 
 import dev.runbook.api.step.ValueType;
+import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.options.RunbookTargetOptions;
 import dev.runbook.engine.controller.UsageException;
 import dev.runbook.engine.language.InputDeclaration;
@@ -16,14 +17,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Builds the arguments of a scheduled command, which must work from any directory and contain no secrets. */
-final class ScheduledCommandLine {
-    private ScheduledCommandLine() {}
+record ScheduledCommandLine(CommandEnvironment environment) {
 
-    static String toAbsolutePath(Path path) {
+    String toAbsolutePath(Path path) {
         // Leave a comma-separated host list unchanged, because it is not a file path.
         return path.toString().contains(",")
                 ? path.toString()
-                : RunbookTargetOptions.readProcessEnvironment()
+                : RunbookTargetOptions.toInvocationEnvironment(environment)
                         .resolvePath(path.toString())
                         .toString();
     }
@@ -69,8 +69,7 @@ final class ScheduledCommandLine {
         return arguments;
     }
 
-    static List<String> resolveValues(List<String> provided, RunbookLoadResult.LoadedRunbook loaded)
-            throws UsageException {
+    List<String> resolveValues(List<String> provided, RunbookLoadResult.LoadedRunbook loaded) throws UsageException {
         var resolved = new ArrayList<String>();
         for (var text : provided) {
             resolved.add(resolveValue(text.strip(), loaded));
@@ -78,7 +77,7 @@ final class ScheduledCommandLine {
         return resolved;
     }
 
-    private static String resolveValue(String text, RunbookLoadResult.LoadedRunbook loaded) throws UsageException {
+    private String resolveValue(String text, RunbookLoadResult.LoadedRunbook loaded) throws UsageException {
         if (text.startsWith("@")) {
             return "@" + toAbsolutePath(Path.of(text.substring(1)));
         }

@@ -1,5 +1,6 @@
 package dev.runbook.cli.snapshot;
 
+import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
@@ -47,9 +48,15 @@ final class ListCommand implements Callable<Integer> {
 
     private record Group(String resource, String namespace) {}
 
+    private final CommandEnvironment environment;
+
+    ListCommand(CommandEnvironment environment) {
+        this.environment = environment;
+    }
+
     @Override
     public Integer call() throws InvalidSnapshotException, UsageException, IOException {
-        var terminal = Terminal.forCurrentProcess(output.json(format == SnapshotOutputFormat.JSON));
+        var terminal = Terminal.of(environment, output.json(format == SnapshotOutputFormat.JSON));
 
         var sizes = new TreeMap<Group, LongSummaryStatistics>(
                 Comparator.comparing(Group::resource).thenComparing(Group::namespace));

@@ -10,7 +10,6 @@ import dev.runbook.etcd.backup.catalog.BackupDownloadCache;
 import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.core.snapshot.SnapshotFile;
 import java.io.IOException;
-import java.nio.file.Path;
 
 /** A command-line argument, as the user typed it, that names a local snapshot file or a backup in a store. */
 public record SnapshotArgument(String text) {
@@ -24,10 +23,14 @@ public record SnapshotArgument(String text) {
         try (var scratch = new TemporaryDirectory(
                 TemporaryDirectory.generatePathIn(TemporaryDirectory.systemTempDirectory()),
                 TemporaryDirectory::delete,
-                Terminal::printWarningAtExit)) {
+                terminal.environment()::printWarningAtExit)) {
             var backups = new BackupDownloadCache(
-                    terminal::printNote, new BackupStoreConnector(keys, new ConnectionOptions()), scratch, true);
-            var local = backups.resolveLocalPath(text).orElseGet(() -> Path.of(text));
+                    terminal::printNote,
+                    new BackupStoreConnector(keys, new ConnectionOptions(terminal.environment())),
+                    scratch,
+                    true);
+            var local = backups.resolveLocalPath(text)
+                    .orElseGet(() -> terminal.environment().directory().resolve(text));
             var problem = backups.fetch(local);
             if (problem.isPresent()) {
                 throw new UsageException(problem.get());

@@ -1,5 +1,6 @@
 package dev.runbook.cli.snapshot;
 
+import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.inventory.ClusterSession;
 import dev.runbook.cli.options.BackupKeyOptions;
 import dev.runbook.cli.options.ConnectionOptions;
@@ -55,7 +56,7 @@ final class SnapshotDiffCommand implements Callable<Integer> {
     boolean live;
 
     @Mixin
-    InventoryOptions inventory = new InventoryOptions();
+    final InventoryOptions inventory;
 
     @Mixin
     ObjectFilterOptions objects = new ObjectFilterOptions();
@@ -73,10 +74,18 @@ final class SnapshotDiffCommand implements Callable<Integer> {
     List<String> failIfLost = new ArrayList<>();
 
     @Mixin
-    ConnectionOptions connections = new ConnectionOptions();
+    final ConnectionOptions connections;
 
     @Mixin
     OutputOptions output = new OutputOptions();
+
+    private final CommandEnvironment environment;
+
+    SnapshotDiffCommand(CommandEnvironment environment) {
+        this.environment = environment;
+        inventory = new InventoryOptions(environment);
+        connections = new ConnectionOptions(environment);
+    }
 
     @Override
     public Integer call() throws InvalidSnapshotException, UsageException, IOException {
@@ -84,7 +93,7 @@ final class SnapshotDiffCommand implements Callable<Integer> {
             throw new UsageException(
                     "specify exactly one comparison target: either a second snapshot, or --live with -i FILE");
         }
-        var terminal = Terminal.forCurrentProcess(output);
+        var terminal = Terminal.of(environment, output);
 
         try (var before = new SnapshotArgument(file).open(terminal, keys)) {
             var old = KeyspaceView.openAtLatestRevision(before);

@@ -65,17 +65,18 @@ public final class SnapshotDiffPrinter implements Consumer<KeyChange> {
             terminal.emitJson(new SnapshotDiffJsonOutput.SnapshotAge(
                     file, snapshot.revision(), SnapshotAgeEstimator.findNewestCreationTime(snapshot)));
         } else {
-            terminal.println(describeAge(snapshot, file));
+            terminal.println(
+                    describeAge(snapshot, file, terminal.environment().clock().instant()));
         }
     }
 
-    public static String describeAge(KeyspaceView snapshot, String file) throws InvalidSnapshotException {
+    public static String describeAge(KeyspaceView snapshot, String file, Instant now) throws InvalidSnapshotException {
         return file + ": revision " + snapshot.revision() + ", "
                 + SnapshotAgeEstimator.findNewestCreationTime(snapshot)
                         .map(instant -> "newest object created at " + instant + " ("
-                                + (instant.isAfter(Instant.now())
+                                + (instant.isAfter(now)
                                         ? "in the future, which indicates clock skew"
-                                        : Durations.describe(Duration.between(instant, Instant.now())) + " ago")
+                                        : Durations.describe(Duration.between(instant, now)) + " ago")
                                 + ")")
                         .orElse("age unknown because its newest keys have no creation timestamp");
     }

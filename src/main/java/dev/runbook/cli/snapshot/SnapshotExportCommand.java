@@ -2,6 +2,7 @@ package dev.runbook.cli.snapshot;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
@@ -44,9 +45,15 @@ final class SnapshotExportCommand implements Callable<Integer> {
     @Mixin
     OutputOptions output = new OutputOptions();
 
+    private final CommandEnvironment environment;
+
+    SnapshotExportCommand(CommandEnvironment environment) {
+        this.environment = environment;
+    }
+
     @Override
     public Integer call() throws InvalidSnapshotException, UsageException, IOException {
-        var terminal = Terminal.forCurrentProcess(output);
+        var terminal = Terminal.of(environment, output);
         try (var opened = source.open(terminal)) {
             var view = source.createView(opened);
             SnapshotOutputFile.create(out);

@@ -2,6 +2,7 @@ package dev.runbook.cli.snapshot;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
@@ -76,9 +77,15 @@ final class SnapshotExtractCommand implements Callable<Integer> {
     private final List<String> consequences = new ArrayList<>();
     private final List<String> claims = new ArrayList<>();
 
+    private final CommandEnvironment environment;
+
+    SnapshotExtractCommand(CommandEnvironment environment) {
+        this.environment = environment;
+    }
+
     @Override
     public Integer call() throws InvalidSnapshotException, UsageException, IOException {
-        var terminal = Terminal.forCurrentProcess(output);
+        var terminal = Terminal.of(environment, output);
         try (var opened = source.open(terminal)) {
             var view = source.createView(opened);
             List<MvccKeyValue> keys = new ArrayList<>();

@@ -1,5 +1,6 @@
 package dev.runbook.cli.snapshot;
 
+import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
@@ -42,9 +43,15 @@ final class SnapshotGetCommand implements Callable<Integer> {
     @Mixin
     OutputOptions output = new OutputOptions();
 
+    private final CommandEnvironment environment;
+
+    SnapshotGetCommand(CommandEnvironment environment) {
+        this.environment = environment;
+    }
+
     @Override
     public Integer call() throws InvalidSnapshotException, UsageException, IOException {
-        var terminal = Terminal.forCurrentProcess(output);
+        var terminal = Terminal.of(environment, output);
         var reference = ObjectPathArgument.parse(object)
                 .orElseThrow(() -> new UsageException(
                         object + " is not a valid object reference; use KIND/NAMESPACE/NAME or KIND/NAME"));

@@ -1,5 +1,6 @@
 package dev.runbook.cli.snapshot;
 
+import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.options.BackupKeyOptions;
 import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.cli.terminal.ExitCode;
@@ -59,9 +60,15 @@ final class StatusCommand implements Callable<Integer> {
     @Mixin
     OutputOptions output = new OutputOptions();
 
+    private final CommandEnvironment environment;
+
+    StatusCommand(CommandEnvironment environment) {
+        this.environment = environment;
+    }
+
     @Override
     public Integer call() throws InvalidSnapshotException, UsageException, IOException {
-        var terminal = Terminal.forCurrentProcess(output.json(format == SnapshotOutputFormat.JSON));
+        var terminal = Terminal.of(environment, output.json(format == SnapshotOutputFormat.JSON));
         try (var opened = new SnapshotArgument(file).open(terminal, keys)) {
             SnapshotSummary summary = skipHashCheck ? opened.summarizeWithoutChecksum() : opened.summarize();
             Optional<ExpectedHashKv> hash = at == null ? Optional.empty() : Optional.of(opened.computeHashKv(at));

@@ -1,6 +1,6 @@
 package dev.runbook.cli.terminal;
 
-import dev.runbook.cli.options.OptionValues;
+import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.engine.controller.reports.github.GithubAnnotationFormatter;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -14,16 +14,17 @@ import java.util.Optional;
  *     written to
  */
 record CiEnvironment(Path root, Optional<GithubAnnotationFormatter> annotations, Optional<Path> stepSummary) {
-    static CiEnvironment fromEnvironment() {
-        var workingDirectory = Path.of("").toAbsolutePath();
-        var root = OptionValues.readVariable("GITHUB_WORKSPACE")
-                .or(() -> OptionValues.readVariable("CI_PROJECT_DIR"))
+    static CiEnvironment of(CommandEnvironment environment) {
+        var workingDirectory = environment.directory().toAbsolutePath();
+        var root = environment
+                .findVariable("GITHUB_WORKSPACE")
+                .or(() -> environment.findVariable("CI_PROJECT_DIR"))
                 .map(directory -> workingDirectory.resolve(directory).normalize())
                 .orElse(workingDirectory);
-        boolean github = OptionValues.readVariable("GITHUB_ACTIONS").isPresent();
+        boolean github = environment.findVariable("GITHUB_ACTIONS").isPresent();
         return new CiEnvironment(
                 root,
                 github ? Optional.of(new GithubAnnotationFormatter(root, workingDirectory)) : Optional.empty(),
-                github ? OptionValues.readVariable("GITHUB_STEP_SUMMARY").map(Path::of) : Optional.empty());
+                github ? environment.findPathVariable("GITHUB_STEP_SUMMARY") : Optional.empty());
     }
 }

@@ -1,6 +1,6 @@
 package dev.runbook.cli.terminal;
 
-import dev.runbook.cli.options.OptionValues;
+import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.engine.controller.PluginLoader;
 import dev.runbook.engine.controller.UsageException;
 import dev.runbook.engine.language.catalog.Catalog;
@@ -51,11 +51,12 @@ public final class ExternalPlugins {
     }
 
     /** Adds the plugins to the catalog of this process. */
-    public static void install() throws UsageException {
-        var jars = Stream.concat(listPluginDirectory().stream(), named.stream()).toList();
+    public static void install(CommandEnvironment environment) throws UsageException {
+        var jars = Stream.concat(listPluginDirectory(environment).stream(), named.stream())
+                .toList();
         if (!jars.isEmpty()) {
             PluginOutputRedirect.install();
-            Runtime.getRuntime().addShutdownHook(new Thread(ExternalPlugins::correctExitByPlugin));
+            Runtime.getRuntime().addShutdownHook(new Thread(() -> correctExitByPlugin(environment)));
         }
         var distinct = new LinkedHashMap<Path, Path>();
         for (var jar : jars) {
@@ -72,7 +73,7 @@ public final class ExternalPlugins {
     }
 
     /** Replaces the status with which a plugin has called {@code System.exit}, because 0 would report a success. */
-    private static void correctExitByPlugin() {
+    private static void correctExitByPlugin(CommandEnvironment environment) {
         Thread.getAllStackTraces().values().stream()
                 .filter(stack -> Arrays.stream(stack)
                         .anyMatch(frame -> frame.getClassName().equals(Runtime.class.getName())
@@ -80,7 +81,7 @@ public final class ExternalPlugins {
                 .flatMap(stack -> PluginLoader.findResponsibleJar(stack).stream())
                 .findFirst()
                 .ifPresent(jar -> {
-                    boolean changed = HostChangeTracker.mayHaveChangedHosts();
+                    boolean changed = environment.hosts().mayHaveChanged();
                     // System.err may be a queue, which is not emptied when the process halts.
                     new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8)
                             .println("runbook: the plugin " + jar + " ended the process. "
@@ -89,17 +90,18 @@ public final class ExternalPlugins {
                 });
     }
 
-    private static List<Path> listPluginDirectory() throws UsageException {
-        var configured = OptionValues.readVariable("RUNBOOK_PLUGINS").map(Path::of);
+    private static List<Path> listPluginDirectory(CommandEnvironment environment) throws UsageException {
+        var configured = environment.findVariable("RUNBOOK_PLUGINS").map(Path::of);
         if (configured.isPresent() && !(configured.get().isAbsolute() && Files.isDirectory(configured.get()))) {
             throw new UsageException("RUNBOOK_PLUGINS is not the absolute path of a directory: " + configured.get()
                     + "; correct or unset the variable");
         }
         // The XDG Base Directory Specification says to ignore a relative path.
-        var directory = configured.orElseGet(() -> OptionValues.readVariable("XDG_DATA_HOME")
+        var directory = configured.orElseGet(() -> environment
+                .findVariable("XDG_DATA_HOME")
                 .map(Path::of)
                 .filter(Path::isAbsolute)
-                .orElse(Path.of(System.getProperty("user.home"), ".local", "share"))
+                .orElse(environment.home().resolve(".local/share"))
                 .resolve("runbook/plugins"));
         // The home directory of a user without a passwd entry is the relative path "?".
         if (!directory.isAbsolute() || !Files.isDirectory(directory)) {

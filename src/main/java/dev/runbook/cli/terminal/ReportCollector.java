@@ -1,6 +1,7 @@
 package dev.runbook.cli.terminal;
 
 import dev.runbook.api.model.Problem;
+import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.options.ReportOptions;
 import dev.runbook.cli.options.RunbookOptions;
 import dev.runbook.engine.controller.LockOwnerName;
@@ -60,7 +61,7 @@ public final class ReportCollector {
     public ReportCollector(Terminal terminal, ReportOptions options, Clock clock, String command, String subject) {
         this.terminal = terminal;
         this.options = options;
-        this.server = CiEnvironment.fromEnvironment();
+        this.server = CiEnvironment.of(terminal.environment());
         this.clock = clock;
         this.command = command;
         this.subject = subject;
@@ -68,14 +69,18 @@ public final class ReportCollector {
     }
 
     /** Creates a report collector for a command that operates on a runbook. */
-    public static ReportCollector of(RunbookOptions options, Clock clock, String command) {
-        var terminal = Terminal.forCurrentProcess(options.output);
+    public static ReportCollector of(CommandEnvironment environment, RunbookOptions options, String command) {
+        var terminal = Terminal.of(environment, options.output);
         options.target.findShippedRunbook().ifPresent(file -> {
             terminal.emitJson(new CliJsonOutput.ShippedRunbook(file.toString()));
             terminal.println("Using the runbook " + file + ", which is shipped with this program.");
         });
         var collector = new ReportCollector(
-                terminal, options.reports, clock, command, options.runbook().toString());
+                terminal,
+                options.reports,
+                environment.clock(),
+                command,
+                options.runbook().toString());
         collector.suggestedRunbook = options.target.suggestRunbook();
         return collector;
     }
@@ -197,7 +202,11 @@ public final class ReportCollector {
                 file,
                 JsonOutputEnums.FileKind.SARIF,
                 SarifReport.render(
-                        ProgramVersion.number(), server.root(), Path.of("").toAbsolutePath(), subject, problems)));
+                        ProgramVersion.number(),
+                        server.root(),
+                        terminal.environment().directory().toAbsolutePath(),
+                        subject,
+                        problems)));
         options.markdownSummaryFile()
                 .ifPresent(
                         file -> writeReport(file, JsonOutputEnums.FileKind.SUMMARY, MarkdownSummary.render(findings)));

@@ -20,6 +20,9 @@ public final class SignalWatcher implements AutoCloseable {
     public static SignalWatcher startWatching(
             RunCancellationSignal interrupt, Terminal terminal, Supplier<RunState.RunPhase> phase) {
         var signals = new SignalWatcher();
+        if (!terminal.environment().ownsProcess()) {
+            return signals;
+        }
         var times = new AtomicInteger();
         for (var name : List.of("INT", "TERM")) {
             var handler = SignalHandler.install(name, () -> {

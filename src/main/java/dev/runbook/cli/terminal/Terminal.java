@@ -2,6 +2,7 @@ package dev.runbook.cli.terminal;
 
 import dev.runbook.api.model.ConfirmationPrompt;
 import dev.runbook.api.model.Problem;
+import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.engine.controller.reports.github.GithubAnnotationFormatter;
 import dev.runbook.engine.controller.reports.json.JsonLinesWriter;
@@ -30,11 +31,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Terminal {
 
-    /** The screen that has drawn progress rows last. A command can create several terminals for the one console. */
+    /**
+     * The screen that has drawn progress rows last. A command can create several terminals for the one console of the
+     * process. Commands without a console do not write this field or the next one.
+     */
     private static final AtomicReference<@Nullable TerminalScreen> ACTIVE_SCREEN = new AtomicReference<>();
 
     private static volatile boolean asking;
 
+    private final CommandEnvironment environment;
     private final PrintStream out;
     private final PrintStream err;
     private final OutputStyle style;
@@ -44,40 +49,42 @@ public final class Terminal {
 
     /** Creates a terminal. The {@code screen} parameter is empty if the output cannot be redrawn in place. */
     public Terminal(
-            PrintStream out,
-            PrintStream err,
+            CommandEnvironment environment,
             OutputStyle style,
             boolean json,
             Optional<GithubAnnotationFormatter> annotations,
             Optional<TerminalScreen> screen) {
         this.screen = screen;
-        this.out = out;
-        this.err = err;
+        this.environment = environment;
+        this.out = environment.out();
+        this.err = environment.err();
         this.style = style;
         this.json = json;
         this.annotations = annotations;
     }
 
-    /** Returns this process's terminal. Color is used only on a TTY and if NO_COLOR is unset (no-color.org). */
-    public static Terminal forCurrentProcess(OutputOptions options) {
-        boolean colour = !options.noColour && isTerminal() && System.getenv("NO_COLOR") == null;
+    /** Returns a command's terminal. Color is used only on a TTY and if NO_COLOR is unset (no-color.org). */
+    public static Terminal of(CommandEnvironment environment, OutputOptions options) {
+        boolean isTerminal = environment.console().isPresent();
+        boolean colour =
+                !options.noColour && isTerminal && !environment.variables().containsKey("NO_COLOR");
         var style = colour ? OutputStyle.COLOUR : OutputStyle.PLAIN;
-        boolean redraws = isTerminal() && !options.json() && supportsCursorMovement(System.getenv("TERM"));
+        boolean redraws = isTerminal && !options.json() && supportsCursorMovement(environment);
         return new Terminal(
-                System.out,
-                System.err,
+                environment,
                 style,
                 options.json(),
-                CiEnvironment.fromEnvironment().annotations(),
+                CiEnvironment.of(environment).annotations(),
                 redraws
-                        ? Optional.of(new TerminalScreen(System.out, style, Terminal::installResizeAndExitHandlers))
+                        ? Optional.of(new TerminalScreen(
+                                environment.out(), style, screen -> installResizeAndExitHandlers(environment, screen)))
                         : Optional.empty());
     }
 
     /** Tracks changes to the terminal size, and clears the progress rows when the process exits. */
-    private static void installResizeAndExitHandlers(TerminalScreen screen) {
-        screen.resize(TerminalSize.detect());
-        SignalHandler.install("WINCH", () -> screen.resize(TerminalSize.detect()));
+    private static void installResizeAndExitHandlers(CommandEnvironment environment, TerminalScreen screen) {
+        screen.resize(TerminalSize.detect(environment));
+        SignalHandler.install("WINCH", () -> screen.resize(TerminalSize.detect(environment)));
         // After the process is suspended (Ctrl-Z) and resumed, the shell has printed below the progress rows, so the
         // rows cannot be redrawn in place.
         SignalHandler.install("CONT", screen::forgetDrawnRows);
@@ -87,22 +94,13 @@ public final class Terminal {
                         .unstarted(() -> screen.showProgressRows(_ -> List.of())));
     }
 
-    private static boolean supportsCursorMovement(@Nullable String kind) {
-        return kind != null && !kind.isEmpty() && !kind.equals("dumb");
+    private static boolean supportsCursorMovement(CommandEnvironment environment) {
+        return !environment.findVariable("TERM").orElse("dumb").equals("dumb");
     }
 
-    private static boolean isTerminal() {
-        return findConsole().isPresent();
-    }
-
-    /**
-     * Returns the console if it is a terminal. Without a terminal, JDK 25 returns null, while JDK 22 to 24 returned a
-     * console that reads nothing.
-     */
-    @SuppressWarnings("SystemConsoleNull")
-    public static Optional<Console> findConsole() {
-        var console = System.console();
-        return console != null && console.isTerminal() ? Optional.of(console) : Optional.empty();
+    /** Returns the environment of the command that prints to this terminal. */
+    public CommandEnvironment environment() {
+        return environment;
     }
 
     public OutputStyle style() {
@@ -217,11 +215,6 @@ public final class Terminal {
         printLine(err, text);
     }
 
-    /** Prints a warning from a shutdown hook, which may run after the command has returned. */
-    public static void printWarningAtExit(String text) {
-        System.err.println("runbook: " + text);
-    }
-
     public void printProblems(List<Problem> problems) {
         if (json) {
             problems.forEach(problem -> emitJson(JsonOutputMapper.of(problem)));
@@ -244,7 +237,7 @@ public final class Terminal {
 
     /** Asks for confirmation, and returns true only if the user types "yes". Returns false if there is no terminal. */
     public boolean confirm(String question) {
-        var console = findConsole();
+        var console = environment.console();
         if (console.isEmpty()) {
             printLine(err, "runbook: cannot ask for confirmation without a terminal; pass --yes to confirm in advance");
             return false;
@@ -262,11 +255,7 @@ public final class Terminal {
     }
 
     /** Asks a question while all progress is hidden. Returns the answer, or an empty string if nobody can answer. */
-    public static String ask(List<String> lines) {
-        var console = findConsole();
-        if (console.isEmpty()) {
-            return "";
-        }
+    public static String ask(Console console, List<String> lines) {
         var question = lines.stream()
                 .map(line -> ControlCharacterEscaper.escapeLine(line, OutputStyle.PLAIN))
                 .collect(Collectors.joining(System.lineSeparator()));
@@ -274,7 +263,7 @@ public final class Terminal {
         asking = true;
         active.ifPresent(TerminalScreen::suspendProgressRows);
         try {
-            var answer = console.get().readLine("%s", question);
+            var answer = console.readLine("%s", question);
             return answer == null ? "" : answer.strip();
         } catch (IOError e) {
             // The terminal was closed.

@@ -1,5 +1,6 @@
 package dev.runbook.cli.terminal;
 
+import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.engine.formats.io.BulkOutputStream;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -27,11 +28,11 @@ public final class TerminalLossGuard {
 
     private TerminalLossGuard() {}
 
-    /** Protects the process until it exits. Must be called before a {@link Terminal} is created. */
-    public static void install() {
+    /** Protects the process until it exits. Replaces the streams of the process, so the command needs a new environment. */
+    public static void install(CommandEnvironment environment) {
         // Child processes inherit an ignored signal, but not a handler.
         SignalHandler.ignore("HUP");
-        if (Terminal.findConsole().isPresent()) {
+        if (environment.console().isPresent()) {
             var guard = new TerminalLossGuard();
             System.setOut(guard.wrap(System.out));
             System.setErr(guard.wrap(System.err));

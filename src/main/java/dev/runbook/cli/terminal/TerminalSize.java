@@ -1,5 +1,6 @@
 package dev.runbook.cli.terminal;
 
+import dev.runbook.cli.environment.CommandEnvironment;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -13,11 +14,11 @@ record TerminalSize(int columns, int rows) {
     private static final long STTY_TIMEOUT_SECONDS = 2;
 
     /** Returns the terminal's current size. Falls back to the COLUMNS and LINES variables, and then to 80 by 24. */
-    static TerminalSize detect() {
+    static TerminalSize detect(CommandEnvironment environment) {
         return queryStty()
                 .orElseGet(() -> new TerminalSize(
-                        parsePositive(System.getenv("COLUMNS")).orElse(DEFAULT.columns()),
-                        parsePositive(System.getenv("LINES")).orElse(DEFAULT.rows())));
+                        parsePositive(environment.variables().get("COLUMNS")).orElse(DEFAULT.columns()),
+                        parsePositive(environment.variables().get("LINES")).orElse(DEFAULT.rows())));
     }
 
     private static Optional<TerminalSize> queryStty() {

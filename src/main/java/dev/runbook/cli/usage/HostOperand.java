@@ -1,5 +1,6 @@
 package dev.runbook.cli.usage;
 
+import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.options.InventoryOptions;
 import dev.runbook.cli.options.ShippedFileLocator;
 import java.util.ArrayList;
@@ -18,7 +19,8 @@ public final class HostOperand {
     private HostOperand() {}
 
     /** Returns the arguments with {@code -i} before the operand that names a host, unless they have an inventory. */
-    public static String[] insertInventoryOption(CommandSpec program, String... arguments) {
+    public static String[] insertInventoryOption(
+            CommandEnvironment environment, CommandSpec program, String... arguments) {
         var words = new ArrayList<>(List.of(arguments));
         if (words.isEmpty() || !COMMANDS.contains(words.getFirst())) {
             return arguments;
@@ -38,9 +40,10 @@ public final class HostOperand {
         var hosts =
                 typed.operands().reversed().stream().filter(word -> word.contains("@") || !typed.hasOption("--from"));
         var spec = command;
-        hosts.filter(word -> !ShippedFileLocator.listRunbookNames().contains(word))
+        hosts.filter(word ->
+                        !new ShippedFileLocator(environment).listRunbookNames().contains(word))
                 .sorted(Comparator.comparing(word -> !word.contains("@")))
-                .filter(InventoryOptions::isHost)
+                .filter(word -> InventoryOptions.isHost(environment, word))
                 .findFirst()
                 .flatMap(host -> IntStream.range(1, words.size())
                         .filter(index -> words.get(index).equals(host) && !takesValue(spec, words.get(index - 1)))

@@ -2,6 +2,7 @@ package dev.runbook.cli.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.RunbookTargetOptions;
 import dev.runbook.cli.terminal.ExitCode;
@@ -215,6 +216,7 @@ class ApplyOutputTest {
     private String apply(String runbook, ApplyWorkflow.ApplySettings settings, ExitCode expected)
             throws IOException, UsageException {
         var request = RunbookTargetOptions.buildRequest(
+                CommandEnvironment.ofProcess(),
                 Files.writeString(directory.resolve("runbook.yml"), runbook.replace("DIR", directory.toString())),
                 List.of(Files.writeString(
                         directory.resolve("hosts.yml"),
@@ -227,12 +229,17 @@ class ApplyOutputTest {
         var clock = Clock.systemUTC();
         var code = new ApplyWorkflow(
                         ReportCollector.none(
-                                new Terminal(out, out, OutputStyle.PLAIN, false, Optional.empty(), Optional.empty()),
+                                new Terminal(
+                                        CommandEnvironment.ofProcess().withStreams(out, out),
+                                        OutputStyle.PLAIN,
+                                        false,
+                                        Optional.empty(),
+                                        Optional.empty()),
                                 clock),
                         clock,
                         RunStore.forDirectory(directory.resolve("state")),
                         _ -> this::openLocalShells)
-                .apply(request, new ConnectionOptions(), settings);
+                .apply(request, new ConnectionOptions(CommandEnvironment.ofProcess()), settings);
         var output = bytes.toString(StandardCharsets.UTF_8).replace(directory.toString(), "DIR");
         assertThat(code).as(output).isEqualTo(expected);
         return output;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.runbook.cli.inventory.SudoPasswordProvider.PasswordCommand;
 import dev.runbook.engine.controller.UsageException;
+import dev.runbook.engine.transport.local.LocalEnvironment;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,7 +26,7 @@ class PasswordCommandTest {
         Files.writeString(program, "echo s3cret; sleep 300; echo\n");
         var command = new PasswordCommand("--command", "sh " + program + " | cat", Duration.ofMillis(500));
 
-        var error = catchThrowableOfType(UsageException.class, command::run);
+        var error = catchThrowableOfType(UsageException.class, () -> command.run(LocalEnvironment.INHERITED));
 
         assertThat(error).hasMessageContaining("--command timed out after").hasMessageNotContaining("s3cret");
         ProcessHandle.current()

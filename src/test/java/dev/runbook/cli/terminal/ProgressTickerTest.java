@@ -3,6 +3,7 @@ package dev.runbook.cli.terminal;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.engine.formats.text.OutputStyle;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -17,8 +18,8 @@ class ProgressTickerTest {
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
     private final Terminal terminal = new Terminal(
-            new PrintStream(out, true, UTF_8),
-            new PrintStream(err, true, UTF_8),
+            CommandEnvironment.ofProcess()
+                    .withStreams(new PrintStream(out, true, UTF_8), new PrintStream(err, true, UTF_8)),
             OutputStyle.PLAIN,
             true,
             Optional.empty(),

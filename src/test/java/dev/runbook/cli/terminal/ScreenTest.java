@@ -2,6 +2,7 @@ package dev.runbook.cli.terminal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.engine.controller.reports.live.PendingHostsProgress;
 import dev.runbook.engine.controller.reports.live.ProgressMessage;
 import dev.runbook.engine.controller.reports.live.TerminalStatusLine;
@@ -176,7 +177,12 @@ class ScreenTest {
         var clock = new ManualClock();
         var log = new ArrayList<String>();
         var wait = new PendingHostsProgress(clock, List.of("cp1", "cp2"));
-        var terminal = new Terminal(out, err, OutputStyle.PLAIN, false, Optional.empty(), Optional.empty());
+        var terminal = new Terminal(
+                CommandEnvironment.ofProcess().withStreams(out, err),
+                OutputStyle.PLAIN,
+                false,
+                Optional.empty(),
+                Optional.empty());
         for (int quarter = 0; quarter <= 100; quarter++) {
             clock.now = Instant.EPOCH.plus(Duration.ofMillis(250L * quarter));
             if (quarter == 60) {
@@ -194,7 +200,12 @@ class ScreenTest {
     void emitsProgressAsJsonInJsonMode() {
         var clock = new ManualClock();
         var wait = new PendingHostsProgress(clock, List.of("cp1"));
-        var terminal = new Terminal(out, err, OutputStyle.PLAIN, true, Optional.empty(), Optional.empty());
+        var terminal = new Terminal(
+                CommandEnvironment.ofProcess().withStreams(out, err),
+                OutputStyle.PLAIN,
+                true,
+                Optional.empty(),
+                Optional.empty());
         clock.now = Instant.EPOCH.plusSeconds(10);
         LiveProgressDisplay.refresh(terminal, wait, _ -> {
             throw new AssertionError("text for a program");
@@ -207,7 +218,12 @@ class ScreenTest {
     @Test
     void printsYellowWarningWhenWaitNearsDeadline() {
         var coloured = new TerminalScreen(out, OutputStyle.COLOUR, _ -> {});
-        var terminal = new Terminal(out, err, OutputStyle.COLOUR, false, Optional.empty(), Optional.of(coloured));
+        var terminal = new Terminal(
+                CommandEnvironment.ofProcess().withStreams(out, err),
+                OutputStyle.COLOUR,
+                false,
+                Optional.empty(),
+                Optional.of(coloured));
         var notice = new ProgressMessage(
                 Instant.EPOCH,
                 Optional.of("etcd3"),

@@ -2,6 +2,7 @@ package dev.runbook.cli.terminal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.engine.controller.reports.json.CliJsonOutput;
 import dev.runbook.engine.formats.text.OutputStyle;
 import dev.runbook.etcd.core.objects.KubectlYamlWriter;
@@ -24,7 +25,12 @@ class TerminalEscapingTest {
 
     private Terminal terminal(OutputStyle style, boolean json) {
         var stream = new PrintStream(output, true, StandardCharsets.UTF_8);
-        return new Terminal(stream, stream, style, json, Optional.empty(), Optional.empty());
+        return new Terminal(
+                CommandEnvironment.ofProcess().withStreams(stream, stream),
+                style,
+                json,
+                Optional.empty(),
+                Optional.empty());
     }
 
     @Test

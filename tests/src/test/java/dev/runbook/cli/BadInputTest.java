@@ -47,7 +47,7 @@ class BadInputTest {
         members = ControlPlanes.external(DebianSuite.TRIXIE);
         members.awaitSettled();
         snapshot = members.backUp(
-                CliRunner.resident(backups.resolve("state")), backups.resolve("backup.db"), LoginAccount.ROOT);
+                new CliRunner(backups.resolve("state")), backups.resolve("backup.db"), LoginAccount.ROOT);
         members.fleet().nodes().forEach(node -> node.exec("rm -rf /var/lib/runbook"));
     }
 
@@ -221,6 +221,6 @@ class BadInputTest {
                 "-e",
                 "snapshot=" + snapshot));
         arguments.addAll(List.of(extraArguments));
-        return CliRunner.resident(directory.resolve("state")).run(arguments);
+        return new CliRunner(directory.resolve("state")).run(arguments);
     }
 }

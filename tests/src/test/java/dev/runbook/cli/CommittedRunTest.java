@@ -3,7 +3,6 @@ package dev.runbook.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.terminal.ExitCode;
-import dev.runbook.cli.testing.CliProcess;
 import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.LocalHostInventory;
 import java.io.IOException;
@@ -68,8 +67,8 @@ class CommittedRunTest {
         assertThat(result.stderr()).contains("The lock on a could not be released", "runbook unlock a");
     }
 
-    /** Starts a run whose last step waits until the file {@code proceed} exists. */
-    private CliProcess startWaitingRun(String firstStep) throws IOException {
+    /** Returns the arguments of a run whose last step waits until the file {@code proceed} exists. */
+    private List<String> prepareWaitingRun(String firstStep) throws IOException {
         var runbook = Files.writeString(
                 directory.resolve("runbook.yml"), """
                     name: Test
@@ -79,22 +78,21 @@ class CommittedRunTest {
                       - name: Wait
                         wait-for: {path: %s}
                     """.formatted(firstStep, directory.resolve("proceed")));
-        return new CliRunner(directory.resolve("first"))
-                .start(List.of(
-                        "apply",
-                        runbook.toString(),
-                        "-i",
-                        LocalHostInventory.create(directory).toString(),
-                        "-y",
-                        "--json"))
-                .awaitStep("wait-for");
+        return List.of(
+                "apply",
+                runbook.toString(),
+                "-i",
+                LocalHostInventory.create(directory).toString(),
+                "-y",
+                "--json");
     }
 
     @Test
     void reportsCommitAndReleasedLocksWhenInterruptedAfterCommit() throws IOException {
-        var running = startWaitingRun("{name: Commit, commit: }");
-        var run = running.runId();
         var program = new CliRunner(directory.resolve("first"));
+        var running =
+                program.start(prepareWaitingRun("{name: Commit, commit: }")).awaitStep("wait-for");
+        var run = running.runId();
 
         // A rejected rollback must not stop the running controller, whether it uses --take-over or --from-node.
         program.run("rollback", run, "--take-over", "-y").expect(ExitCode.BAD_INPUT);
@@ -126,9 +124,11 @@ class CommittedRunTest {
 
     @Test
     void rejectsRevertOfUncommittedRunAndRollbackOfSuccessfulRun() throws IOException {
-        var running = startWaitingRun("{command: {argv: [mkdir, /var/lib/one], undo: [rmdir, /var/lib/one]}}");
-        var run = running.runId();
         var program = new CliRunner(directory.resolve("first"));
+        var running = program.startInBackground(
+                        prepareWaitingRun("{command: {argv: [mkdir, /var/lib/one], undo: [rmdir, /var/lib/one]}}"))
+                .awaitStep("wait-for");
+        var run = running.runId();
         assertThat(program.run("revert", run, "-y").expect(ExitCode.BAD_INPUT).stderr())
                 .contains("is not committed", "runbook rollback " + run);
 

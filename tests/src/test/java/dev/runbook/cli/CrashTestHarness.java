@@ -48,7 +48,7 @@ record CrashTestHarness(
         var directory = controlPlane.fleet().directory();
         controlPlane.awaitSettled();
         var before = controlPlane.writeUniqueObject("before");
-        var program = CliRunner.resident(directory.resolve("uninterrupted"));
+        var program = new CliRunner(directory.resolve("uninterrupted"));
         var snapshot = controlPlane.backUp(program, directory.resolve("crash.db"), LoginAccount.ROOT);
         // Run a first restore to create the directories, so that the next restore has the same journal records as all
         // later ones.
@@ -158,7 +158,7 @@ record CrashTestHarness(
                     List.of("--from-node", controlPlane.fleet().nodes().get(1).name(), "--file", snapshot.toString()));
         }
         var state = successor == Successor.WITH_NODE_JOURNAL ? "second" : "first";
-        return CliRunner.resident(directory.resolve(state))
+        return new CliRunner(directory.resolve(state))
                 .run(controlPlane.argumentsForRun(command, run, extraArguments.toArray(String[]::new)));
     }
 

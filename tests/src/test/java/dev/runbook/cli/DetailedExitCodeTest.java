@@ -30,7 +30,7 @@ class DetailedExitCodeTest {
               - checkpoint:
             """);
 
-        CliRunner.resident(directory.resolve("state"))
+        new CliRunner(directory.resolve("state"))
                 .run("plan", runbook.toString(), "-i", inventory.toString(), "--detailed-exitcode")
                 .expect(expected);
 

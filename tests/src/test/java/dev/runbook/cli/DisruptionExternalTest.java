@@ -205,8 +205,10 @@ class DisruptionExternalTest {
         members().awaitSettled();
         var clusters = members().clusterIds().values();
         var both = List.of(
-                new CliRunner(directory.resolve("one")).start(harness.restoreArguments(directory.resolve("a"))),
-                new CliRunner(directory.resolve("two")).start(harness.restoreArguments(directory.resolve("b"))));
+                new CliRunner(directory.resolve("one"))
+                        .startInBackground(harness.restoreArguments(directory.resolve("a"))),
+                new CliRunner(directory.resolve("two"))
+                        .startInBackground(harness.restoreArguments(directory.resolve("b"))));
         var finished = both.stream()
                 .map(running -> running.awaitResult(CliRunner.TIMEOUT))
                 .toList();
@@ -229,7 +231,7 @@ class DisruptionExternalTest {
                 .findFirst()
                 .orElseThrow();
         var paused = new CliRunner(directory.resolve("paused"))
-                .startAndPauseAfter(point.number(), harness.restoreArguments(directory.resolve("c")))
+                .startProcessAndPauseAfter(point.number(), harness.restoreArguments(directory.resolve("c")))
                 .signal("STOP");
         var run = paused.runId();
         var takeover = members()
@@ -269,7 +271,7 @@ class DisruptionExternalTest {
                 .findFirst()
                 .orElseThrow();
         var program = new CliRunner(directory.resolve("shared"));
-        var first = program.startAndPauseAfter(point.number(), harness.restoreArguments(directory.resolve("e")));
+        var first = program.startProcessAndPauseAfter(point.number(), harness.restoreArguments(directory.resolve("e")));
         var run = first.runId();
         for (var command : List.of("resume", "rollback")) {
             var refused = program.run(members().argumentsForRun(command, run)).expect(ExitCode.PREFLIGHT);
@@ -283,7 +285,7 @@ class DisruptionExternalTest {
         }
         assertThat(program.run("runs").stdout()).contains("being executed by", "at step " + point.step());
 
-        var second = program.start(members().argumentsForRun("resume", run, "--take-over"));
+        var second = program.startInBackground(members().argumentsForRun("resume", run, "--take-over"));
         second.awaitLine(CliRunner.TIMEOUT, "Waiting up to");
         first.awaitLine(CliRunner.TIMEOUT, "is taking over this run").proceed();
         var stopped = first.awaitResult(CliRunner.TIMEOUT).expect(ExitCode.INTERRUPTED);
@@ -306,7 +308,7 @@ class DisruptionExternalTest {
         members().awaitSettled();
         var before = ControlPlaneState.of(members());
         var slow = new CliRunner(directory.resolve("waits"))
-                .start(members()
+                .startInBackground(members()
                         .applyArguments(
                                 RunbookText.shipped("restore.yml")
                                         .insertBefore("Stop every member", """

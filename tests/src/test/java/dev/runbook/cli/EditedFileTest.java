@@ -180,6 +180,6 @@ class EditedFileTest {
 
     private CliRunner runner(String machine) {
         // Host locks tell the two controllers apart by their process IDs.
-        return new CliRunner(directory.resolve(machine), /* isResident= */ machine.equals("first"));
+        return new CliRunner(directory.resolve(machine));
     }
 }

@@ -9,8 +9,10 @@ import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlane;
 import dev.runbook.cli.testing.ControlPlaneState;
 import dev.runbook.cli.testing.RunbookText;
+import dev.runbook.cli.testing.RunningCommand;
 import dev.runbook.fleet.LoginAccount;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
@@ -26,7 +28,7 @@ public record FaultTestHarness(ControlPlane controlPlane, Path snapshot, String 
         controlPlane.awaitSettled();
         var before = controlPlane.writeUniqueObject("before");
         var snapshot = controlPlane.backUp(
-                CliRunner.resident(directory.resolve("backup")), directory.resolve("backup.db"), LoginAccount.ROOT);
+                new CliRunner(directory.resolve("backup")), directory.resolve("backup.db"), LoginAccount.ROOT);
         return new FaultTestHarness(controlPlane, snapshot, before, controlPlane.writeUniqueObject("after"));
     }
 
@@ -47,7 +49,7 @@ public record FaultTestHarness(ControlPlane controlPlane, Path snapshot, String 
         fault.prepare().accept(node);
         CliResult result;
         try {
-            result = CliRunner.resident(directory.resolve("state"))
+            result = new CliRunner(directory.resolve("state"))
                     .run(controlPlane.applyArguments(runbook, LoginAccount.ROOT, "snapshot=" + snapshot, "--timings"));
         } finally {
             fault.repair().accept(node);
@@ -63,12 +65,19 @@ public record FaultTestHarness(ControlPlane controlPlane, Path snapshot, String 
     }
 
     /** Asserts that a restore rolls back after external interference, which is timed by the run's events. */
-    public void assertRollsBack(RunbookText runbook, Path directory, Consumer<CliProcess> interference) {
+    public void assertRollsBack(RunbookText runbook, Path directory, Consumer<RunningCommand> interference) {
         controlPlane.awaitSettled();
         var state = ControlPlaneState.of(controlPlane);
 
         runWithInterference(runbook, interference, ExitCode.ROLLED_BACK, directory);
+        state.assertUnchanged(controlPlane);
+    }
 
+    /** Like {@link #assertRollsBack}, with the restore in a process that can receive signals. */
+    public void assertProcessRollsBack(RunbookText runbook, Path directory, Consumer<CliProcess> interference) {
+        controlPlane.awaitSettled();
+        var state = ControlPlaneState.of(controlPlane);
+        runProcessWithInterference(runbook, interference, ExitCode.ROLLED_BACK, directory);
         state.assertUnchanged(controlPlane);
     }
 
@@ -76,7 +85,7 @@ public record FaultTestHarness(ControlPlane controlPlane, Path snapshot, String 
      * Asserts that a restore succeeds despite interference. The restore must remove the marker object, which is then
      * written again.
      */
-    public void assertCompletes(RunbookText runbook, Path directory, Consumer<CliProcess> interference) {
+    public void assertCompletes(RunbookText runbook, Path directory, Consumer<RunningCommand> interference) {
         controlPlane.awaitSettled();
 
         runWithInterference(runbook, interference, ExitCode.DONE, directory);
@@ -122,12 +131,23 @@ public record FaultTestHarness(ControlPlane controlPlane, Path snapshot, String 
                 .containsPattern("dataDir: \"?" + path + "\"?\n");
     }
 
-    public CliResult runWithInterference(
+    private void runWithInterference(
+            RunbookText runbook, Consumer<RunningCommand> interference, ExitCode expected, Path directory) {
+        var running =
+                new CliRunner(directory.resolve("state")).startInBackground(buildRestoreArguments(runbook, directory));
+        interference.accept(running);
+        running.awaitResult(CliRunner.TIMEOUT).expect(expected);
+    }
+
+    public CliResult runProcessWithInterference(
             RunbookText runbook, Consumer<CliProcess> interference, ExitCode expected, Path directory) {
-        var running = new CliRunner(directory.resolve("state"))
-                .start(controlPlane.applyArguments(
-                        runbook.writeTo(directory), LoginAccount.ROOT, "snapshot=" + snapshot, "--json"));
+        var running = new CliRunner(directory.resolve("state")).start(buildRestoreArguments(runbook, directory));
         interference.accept(running);
         return running.awaitResult(CliRunner.TIMEOUT).expect(expected);
+    }
+
+    private List<String> buildRestoreArguments(RunbookText runbook, Path directory) {
+        return controlPlane.applyArguments(
+                runbook.writeTo(directory), LoginAccount.ROOT, "snapshot=" + snapshot, "--json");
     }
 }

@@ -241,9 +241,9 @@ public class FaultsExternalTest {
             - name: Keep the run active
               command: {argv: [sleep, "240"], read_only: true}
             """);
-        harness.assertRollsBack(slow, directory, running -> {
+        harness.assertProcessRollsBack(slow, directory, running -> {
             running.awaitStep("command");
-            var second = CliRunner.resident(directory.resolve("second"))
+            var second = new CliRunner(directory.resolve("second"))
                     .run(harness.controlPlane()
                             .applyArguments(
                                     CliRunner.shippedRunbook("backup.yml"),
@@ -261,7 +261,7 @@ public class FaultsExternalTest {
         harness.controlPlane().awaitSettled();
         var before = ControlPlaneState.of(harness.controlPlane());
 
-        var stopped = harness.runWithInterference(
+        var stopped = harness.runProcessWithInterference(
                 harness.runbook(),
                 running -> {
                     running.awaitStep("stop-etcd")

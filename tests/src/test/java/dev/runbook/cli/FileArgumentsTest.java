@@ -23,7 +23,7 @@ class FileArgumentsTest {
     private Path directory;
 
     private CliResult run(String... arguments) {
-        return CliRunner.resident(directory.resolve("state")).run(directory, Map.of(), List.of(arguments));
+        return new CliRunner(directory.resolve("state")).run(directory, Map.of(), List.of(arguments));
     }
 
     @ParameterizedTest

@@ -136,7 +136,7 @@ class FileStepsTest {
         assertThat(json.stdout())
                 .contains("partly-applied", "has run, and has no undo")
                 .doesNotContain("runbook revert");
-        var revert = CliRunner.resident(directory.resolve("state"))
+        var revert = new CliRunner(directory.resolve("state"))
                 .run("revert", result.runId(), "-y", "--json")
                 .expect(ExitCode.STUCK);
         assertThat(revert.stdout()).contains("\"outcome\":\"partly-applied\"");
@@ -151,7 +151,7 @@ class FileStepsTest {
                 - command: {argv: [sh, -c, 'echo data >HOST/file; false'], read_only: true}
                 """);
         var id = run("apply", runbook, "-y").expect(ExitCode.ROLLED_BACK).runId();
-        var cli = CliRunner.resident(directory.resolve("state"));
+        var cli = new CliRunner(directory.resolve("state"));
 
         assertThat(cli.run("runs", "clean", "--keep=0", "-y")
                         .expect(ExitCode.DONE)
@@ -196,6 +196,6 @@ class FileStepsTest {
                 "-i",
                 directory.resolve("inventory.yml").toString()));
         arguments.addAll(List.of(options));
-        return CliRunner.resident(directory.resolve("state")).run(arguments);
+        return new CliRunner(directory.resolve("state")).run(arguments);
     }
 }

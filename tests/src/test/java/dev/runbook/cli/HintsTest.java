@@ -38,7 +38,7 @@ class HintsTest {
     private static final Pattern OPERATOR_GUIDE = Pattern.compile("docs/(tutorial|how-to/(?!use-in-ci|install).*"
             + "|reference/(problem-codes|availability|metrics|kubeadm-config|progress-output|exit-codes))\\.md");
 
-    private static final CommandLine CLI = Main.buildCommandLine();
+    private static final CommandLine CLI = Main.buildCommandLine(CliRunner.createEnvironment());
 
     /** Matches a runbook command in a code span or in the next steps printed at the end of a run. */
     private static final Pattern INVOCATION = Pattern.compile("(?:`|next: |or: |[Tt]ry:? |then: )runbook ([^`;]*)");

@@ -273,7 +273,7 @@ class InventoryTest {
     private CliResult run(List<String> command, String... extraArguments) {
         var arguments = new ArrayList<>(command);
         arguments.addAll(List.of(extraArguments));
-        return CliRunner.resident(directory.resolve("state")).run(arguments);
+        return new CliRunner(directory.resolve("state")).run(arguments);
     }
 
     private static String shippedRunbook(String runbook) {

@@ -66,7 +66,7 @@ class JsonLinesTest {
     }
 
     private OutputAssertion assertTypes(String... types) {
-        return new OutputAssertion(CliRunner.resident(directory.resolve("state")), List.of(types));
+        return new OutputAssertion(new CliRunner(directory.resolve("state")), List.of(types));
     }
 
     private record OutputAssertion(CliRunner program, List<String> types) {

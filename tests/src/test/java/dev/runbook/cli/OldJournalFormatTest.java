@@ -24,7 +24,7 @@ class OldJournalFormatTest {
 
     @Test
     void explainsOlderJournalAndStillListsOtherRuns() throws IOException {
-        var program = CliRunner.resident(directory);
+        var program = new CliRunner(directory);
         var backup = program.run(List.of(
                 "apply",
                 CliRunner.shippedRunbook("backup.yml").toString(),

@@ -104,6 +104,6 @@ class PlanDiffTest {
                 directory.resolve("runbook.yml"), "hosts: all\nsteps: " + steps.replace("DIR", directory.toString()));
         var arguments = new ArrayList<>(List.of(command, runbook.toString(), "-i", inventory.toString()));
         arguments.addAll(List.of(options));
-        return CliRunner.resident(directory.resolve("state")).run(arguments).expect(ExitCode.DONE);
+        return new CliRunner(directory.resolve("state")).run(arguments).expect(ExitCode.DONE);
     }
 }

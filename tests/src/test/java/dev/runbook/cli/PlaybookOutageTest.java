@@ -73,6 +73,6 @@ class PlaybookOutageTest {
         arguments.add("--inventory=" + directory.resolve("inventory.yml"));
         arguments.add("--known-hosts=" + cluster.directory().resolve("known_hosts"));
         arguments.addAll(List.of(options));
-        return CliRunner.resident(directory.resolve("state")).run(arguments.toArray(String[]::new));
+        return new CliRunner(directory.resolve("state")).run(arguments.toArray(String[]::new));
     }
 }

@@ -19,7 +19,7 @@ abstract class ReadOnlyPlanTestBase {
 
     void assertPlanChangesNothing(ControlPlane controlPlane) {
         controlPlane.awaitSettled();
-        var program = CliRunner.resident(directory.resolve("state"));
+        var program = new CliRunner(directory.resolve("state"));
         var snapshot = controlPlane.backUp(program, directory.resolve("backup.db"), LoginAccount.SRE);
         controlPlane
                 .fleet()

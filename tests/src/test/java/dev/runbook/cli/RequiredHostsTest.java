@@ -56,6 +56,6 @@ class RequiredHostsTest {
         var arguments =
                 new ArrayList<>(List.of("plan", directory.resolve(runbook).toString()));
         arguments.addAll(List.of(options));
-        return CliRunner.resident(directory.resolve("state")).run(arguments);
+        return new CliRunner(directory.resolve("state")).run(arguments);
     }
 }

@@ -57,7 +57,7 @@ class RestoreExternalTest {
         var members = ControlPlanes.external(DebianSuite.BOOKWORM);
         members.awaitHealthy();
         var fleet = members.fleet();
-        var program = CliRunner.resident(directory.resolve("state"));
+        var program = new CliRunner(directory.resolve("state"));
         Function<Path, CliResult> backUp = knownHosts -> program.run(
                 "apply",
                 "backup",
@@ -82,7 +82,7 @@ class RestoreExternalTest {
 
     private void assertRestoresAndReverts(DebianSuite suite, LoginAccount login) {
         var members = ControlPlanes.external(suite);
-        var program = CliRunner.resident(directory.resolve("state"));
+        var program = new CliRunner(directory.resolve("state"));
         members.awaitHealthy();
         var before = members.writeUniqueObject("before");
         var snapshot = directory.resolve("backup.db");
@@ -98,8 +98,9 @@ class RestoreExternalTest {
 
         long startTime = Instant.now().getEpochSecond();
         // A new process shows that a restore depends on no state that an earlier command has left in memory.
-        var restored = new CliRunner(program.state())
-                .run(members.applyArguments(CliRunner.shippedRunbook("restore.yml"), login, "snapshot=" + snapshot))
+        var restored = program.start(
+                        members.applyArguments(CliRunner.shippedRunbook("restore.yml"), login, "snapshot=" + snapshot))
+                .awaitResult(CliRunner.TIMEOUT)
                 .expect(ExitCode.DONE);
 
         assertThat(members.objectPresence(before)).isEqualTo(members.sameForAllNodes(true));

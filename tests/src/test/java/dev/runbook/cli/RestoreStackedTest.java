@@ -42,7 +42,7 @@ class RestoreStackedTest {
         var cluster = ControlPlanes.stacked();
         var fleet = cluster.fleet();
         cluster.awaitSettled();
-        var program = CliRunner.resident(directory.resolve("state"));
+        var program = new CliRunner(directory.resolve("state"));
         try (var namespace = WatchedNamespace.create(fleet)) {
             var oldContainer = runPod(namespace, "before-backup");
             var snapshot = cluster.backUp(program, directory.resolve("backup.db"), LoginAccount.OPS);

@@ -54,7 +54,7 @@ class RevertTest {
 
     @BeforeEach
     void writeFiles() throws IOException {
-        program = CliRunner.resident(directory.resolve("state"));
+        program = new CliRunner(directory.resolve("state"));
         backup = SimulatedBackup.writeTo(directory.resolve("backup.db"));
         Files.writeString(directory.resolve("site.yml"), RUNBOOK.replace("backup", "snapshot"));
         Files.writeString(directory.resolve("renamed-input.yml"), RUNBOOK);

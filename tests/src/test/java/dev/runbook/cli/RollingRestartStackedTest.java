@@ -41,7 +41,7 @@ class RollingRestartStackedTest {
         cluster.awaitHealthy();
 
         try (var poller = ReadinessPoller.start(cluster.fleet())) {
-            CliRunner.resident(directory.resolve("state"))
+            new CliRunner(directory.resolve("state"))
                     .run(cluster.applyArguments(runbook, LoginAccount.ROOT, "count=6"))
                     .expect(ExitCode.DONE);
 

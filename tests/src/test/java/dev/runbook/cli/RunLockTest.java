@@ -37,12 +37,12 @@ class RunLockTest {
     }
 
     private CliRunner program() {
-        return CliRunner.resident(directory);
+        return new CliRunner(directory);
     }
 
     @Test
     void reportsActiveControllerAndStopsItOnTakeover() {
-        var first = program().startAndPauseAfter(3, backupArguments("one.db", "--json"));
+        var first = program().startProcessAndPauseAfter(3, backupArguments("one.db", "--json"));
         var run = first.runId() + "-sim";
         for (var command : List.of("resume", "rollback")) {
             assertThat(program()
@@ -60,7 +60,7 @@ class RunLockTest {
                 .contains("is being executed by");
 
         var second = program()
-                .start(List.of("resume", run, "--take-over", "-y"))
+                .startInBackground(List.of("resume", run, "--take-over", "-y"))
                 .awaitLine(CliRunner.TIMEOUT, "Waiting up to");
         first.awaitLine(CliRunner.TIMEOUT, "is taking over this run").proceed();
         assertThat(first.awaitResult(CliRunner.TIMEOUT)

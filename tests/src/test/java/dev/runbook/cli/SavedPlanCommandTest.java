@@ -32,7 +32,7 @@ class SavedPlanCommandTest {
 
     @BeforeEach
     void savePlan() throws IOException {
-        program = CliRunner.resident(directory.resolve("state"));
+        program = new CliRunner(directory.resolve("state"));
         inventory = copy(CliRunner.home().resolve("inventory/simulated.yml"), "inventory.yml");
         runbook = CliRunner.copyShippedRunbooks(directory).resolve("restore.yml");
         Files.writeString(runbook, Files.readString(runbook) + "  - include: parts/verify-writes.yml\n");

@@ -254,7 +254,7 @@ class SecretSourcesTest {
         var logs = directory.resolve("quiet/logs");
 
         assertThat(new CliRunner(directory.resolve("quiet"))
-                        .run(directory, environment, plan)
+                        .runProcess(directory, environment, plan)
                         .expect(ExitCode.DONE)
                         .stderr())
                 .doesNotContain("connected in");
@@ -264,7 +264,7 @@ class SecretSourcesTest {
             assertThat(Files.getPosixFilePermissions(file)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
         }
         assertThat(new CliRunner(Path.of("/proc/unwritable"))
-                        .run(directory, environment, plan)
+                        .runProcess(directory, environment, plan)
                         .expect(ExitCode.DONE)
                         .stderr())
                 .doesNotContain("diagnostic log");

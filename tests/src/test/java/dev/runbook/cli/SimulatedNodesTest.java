@@ -36,7 +36,7 @@ class SimulatedNodesTest {
 
     @BeforeEach
     void backUp() throws IOException {
-        program = CliRunner.resident(directory.resolve("state"));
+        program = new CliRunner(directory.resolve("state"));
         snapshot = SimulatedBackup.writeTo(directory.resolve("snapshot.db"));
     }
 

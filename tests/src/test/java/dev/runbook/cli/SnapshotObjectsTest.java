@@ -26,11 +26,11 @@ class SnapshotObjectsTest {
     private Path directory;
 
     private String snapshot = "";
-    private CliRunner program = CliRunner.resident(Path.of(""));
+    private CliRunner program = new CliRunner(Path.of(""));
 
     @BeforeEach
     void setUp() throws IOException {
-        program = CliRunner.resident(directory.resolve("state"));
+        program = new CliRunner(directory.resolve("state"));
         snapshot = decompressResource("namespace.db");
     }
 

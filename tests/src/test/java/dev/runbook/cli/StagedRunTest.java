@@ -386,6 +386,6 @@ class StagedRunTest {
     }
 
     private CliResult run(String... arguments) {
-        return CliRunner.resident(directory.resolve("state")).run(arguments);
+        return new CliRunner(directory.resolve("state")).run(arguments);
     }
 }

@@ -55,7 +55,7 @@ class TamperedTakeoverTest {
         assertThat(takeOver("resume").expect(ExitCode.PREFLIGHT).stderr())
                 .contains("untrusted-plan", "neither run nor undo", "step 2 (");
 
-        var resumed = CliRunner.resident(directory.resolve("second"))
+        var resumed = new CliRunner(directory.resolve("second"))
                 .runTrustingStoredPlan(takeoverArguments("resume"))
                 .expect(ExitCode.DONE);
         assertThat(resumed.toString()).contains("was omitted on the controller");
@@ -96,7 +96,7 @@ class TamperedTakeoverTest {
         takeOver("rollback");
         Files.delete(down);
 
-        var refused = CliRunner.resident(directory.resolve("second")).run("rollback", run, "-y");
+        var refused = new CliRunner(directory.resolve("second")).run("rollback", run, "-y");
 
         assertThat(directory.resolve("forged")).doesNotExist();
         assertThat(refused.exitCode()).isNotZero();
@@ -193,7 +193,7 @@ class TamperedTakeoverTest {
                 .replaceFirst("\"roles\":\\[[^]]*]", "\"roles\":[\"RESTORES_DATA\",\"SAVES_SNAPSHOT\"]"));
         takeOver("resume").expect(ExitCode.DONE);
 
-        assertThat(CliRunner.resident(directory.resolve("second"))
+        assertThat(new CliRunner(directory.resolve("second"))
                         .run("revert", run, "-y")
                         .expect(ExitCode.BAD_INPUT)
                         .stderr())
@@ -274,7 +274,7 @@ class TamperedTakeoverTest {
     }
 
     private CliResult takeOver(String command) {
-        return CliRunner.resident(directory.resolve("second")).run(takeoverArguments(command));
+        return new CliRunner(directory.resolve("second")).run(takeoverArguments(command));
     }
 
     private List<String> takeoverArguments(String command) {

@@ -91,7 +91,7 @@ class TextbookRestoreStackedTest {
         var cluster = ControlPlanes.stacked();
         var harness = FaultTestHarness.create(cluster, directory);
         var lost = cluster.writeUniqueObject("lost");
-        var program = CliRunner.resident(directory.resolve("state"));
+        var program = new CliRunner(directory.resolve("state"));
 
         var restored = harness.assertTextbookRestoreCompletes(program);
         System.out.println(restored);

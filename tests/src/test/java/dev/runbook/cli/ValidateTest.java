@@ -98,7 +98,7 @@ class ValidateTest {
     }
 
     private CliResult run(String... arguments) {
-        return CliRunner.resident(directory.resolve("state")).run(arguments);
+        return new CliRunner(directory.resolve("state")).run(arguments);
     }
 
     private static String runbook(String name) {

@@ -41,7 +41,7 @@ class AbsentHostTest {
     }
 
     private void assertRestoresWithoutDeadHost(ControlPlane members) {
-        var program = CliRunner.resident(directory.resolve("state"));
+        var program = new CliRunner(directory.resolve("state"));
         var snapshot = "snapshot=" + members.backUp(program, directory.resolve("before.db"), LoginAccount.ROOT);
         var written = members.writeUniqueObject("after-the-snapshot");
         var dead = members.fleet().nodes().getLast();

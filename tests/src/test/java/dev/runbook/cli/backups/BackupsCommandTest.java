@@ -70,7 +70,7 @@ class BackupsCommandTest {
     void writesMetricsToDirectoryThatCannotBeRead() throws Exception {
         var drop = Files.createDirectory(directory.resolve("drop"));
         Files.setAttribute(drop, "unix:mode", 0333);
-        CliRunner.resident(directory.resolve("state"))
+        new CliRunner(directory.resolve("state"))
                 .runUnder(
                         List.of("setpriv", "--bounding-set=-dac_override,-dac_read_search"),
                         List.of("backups", "status", prod, "--metrics", drop + "/runbook.prom"))
@@ -94,7 +94,7 @@ class BackupsCommandTest {
                         .expect(ExitCode.DONE)
                         .stderr())
                 .contains("skipped the newer backup " + newer + ": the backup has never been verified");
-        assertThat(CliRunner.resident(directory.resolve("state"))
+        assertThat(new CliRunner(directory.resolve("state"))
                         .run("snapshot", "ls", fetched.toString())
                         .expect(ExitCode.DONE)
                         .stdout())
@@ -122,7 +122,7 @@ class BackupsCommandTest {
     }
 
     private CliResult searchBackups(String object) {
-        return CliRunner.resident(directory.resolve("state"))
+        return new CliRunner(directory.resolve("state"))
                 .run(
                         "history",
                         object,
@@ -188,7 +188,7 @@ class BackupsCommandTest {
             var url = "s3://backups/prod?region=us-east-1&endpoint=http://127.0.0.1:"
                     + server.getAddress().getPort();
 
-            var result = CliRunner.resident(directory.resolve("state"))
+            var result = new CliRunner(directory.resolve("state"))
                     .run(
                             directory,
                             Map.of("AWS_ACCESS_KEY_ID", "tester", "AWS_SECRET_ACCESS_KEY", "secret"),
@@ -238,7 +238,7 @@ class BackupsCommandTest {
                         .stderr())
                 .contains("the last check of the backup failed");
 
-        var withoutKey = CliRunner.resident(directory.resolve("state")).run("backups", "verify", prod + "/" + older);
+        var withoutKey = new CliRunner(directory.resolve("state")).run("backups", "verify", prod + "/" + older);
         assertThat(withoutKey.expect(ExitCode.BAD_INPUT).stderr()).contains("no identity was provided");
         assertThat(run("list", prod + "/" + older.replace("-r", "-r9"))
                         .expect(ExitCode.BAD_INPUT)
@@ -249,7 +249,7 @@ class BackupsCommandTest {
     private CliResult run(String... arguments) {
         var command = new ArrayList<>(List.of("backups"));
         command.addAll(List.of(arguments));
-        return CliRunner.resident(directory.resolve("state"))
+        return new CliRunner(directory.resolve("state"))
                 .run(directory, Map.of("RUNBOOK_AGE_IDENTITY", store.identity().toString()), command);
     }
 }

@@ -82,7 +82,7 @@ class CreateCommandTest {
     private CliResult run(String... arguments) {
         var command = new ArrayList<>(List.of("backups"));
         command.addAll(List.of(arguments));
-        return CliRunner.resident(directory.resolve("state"))
+        return new CliRunner(directory.resolve("state"))
                 .run(directory, Map.of("RUNBOOK_AGE_IDENTITY", store.identity().toString()), command);
     }
 

@@ -124,7 +124,7 @@ class SignedBackupSelectionTest {
             var arguments = new ArrayList<>(command);
             arguments.addAll(List.of("--allowed-signers", signer.publicKey().toString()));
 
-            var result = CliRunner.resident(directory.resolve("state")).run(arguments);
+            var result = new CliRunner(directory.resolve("state")).run(arguments);
 
             assertThat(result.expect(ExitCode.BAD_INPUT).stderr()).contains(file + " has no signature");
         }
@@ -145,6 +145,6 @@ class SignedBackupSelectionTest {
                 "--allowed-signers",
                 signer.publicKey().toString()));
         arguments.addAll(List.of(options));
-        return CliRunner.resident(directory.resolve("state")).run(arguments);
+        return new CliRunner(directory.resolve("state")).run(arguments);
     }
 }

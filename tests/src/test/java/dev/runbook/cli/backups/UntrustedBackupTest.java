@@ -87,6 +87,6 @@ class UntrustedBackupTest {
     }
 
     private CliResult run(String... arguments) {
-        return CliRunner.resident(directory.resolve("state")).run(arguments);
+        return new CliRunner(directory.resolve("state")).run(arguments);
     }
 }

@@ -20,7 +20,7 @@ class ListAndShowTest {
     private Path directory;
 
     private CliResult run(String... arguments) {
-        return CliRunner.resident(directory).run(directory, Map.of(), List.of(arguments));
+        return new CliRunner(directory).run(directory, Map.of(), List.of(arguments));
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.runbook.cli.Main;
 import dev.runbook.cli.apply.ApplyCommand;
 import dev.runbook.cli.apply.PlanCommand;
+import dev.runbook.cli.environment.CommandFactory;
 import dev.runbook.cli.options.RunbookTargetOptions;
 import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.Completes;
@@ -97,12 +98,13 @@ class RunbookCatalogTest {
     }
 
     private static void assertLoadsWithAllInputs(String command) {
-        var parsed = new CommandLine(new Main())
+        var parsed = new CommandLine(new Main(), new CommandFactory(CliRunner.createEnvironment()))
                 .addSubcommand(ApplyCommand.class)
                 .addSubcommand(PlanCommand.class)
                 .parseArgs(command.substring("runbook ".length()).split(" ", -1))
                 .subcommand();
         var request = RunbookTargetOptions.buildRequest(
+                CliRunner.createEnvironment(),
                 DIRECTORY.resolve(parsed.matchedPositionalValue(0, Path.of("")) + ".yml"),
                 List.of(),
                 parsed.matchedOptionValue("-e", List.<String>of()),

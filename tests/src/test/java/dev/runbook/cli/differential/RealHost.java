@@ -130,7 +130,7 @@ final class RealHost implements AutoCloseable {
     /** Runs {@code runbook apply} in a process that the injected fault kills, and then {@code runbook rollback}. */
     CliResult applyUntilKilledAndRollBack(List<Step> steps) throws IOException {
         writeRunbook(site.directory(), steps);
-        var cli = CliRunner.resident(resolve("state"));
+        var cli = new CliRunner(resolve("state"));
         var inventory = resolve("inventory.yml").toString();
         var killed = cli.runUnder(
                 List.of(

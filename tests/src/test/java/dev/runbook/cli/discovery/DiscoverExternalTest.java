@@ -183,7 +183,7 @@ class DiscoverExternalTest {
 
         // A suggested command names the saved inventory, which has only the first host.
         try (var saved = Files.newDirectoryStream(operator.state().resolve("inventories"), "*.yml")) {
-            var suggested = CliRunner.resident(operator.state())
+            var suggested = new CliRunner(operator.state())
                     .run(
                             "apply",
                             "restore",

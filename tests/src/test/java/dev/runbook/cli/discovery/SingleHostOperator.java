@@ -18,7 +18,7 @@ record SingleHostOperator(TestCluster fleet, Path state, Path knownHosts) {
     }
 
     CliResult run(TestClusterNode host, String... command) {
-        return CliRunner.resident(state).run(buildArguments(host, command));
+        return new CliRunner(state).run(buildArguments(host, command));
     }
 
     List<String> buildArguments(TestClusterNode host, String... command) {
@@ -36,6 +36,6 @@ record SingleHostOperator(TestCluster fleet, Path state, Path knownHosts) {
         assertThat(command.find())
                 .as("a command after \"%s\" in%n%s", condition, refusal)
                 .isTrue();
-        return CliRunner.resident(state).run(command.group(1).split(" ", -1));
+        return new CliRunner(state).run(command.group(1).split(" ", -1));
     }
 }

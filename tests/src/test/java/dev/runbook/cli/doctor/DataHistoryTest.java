@@ -36,7 +36,7 @@ class DataHistoryTest {
 
     @BeforeAll
     void startHosts(@TempDir Path directory) {
-        cli = CliRunner.resident(directory.resolve("state"));
+        cli = new CliRunner(directory.resolve("state"));
         cluster = ControlPlane.external(ControlPlanes.leaseExternal(DebianSuite.TRIXIE, 3));
     }
 

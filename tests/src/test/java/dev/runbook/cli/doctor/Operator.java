@@ -46,7 +46,7 @@ record Operator(ControlPlane cluster, LoginAccount login, Path directory) {
     }
 
     CliRunner program() {
-        return CliRunner.resident(directory.resolve("state"));
+        return new CliRunner(directory.resolve("state"));
     }
 
     /** Runs the command without the latency measurement, unless the arguments set a duration. */
@@ -57,7 +57,7 @@ record Operator(ControlPlane cluster, LoginAccount login, Path directory) {
         if (!all.contains("--duration")) {
             all.addAll(List.of("--duration", "0s"));
         }
-        var result = CliRunner.resident(program().state()).run(all);
+        var result = new CliRunner(program().state()).run(all);
         System.out.println(result);
         return result;
     }

@@ -81,7 +81,7 @@ class RecoverySourceTest {
         if (command.equals("apply")) {
             arguments.add("-y");
         }
-        var result = CliRunner.resident(operator.program().state()).run(arguments);
+        var result = new CliRunner(operator.program().state()).run(arguments);
         System.out.println(result);
         return result;
     }

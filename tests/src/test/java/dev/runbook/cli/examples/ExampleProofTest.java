@@ -32,7 +32,7 @@ class ExampleProofTest {
             files.map(Path::toString).filter(file -> file.endsWith(".yml")).forEach(arguments::add);
         }
 
-        var result = CliRunner.resident(directory).run(arguments).expect(ExitCode.DONE);
+        var result = new CliRunner(directory).run(arguments).expect(ExitCode.DONE);
 
         assertThat(result.stderr().lines().filter(line -> line.contains("no problems found")))
                 .hasSize(7);
@@ -116,7 +116,7 @@ class ExampleProofTest {
             """);
         var runbook = Files.writeString(directory.resolve("variant.yml"), variant);
 
-        var result = CliRunner.resident(directory.resolve("state"))
+        var result = new CliRunner(directory.resolve("state"))
                 .run("prove", runbook.toString(), "-i", inventory.toString(), "-e", "balancer=localhost");
 
         assertThat(result.stdout() + result.stderr()).contains("VIOLATION: unplanned downtime", "etcd loses quorum");
@@ -136,6 +136,6 @@ class ExampleProofTest {
     }
 
     private CliResult prove(Path runbook, String inputs) {
-        return CliRunner.resident(directory.resolve("state")).run("prove", runbook.toString(), "-e", inputs);
+        return new CliRunner(directory.resolve("state")).run("prove", runbook.toString(), "-e", inputs);
     }
 }

@@ -69,6 +69,6 @@ record ExampleRunner(ControlPlane cluster, Path directory) {
     }
 
     CliRunner createCli() {
-        return CliRunner.resident(directory.resolve("state"));
+        return new CliRunner(directory.resolve("state"));
     }
 }

@@ -86,7 +86,7 @@ class InstallEtcdExampleTest {
     }
 
     private CliResult apply(TestCluster fleet, Path runbook, String input) {
-        return CliRunner.resident(directory.resolve("state"))
+        return new CliRunner(directory.resolve("state"))
                 .run(
                         "apply",
                         runbook.toString(),

@@ -29,7 +29,7 @@ class BackupHintsTest {
 
     @BeforeEach
     void createStore() throws Exception {
-        shell = OperatorShell.resident(directory);
+        shell = new OperatorShell(directory);
         store = SampleStore.create(directory);
         backup = store.add(Instant.now().minus(Duration.ofHours(2)), "namespace");
         shell.export("RUNBOOK_AGE_IDENTITY", store.identity());

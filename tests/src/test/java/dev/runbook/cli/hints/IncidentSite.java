@@ -47,7 +47,7 @@ final class IncidentSite implements AutoCloseable {
 
     IncidentSite(Path directory) throws IOException {
         this.directory = directory;
-        cli = CliRunner.resident(directory.resolve("state"));
+        cli = new CliRunner(directory.resolve("state"));
         var inventory = new StringBuilder();
         for (var node : cluster.nodes()) {
             inventory.append("%s ansible_host=%s ansible_user=ops ansible_ssh_private_key_file=%s%n"

@@ -26,7 +26,7 @@ class InvocationOptionsTest {
 
     @BeforeEach
     void createHost() throws IOException {
-        shell = OperatorShell.resident(directory);
+        shell = new OperatorShell(directory);
         Files.move(LocalHostInventory.create(directory), directory.resolve("my hosts.yml"));
         shell.writeFile("known.hosts", "");
         shell.writeFile("test.yml", """

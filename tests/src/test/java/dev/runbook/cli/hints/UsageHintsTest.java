@@ -27,7 +27,7 @@ class UsageHintsTest {
 
     @BeforeEach
     void createShell() throws IOException {
-        shell = OperatorShell.resident(directory);
+        shell = new OperatorShell(directory);
         shell.define("INVENTORY", "simulated");
         shell.define("RUNBOOK", "maintain");
     }

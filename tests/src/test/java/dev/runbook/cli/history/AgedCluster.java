@@ -174,7 +174,7 @@ final class AgedCluster implements AutoCloseable {
     }
 
     private CliResult runCli(List<String> arguments) {
-        var result = CliRunner.resident(directory.resolve("state-" + incidents)).run(arguments);
+        var result = new CliRunner(directory.resolve("state-" + incidents)).run(arguments);
         assertThat(result.toString()).doesNotContain("canary", "Y2FuYXJ5");
         return result;
     }

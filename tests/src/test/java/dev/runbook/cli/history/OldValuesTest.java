@@ -171,7 +171,7 @@ class OldValuesTest {
         var state = directory.resolve(name).resolve("state");
         shell.export("RUNBOOK_CACHE", state.resolve("cache"));
         return new Controller(
-                shell, CliRunner.resident(state), ControlPlane.external(fleet).connectionArguments(LoginAccount.ROOT));
+                shell, new CliRunner(state), ControlPlane.external(fleet).connectionArguments(LoginAccount.ROOT));
     }
 
     private String runOnMember(String script) {

@@ -49,7 +49,7 @@ class PointInTimeExternalTest {
         var fleet = cluster.fleet();
         var first = fleet.nodes().getFirst();
         cluster.awaitHealthy();
-        var shell = OperatorShell.resident(directory);
+        var shell = new OperatorShell(directory);
         shell.define("HOSTS", String.join(" ", cluster.connectionArguments(LoginAccount.ROOT)));
         fleet.putKey("point/in-backup", "value");
         shell.writeFile(

@@ -93,7 +93,7 @@ class PointInTimeStackedTest {
         var cluster = ControlPlanes.stacked();
         var hosts = cluster.fleet().nodes();
         cluster.awaitHealthy();
-        var shell = OperatorShell.resident(directory);
+        var shell = new OperatorShell(directory);
         shell.define("HOSTS", String.join(" ", cluster.connectionArguments(LoginAccount.ROOT)));
 
         try {

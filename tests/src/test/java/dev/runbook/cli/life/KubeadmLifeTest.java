@@ -97,7 +97,7 @@ class KubeadmLifeTest implements CompletionCheck.Subject {
         // This restore moves the data directory, so it runs on the one cluster that no later test needs.
         var textbook = Files.createDirectory(directory.resolve("textbook"));
         FaultTestHarness.create(ControlPlane.stacked(oldSite), textbook)
-                .assertTextbookRestoreCompletes(CliRunner.resident(textbook.resolve("state")));
+                .assertTextbookRestoreCompletes(new CliRunner(textbook.resolve("state")));
         sites.destroyOldSite();
 
         var report = attempt("restore-elsewhere", one, backup).expect(ExitCode.DONE);

@@ -89,7 +89,7 @@ class SystemdLifeTest implements CompletionCheck.Subject {
 
     @Override
     public CliRunner program() {
-        return CliRunner.resident(directory.resolve("state"));
+        return new CliRunner(directory.resolve("state"));
     }
 
     @BeforeEach

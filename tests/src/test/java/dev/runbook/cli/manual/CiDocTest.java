@@ -64,7 +64,7 @@ class CiDocTest {
 
     /** Runs the commands like a CI server: in order, in the checkout directory, stopping at the first failure. */
     private List<CliResult> run(List<List<String>> job, Map<String, String> environment) {
-        var program = CliRunner.resident(directory.resolve("state"));
+        var program = new CliRunner(directory.resolve("state"));
         var commandResults = new ArrayList<CliResult>();
         for (var command : job) {
             commandResults.add(program.run(checkout, environment, command));
@@ -148,7 +148,7 @@ class CiDocTest {
               - confirm: Continue?
             """);
         var apply = List.of("apply", "asking.yml", "-i", "simulated");
-        var program = CliRunner.resident(directory.resolve("state"));
+        var program = new CliRunner(directory.resolve("state"));
         assertThat(program.run(checkout, Map.of(), apply)
                         .expect(ExitCode.BAD_INPUT)
                         .stderr())

@@ -44,7 +44,7 @@ class RestoreToDifferentMembersTest {
         var arguments = new ArrayList<>(
                 List.of("apply", CliRunner.shippedRunbook(runbook).toString(), "-y", "-i", inventory.toString()));
         List.of(values).forEach(value -> arguments.addAll(List.of("-e", value)));
-        return CliRunner.resident(directory.resolve("state")).run(arguments);
+        return new CliRunner(directory.resolve("state")).run(arguments);
     }
 
     private Path writeInventory(int size, int firstAddress) throws IOException {

@@ -27,10 +27,10 @@ record SimulatedRuns(Path directory) {
     /** Applies the shipped restore runbook and returns the journal of the run. */
     List<RunEvent> restore(String name, Consumer<SimulatedNodeSet> faults) throws IOException, UsageException {
         var inventories = List.of(CliRunner.home().resolve("inventory/simulated.yml"));
-        var fleet = SimulatedNodeFactory.createSimulatedCluster(
-                RunbookLoader.loadInventory(RunbookTargetOptions.buildInventoryRequest(inventories))
-                        .inventory()
-                        .hosts());
+        var fleet = SimulatedNodeFactory.createSimulatedCluster(RunbookLoader.loadInventory(
+                        RunbookTargetOptions.buildInventoryRequest(CliRunner.createEnvironment(), inventories))
+                .inventory()
+                .hosts());
         var store = RunStore.forDirectory(directory.resolve(name));
         var snapshot = Files.createDirectories(directory.resolve(name)).resolve("snapshot.db");
         apply(fleet, store, "backup.yml", inventories, "to=" + snapshot);
@@ -51,18 +51,20 @@ record SimulatedRuns(Path directory) {
             throws IOException, UsageException {
         var clock = Clock.systemUTC();
         new ApplyWorkflow(
-                        ReportCollector.none(Terminal.forCurrentProcess(new OutputOptions().json(true)), clock),
+                        ReportCollector.none(
+                                Terminal.of(CliRunner.createEnvironment(), new OutputOptions().json(true)), clock),
                         clock,
                         store,
                         _ -> _ -> new NodeSet(fleet.asNodes()))
                 .apply(
                         RunbookTargetOptions.buildRequest(
+                                CliRunner.createEnvironment(),
                                 CliRunner.shippedRunbook(runbook),
                                 inventories,
                                 List.of(value),
                                 Optional.empty(),
                                 List.of()),
-                        new ConnectionOptions().simulate(true),
+                        new ConnectionOptions(CliRunner.createEnvironment()).simulate(true),
                         new ApplyWorkflow.ApplySettings(true, false, false));
     }
 }

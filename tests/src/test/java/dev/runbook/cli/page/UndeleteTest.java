@@ -66,7 +66,7 @@ class UndeleteTest {
                     "kubectl delete namespace shop --ignore-not-found; kubectl delete crd widgets.example.org");
             store.add(Instant.parse("2026-12-04T03:00:00Z"), cluster.saveSnapshot());
 
-            var program = CliRunner.resident(directory.resolve("state"));
+            var program = new CliRunner(directory.resolve("state"));
             var from = List.of(
                     store.directory().toString(),
                     "--identity=" + store.identity(),

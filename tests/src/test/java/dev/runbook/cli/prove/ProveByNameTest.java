@@ -69,7 +69,7 @@ class ProveByNameTest {
     @Test
     void readsCompressedSnapshot() {
         var snapshot = CliRunner.home().resolve("plugins/etcd/core/src/test/resources/etcd/etcd-3.5.16-mixed.db.gz");
-        assertThat(CliRunner.resident(directory.resolve("state"))
+        assertThat(new CliRunner(directory.resolve("state"))
                         .run("prove", CliRunner.shippedRunbook("restore.yml").toString(), "-e", "snapshot=" + snapshot)
                         .stderr())
                 .contains("[snapshot-member-mismatch]");
@@ -77,7 +77,12 @@ class ProveByNameTest {
 
     private static RunbookLoadRequest request(String name, List<Path> inventories, List<String> values) {
         return RunbookTargetOptions.buildRequest(
-                CliRunner.shippedRunbook(name + ".yml"), inventories, values, Optional.empty(), List.of());
+                CliRunner.createEnvironment(),
+                CliRunner.shippedRunbook(name + ".yml"),
+                inventories,
+                values,
+                Optional.empty(),
+                List.of());
     }
 
     private Planner.PlanningResult plan(RunbookLoadResult.LoadedRunbook loaded) {

@@ -206,7 +206,8 @@ class TypedStepPlansTest {
     }
 
     private RunbookLoadRequest createRequest(Path file) {
-        return RunbookTargetOptions.buildRequest(file, inventories, values, Optional.empty(), List.of());
+        return RunbookTargetOptions.buildRequest(
+                CliRunner.createEnvironment(), file, inventories, values, Optional.empty(), List.of());
     }
 
     private PlanResult plan(String text) throws Exception {

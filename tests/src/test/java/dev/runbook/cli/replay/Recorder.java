@@ -127,7 +127,7 @@ public record Recorder(ControlPlane controlPlane) {
     /** Returns an inventory with the same hosts and groups, but without their connection settings. */
     private String buildSimulatedInventory() throws IOException {
         var loaded = RunbookLoader.loadInventory(dev.runbook.cli.options.RunbookTargetOptions.buildInventoryRequest(
-                List.of(controlPlane.fleet().inventory())));
+                CliRunner.createEnvironment(), List.of(controlPlane.fleet().inventory())));
         var text = new StringBuilder("all:\n  vars: {ansible_connection: simulated}\n  children:\n");
         for (var group : List.of("etcd", "kube_control_plane")) {
             text.append("    ").append(group).append(":\n      hosts:");

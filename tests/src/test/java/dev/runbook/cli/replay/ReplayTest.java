@@ -89,7 +89,12 @@ public class ReplayTest {
         var began = Recording.startEvent(events);
         var value = snapshot.map(file -> "snapshot=" + file).orElse("to=" + directory.resolve("backup.db"));
         var request = dev.runbook.cli.options.RunbookTargetOptions.buildRequest(
-                recording.runbook(), List.of(recording.inventory()), List.of(value), Optional.empty(), List.of());
+                CliRunner.createEnvironment(),
+                recording.runbook(),
+                List.of(recording.inventory()),
+                List.of(value),
+                Optional.empty(),
+                List.of());
         var loaded = switch (new RunbookLoader(Catalog.installed()).load(request)) {
             case RunbookLoadResult.LoadedRunbook ok -> ok;
             case RunbookLoadResult.LoadFailure(var problems, var _) -> throw new AssertionError(problems.toString());

@@ -519,7 +519,7 @@ class ServiceStepTest {
     @Test
     @Tag("thorough")
     void simulationRefusesTheAliasToo(@TempDir Path directory) throws Exception {
-        var cli = CliRunner.resident(directory.resolve("state"));
+        var cli = new CliRunner(directory.resolve("state"));
         var facts = directory.resolve("facts.json").toString();
         var arguments = new ArrayList<>(List.of("facts", "-o", facts));
         arguments.addAll(cluster.connectionArguments(LoginAccount.ROOT));

@@ -1,5 +1,6 @@
 package dev.runbook.cli.terminal;
 
+import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.engine.controller.reports.live.PendingHostsProgress;
 import java.io.IOException;
@@ -21,7 +22,7 @@ final class DisplayMain {
     private DisplayMain() {}
 
     static void main(String[] args) throws IOException, InterruptedException {
-        var terminal = Terminal.forCurrentProcess(new OutputOptions());
+        var terminal = Terminal.of(CommandEnvironment.ofProcess(), new OutputOptions());
         var now = new AtomicReference<>(Instant.EPOCH);
         InstantSource time = now::get;
         var wait = new PendingHostsProgress(time.withZone(ZoneOffset.UTC), List.of("cp1", "cp2"));

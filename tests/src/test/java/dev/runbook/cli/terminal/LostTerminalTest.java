@@ -48,7 +48,7 @@ class LostTerminalTest {
                         .start()
                         .waitFor();
             }
-            var watcher = runner().start(List.of("runs", "watch", findRun()))
+            var watcher = runner().startInBackground(List.of("runs", "watch", findRun()))
                     .awaitLine(CliRunner.TIMEOUT, "[ 1/2]", "Wait for the test");
             Files.createFile(onHost("go"));
 

@@ -3,45 +3,42 @@ package dev.runbook.cli.testing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.Main;
+import dev.runbook.cli.environment.CommandEnvironment;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Runs the CLI in a separate process with the test class path, like {@code ./runbook}. Runs are stored in the
- * {@code state} directory.
+ * Runs the CLI and stores its runs in the {@code state} directory.
  *
- * @param isResident see {@link #resident}
+ * <p>A command runs in the test's JVM, because a new process costs seconds of CPU time. Use the methods that start a
+ * process only to test the process itself:
+ *
+ * <ul>
+ *   <li>signals, terminals and the launcher
+ *   <li>other users and namespaces
+ *   <li>the diagnostic log, and secrets in the arguments or files of a process
+ *   <li>two controllers that differ only in their process ID
+ * </ul>
  */
-public record CliRunner(Path state, boolean isResident) {
-    /** The timeout for one process. On a busy machine, a restore that normally takes seconds can take minutes. */
+public record CliRunner(Path state) {
+    /** The timeout for one command. On a busy machine, a restore that normally takes seconds can take minutes. */
     public static final Duration TIMEOUT = Duration.ofMinutes(15);
 
-    /** Creates a runner that starts a new process for every command. */
-    public CliRunner(Path state) {
-        this(state, false);
-    }
-
-    /**
-     * Returns a runner whose {@link #run(List)} reuses the process of an earlier command, which saves most of the CPU
-     * time. The methods that take a wrapper or a crash point, or that return the process, still
-     * start a new one.
-     *
-     * <p>Do not use this runner to test plugins, the diagnostic log, leaks of secrets, the cleanup at the start and the
-     * exit of a process, or two controllers that differ only in their process ID.
-     */
-    public static CliRunner resident(Path state) {
-        return new CliRunner(state, true);
-    }
+    /** Matches the variables that the JVM or the AWS SDK reads directly from the process. */
+    private static final Pattern PROCESS_VARIABLE = Pattern.compile(
+            "JDK_JAVA_OPTIONS|JAVA_TOOL_OPTIONS|RUNBOOK_PLUGINS|AWS_(?!ACCESS_KEY_ID|SECRET_ACCESS_KEY).*");
 
     /** Returns the project directory, which contains the shipped runbooks. */
     public static Path home() {
@@ -64,6 +61,13 @@ public record CliRunner(Path state, boolean isResident) {
         return copy;
     }
 
+    /** Returns an environment for a test that calls the classes of the CLI directly. */
+    public static CommandEnvironment createEnvironment() {
+        var variables = new HashMap<>(System.getenv());
+        isolateEnvironment(variables);
+        return CommandEnvironment.of(variables, Path.of(""), System.out, System.err, Clock.systemUTC());
+    }
+
     /** Returns the command that starts the CLI, for tests in which a shell runs it. */
     public List<String> buildLaunchCommand() {
         var command = new ArrayList<>(List.of("env", "RUNBOOK_STATE=" + state, "RUNBOOK_HOME=" + home()));
@@ -74,7 +78,7 @@ public record CliRunner(Path state, boolean isResident) {
 
     /** Runs a command and waits for its result. */
     public CliResult run(List<String> arguments) {
-        return run(Path.of("").toAbsolutePath(), Map.of(), arguments);
+        return run(Path.of(""), Map.of(), arguments);
     }
 
     /** Returns the command that starts the CLI, for use in a shell script. */
@@ -99,6 +103,17 @@ public record CliRunner(Path state, boolean isResident) {
         return run(List.of(arguments));
     }
 
+    /** Runs a command in a process, like {@link #run(Path, Map, List)}. */
+    public CliResult runProcess(Path directory, Map<String, String> environment, List<String> arguments) {
+        return start(directory, environment, arguments).awaitResult(TIMEOUT);
+    }
+
+    /** Starts a command in this JVM, for a test that acts while the command runs. */
+    public RunningCommand startInBackground(List<String> arguments) {
+        return startThread(Path.of(""), Map.of(), arguments, OptionalInt.empty());
+    }
+
+    /** Starts a process, for a test that sends signals to it. */
     public CliProcess start(List<String> arguments) {
         return start(Main.class, arguments);
     }
@@ -113,11 +128,17 @@ public record CliRunner(Path state, boolean isResident) {
     }
 
     /**
-     * Runs the CLI until it has written the given number of journal records. The process then pauses until
-     * {@link CliProcess#proceed} is called.
+     * Runs the CLI until it has written the given number of journal records. The command then pauses until
+     * {@link RunningCommand#proceed} is called.
      */
-    public CliProcess startAndPauseAfter(int record, List<String> arguments) {
-        return startWithCrashPoint(record, "hold", arguments).awaitLine(TIMEOUT, CrashPointMain.PAUSED_MESSAGE);
+    public RunningCommand startAndPauseAfter(int record, List<String> arguments) {
+        return startThread(Path.of(""), Map.of(), arguments, OptionalInt.of(record))
+                .awaitLine(TIMEOUT, RunningCommand.PAUSED_MESSAGE);
+    }
+
+    /** Like {@link #startAndPauseAfter}, but in a process. */
+    public CliProcess startProcessAndPauseAfter(int record, List<String> arguments) {
+        return startWithCrashPoint(record, "hold", arguments).awaitLine(TIMEOUT, RunningCommand.PAUSED_MESSAGE);
     }
 
     private CliProcess startWithCrashPoint(int record, String action, List<String> arguments) {
@@ -126,21 +147,34 @@ public record CliRunner(Path state, boolean isResident) {
         return start(CrashPointMain.class, allArguments);
     }
 
-    /** Runs the CLI in the given working directory with additional environment variables. */
+    /**
+     * Runs a command in the given working directory with additional environment variables. Starts a process if the
+     * command has an option or a variable that applies to a whole JVM, such as {@code --plugin}.
+     */
     public CliResult run(Path directory, Map<String, String> environment, List<String> arguments) {
-        if (isResident) {
-            var variables = new HashMap<>(System.getenv());
-            prepareEnvironment(variables, arguments);
-            variables.putAll(environment);
-            return ResidentCli.run(directory, arguments, variables);
-        }
-        return start(directory, environment, arguments).awaitResult(TIMEOUT);
+        var command = needsProcess(environment, arguments)
+                ? start(directory, environment, arguments)
+                : startThread(directory, environment, arguments, OptionalInt.empty());
+        return command.awaitResult(TIMEOUT);
     }
 
-    /** Starts the CLI in the given working directory with additional environment variables. */
+    static boolean needsProcess(Map<String, String> environment, List<String> arguments) {
+        return arguments.stream().anyMatch(argument -> argument.matches("--debug|--plugin(=.*)?"))
+                || environment.keySet().stream().anyMatch(PROCESS_VARIABLE.asMatchPredicate());
+    }
+
+    private RunningCommand startThread(
+            Path directory, Map<String, String> environment, List<String> arguments, OptionalInt pauseAfter) {
+        var variables = new HashMap<>(System.getenv());
+        prepareEnvironment(variables, arguments);
+        variables.putAll(environment);
+        return new CliThread(directory, variables, arguments, CommandClock.forState(state), pauseAfter);
+    }
+
+    /** Starts a process in the given working directory with additional environment variables. */
     public CliProcess start(Path directory, Map<String, String> environment, List<String> arguments) {
         return start(Main.class, arguments, builder -> {
-            builder.directory(directory.toFile());
+            builder.directory(directory.toAbsolutePath().toFile());
             builder.environment().putAll(environment);
         });
     }
@@ -174,23 +208,31 @@ public record CliRunner(Path state, boolean isResident) {
 
     private CliProcess start(Class<?> main, List<String> arguments, Consumer<ProcessBuilder> customizer) {
         var command = buildJavaCommand();
-        if (arguments.contains("prove")) {
-            command.add(PackagedCli.OPTIMIZING_COMPILER);
-        }
+
         command.add(main.getName());
         command.addAll(arguments);
         var builder = new ProcessBuilder(command);
         prepareEnvironment(builder.environment(), arguments);
         customizer.accept(builder);
+        return startProcess(builder, arguments);
+    }
+
+    CliProcess startProcess(ProcessBuilder builder, List<String> arguments) {
+        var clock = CommandClock.forState(state);
         try {
-            return new CliProcess(builder.start());
+            clock.awaitRealTimeFor(arguments);
+            var process = builder.start();
+            return new CliProcess(process, () -> clock.recordEndOf(arguments));
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot start the CLI", e);
+            throw new UncheckedIOException("cannot start " + builder.command(), e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("interrupted while starting the CLI", e);
         }
     }
 
     /** Returns a modifiable command line, up to but excluding the main class. */
-    static List<String> buildJavaCommand() {
+    private static List<String> buildJavaCommand() {
         // Reset the signals, because a build that runs as a background job of a script would pass an ignored SIGINT to
         // the CLI.
         var command = new ArrayList<>(List.of("env", "--default-signal=INT,TERM,HUP"));

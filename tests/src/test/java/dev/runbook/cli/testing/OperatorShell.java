@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -17,6 +18,8 @@ import java.util.regex.Pattern;
 /**
  * Runs command lines in a shell that has {@code runbook} on its PATH, so that a test can follow a hint as it was
  * printed. The shell only replaces placeholders such as {@code INVENTORY}, and answers confirmations with {@code -y}.
+ *
+ * <p>A single call of the CLI runs like {@link CliRunner#run}. A call in a pipeline or a list starts a process.
  */
 public final class OperatorShell {
     private static final Pattern PLACEHOLDER = Pattern.compile("\\b[A-Z]{2,}\\b");
@@ -26,35 +29,22 @@ public final class OperatorShell {
     /** Matches one call of the CLI without redirections or command substitutions. */
     private static final Pattern SIMPLE_COMMAND = Pattern.compile("runbook ([^;&|<>()`\n]+)");
 
+    private static final Pattern CALLS_CLI = Pattern.compile("(?<![\\w/.-])runbook\\s");
+
     private final Path directory;
-    private final boolean isResident;
+    private final CliRunner runner;
     private final Map<String, String> placeholders = new HashMap<>();
     private final Map<String, String> environment = new HashMap<>();
 
     /** Creates a shell that works in the given directory and stores its runs there. */
     public OperatorShell(Path directory) throws IOException {
-        this(directory, /* isResident= */ false);
-    }
 
-    private OperatorShell(Path directory, boolean isResident) throws IOException {
         this.directory = directory;
-        this.isResident = isResident;
-        var launcher = Files.createDirectories(directory.resolve("bin")).resolve("runbook");
-        var java = PackagedCli.command();
-        Files.writeString(
-                launcher,
-                "#!/bin/sh\nexec '%s' ${JAVA_OPTION-} %s \"$@\"\n"
-                        .formatted(String.join("' '", java), Main.class.getName()));
-        Files.setPosixFilePermissions(launcher, PosixFilePermissions.fromString("rwxr-xr-x"));
-        export("PATH", launcher.getParent() + ":" + System.getenv("PATH"));
+        this.runner = new CliRunner(directory.resolve("state"));
+        export("PATH", Files.createDirectories(directory.resolve("bin")) + ":" + System.getenv("PATH"));
         export("RUNBOOK_HOME", CliRunner.home());
         export("RUNBOOK_STATE", directory.resolve("state"));
         export("RUNBOOK_CACHE", directory.resolve("cache"));
-    }
-
-    /** Returns a shell that runs simple commands like {@link CliRunner#resident}, and with the same limits. */
-    public static OperatorShell resident(Path directory) throws IOException {
-        return new OperatorShell(directory, /* isResident= */ true);
     }
 
     /** Sets the text that the operator types in place of a placeholder. */
@@ -75,6 +65,7 @@ public final class OperatorShell {
         Files.writeString(directory.resolve(name), content);
     }
 
+    /** Starts a command line in a process, for a test that sends signals to it. */
     public CliProcess start(String commandLine) {
         return startBash(replacePlaceholders(addConfirmation(commandLine)));
     }
@@ -82,26 +73,42 @@ public final class OperatorShell {
     private CliResult execute(String commandLine) {
         var typed = replacePlaceholders(addConfirmation(commandLine));
         var simple = SIMPLE_COMMAND.matcher(typed);
-        if (!isResident || !simple.matches()) {
+        if (!simple.matches() || CliRunner.needsProcess(environment, List.of())) {
             return startBash(typed).awaitResult(CliRunner.TIMEOUT);
         }
         // A real shell still splits and expands the words, so that wrong quoting in a hint fails the test.
         var words = startBash("printf '%s\\n' " + simple.group(1))
                 .awaitResult(CliRunner.TIMEOUT)
                 .expect(ExitCode.DONE);
-        return CliRunner.resident(directory.resolve("state"))
-                .run(directory, environment, words.stdout().lines().toList());
+        return runner.run(directory, environment, words.stdout().lines().toList());
     }
 
     private CliProcess startBash(String typed) {
+        if (CALLS_CLI.matcher(typed).find()) {
+            writeLauncher();
+        }
         var builder = new ProcessBuilder("env", "--default-signal=INT,TERM,HUP", "bash", "-ec", typed)
                 .directory(directory.toFile());
         builder.environment().keySet().removeIf(name -> name.startsWith("GITHUB_") || name.equals("SSH_AUTH_SOCK"));
         builder.environment().putAll(environment);
+        return runner.startProcess(
+                builder, CALLS_CLI.matcher(typed).find() ? List.of(typed.split(" ", -1)) : List.of());
+    }
+
+    /** Writes the launcher only when it is needed, because the CLI must be packaged for it. */
+    private void writeLauncher() {
+        var launcher = directory.resolve("bin/runbook");
+        if (Files.exists(launcher)) {
+            return;
+        }
         try {
-            return new CliProcess(builder.start());
+            Files.writeString(
+                    launcher,
+                    "#!/bin/sh\nexec '%s' ${JAVA_OPTION-} %s \"$@\"\n"
+                            .formatted(String.join("' '", PackagedCli.command()), Main.class.getName()));
+            Files.setPosixFilePermissions(launcher, PosixFilePermissions.fromString("rwxr-xr-x"));
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot start " + typed, e);
+            throw new UncheckedIOException("cannot write " + launcher, e);
         }
     }
 

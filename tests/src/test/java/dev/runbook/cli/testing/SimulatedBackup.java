@@ -16,7 +16,7 @@ public final class SimulatedBackup {
 
     public static synchronized Path writeTo(Path file) throws IOException {
         if (bytes.isEmpty()) {
-            CliRunner.resident(file.resolveSibling("state-of-backup"))
+            new CliRunner(file.resolveSibling("state-of-backup"))
                     .run(
                             "apply",
                             CliRunner.shippedRunbook("backup.yml").toString(),

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Extracts the messages that the CLI can print from its source code. A message is a string literal that contains a
@@ -15,6 +16,8 @@ import java.util.stream.Stream;
 public final class SourceTexts {
     private static final Pattern COMMENT = Pattern.compile("(?ms)^\\s*/\\*.*?\\*/|^[ \\t]*//[^\n]*$");
     private static final Pattern LITERAL = Pattern.compile("\"((?:[^\"\\\\\n]|\\\\.)*)\"");
+
+    private static @Nullable List<Text> messages;
 
     private SourceTexts() {}
 
@@ -62,7 +65,15 @@ public final class SourceTexts {
         return documents;
     }
 
-    public static List<Text> messages() throws IOException {
+    /** Returns the messages in the shipped code, which is searched only once. */
+    public static synchronized List<Text> messages() throws IOException {
+        if (messages == null) {
+            messages = List.copyOf(findMessages());
+        }
+        return messages;
+    }
+
+    private static List<Text> findMessages() throws IOException {
         var texts = new ArrayList<Text>();
         for (var file : files()) {
             var source = COMMENT.matcher(Files.readString(file)).replaceAll("");

@@ -103,7 +103,7 @@ class UndeleteCasesTest {
 
     @Test
     void retriesObjectCreationUntilWebhookStopsFailing() throws IOException {
-        var running = program.start(buildArguments("ingress/retried/site", "-y", "--wait=2m"))
+        var running = program.startInBackground(buildArguments("ingress/retried/site", "-y", "--wait=2m"))
                 .awaitLine(CliRunner.TIMEOUT, "Retrying");
         cluster.runShell("kubectl delete validatingwebhookconfiguration retried");
 

@@ -20,7 +20,7 @@ class CommandCorrectionTest {
     private Path directory;
 
     private CliResult run(List<String> arguments) {
-        return CliRunner.resident(directory.resolve("state")).run(directory, Map.of(), arguments);
+        return new CliRunner(directory.resolve("state")).run(directory, Map.of(), arguments);
     }
 
     private CliResult run(String commandLine) {

@@ -1,5 +1,6 @@
 package dev.runbook.api.model;
 
+import dev.runbook.api.model.SuggestedCommand.Invocation;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.Optional;
@@ -70,7 +71,7 @@ public final class EvaluationGuard {
             throw new LimitExceededException(reason);
         });
         var meter = new Meter();
-        var result = CompletableFuture.supplyAsync(() -> meter.measure(evaluation), WORKERS);
+        var result = CompletableFuture.supplyAsync(Invocation.propagate(() -> meter.measure(evaluation)), WORKERS);
         var reason = meter.awaitEnd();
         if (reason.isPresent()) {
             meter.stop();

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 
 /**
  * An immutable {@code runbook} command that a message suggests. The command is formatted with the plugins, the
@@ -33,7 +34,18 @@ public final class SuggestedCommand {
         /** The invocation without options. */
         public static final Invocation NONE = new Invocation(List.of(), List.of(), List.of());
 
-        private static final AtomicReference<Optional<Invocation>> INSTALLED = new AtomicReference<>(Optional.empty());
+        /**
+         * The invocation of the command that a thread works for. Steps, checks and exceptions format hints on many
+         * threads and have no access to the command line, so a parameter cannot carry it. A scoped value cannot either,
+         * because new threads do not inherit it.
+         */
+        private static final InheritableThreadLocal<Optional<AtomicReference<Invocation>>> CURRENT =
+                new InheritableThreadLocal<>() {
+                    @Override
+                    protected Optional<AtomicReference<Invocation>> initialValue() {
+                        return Optional.empty();
+                    }
+                };
 
         public Invocation {
             plugins = List.copyOf(plugins);
@@ -41,21 +53,45 @@ public final class SuggestedCommand {
             connectionArguments = List.copyOf(connectionArguments);
         }
 
-        /** Returns the invocation of this process, which has no options if the engine runs without a command line. */
+        /** Returns the invocation of the current command, which has no options if the engine runs without a command line. */
         public static Invocation current() {
-            return INSTALLED.get().orElse(NONE);
+            return CURRENT.get().map(AtomicReference::get).orElse(NONE);
         }
 
-        /** Sets the invocation of this process. Plugins must not call this method. */
+        /** Runs a command with this invocation, which also applies to the threads that the command starts. Plugins must not call this method. */
+        public <T> T run(Supplier<T> command) {
+            return runBound(Optional.of(new AtomicReference<>(this)), command);
+        }
+
+        /** Returns a task that has the invocation of the caller on any thread. Use it for a thread pool that outlives a command. */
+        public static <T> Supplier<T> propagate(Supplier<T> task) {
+            var binding = CURRENT.get();
+            return () -> runBound(binding, task);
+        }
+
+        private static <T> T runBound(Optional<AtomicReference<Invocation>> binding, Supplier<T> task) {
+            var previous = CURRENT.get();
+            CURRENT.set(binding);
+            try {
+                return task.get();
+            } finally {
+                CURRENT.set(previous);
+            }
+        }
+
+        /** Replaces the invocation of the current command. Plugins must not call this method. */
         public static void install(Invocation invocation) {
-            INSTALLED.set(Optional.of(invocation));
+            CURRENT.get()
+                    .orElseThrow(() -> new IllegalStateException("no command is running"))
+                    .set(invocation);
         }
 
-        /** Supplies the inventories of a run if the installed invocation has none. Plugins must not call this method. */
+        /** Supplies the inventories of a run if the current command has none. Plugins must not call this method. */
         public static void installDefaultInventories(List<String> paths) {
-            INSTALLED.updateAndGet(installed -> installed.map(given -> given.inventories.isEmpty()
-                    ? new Invocation(given.plugins, paths, given.connectionArguments)
-                    : given));
+            CURRENT.get()
+                    .ifPresent(binding -> binding.updateAndGet(given -> given.inventories.isEmpty()
+                            ? new Invocation(given.plugins, paths, given.connectionArguments)
+                            : given));
         }
 
         private List<String> inventoryArguments() {

@@ -17,6 +17,11 @@ public interface ControllerFileAccess {
     /** Returns the size and hash of a file, or empty if the file does not exist or cannot be read. */
     Optional<LocalFile> read(Path path);
 
+    /** Returns the path for a parameter that is declared as a string, and may be relative to the command's directory. */
+    default Path resolvePath(String path) {
+        return Path.of(path);
+    }
+
     /** Returns the reader of a plugin's file format that all steps of a plan share, so that a file is parsed once. */
     default <T> T getOrCreateReader(Class<T> type, Supplier<T> factory) {
         return factory.get();

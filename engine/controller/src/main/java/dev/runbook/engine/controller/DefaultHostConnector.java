@@ -8,6 +8,7 @@ import dev.runbook.engine.transport.Node;
 import dev.runbook.engine.transport.NodeSet;
 import dev.runbook.engine.transport.factory.NodeFactory;
 import dev.runbook.engine.transport.factory.TransportExtension;
+import dev.runbook.engine.transport.local.LocalEnvironment;
 import dev.runbook.engine.transport.shell.HostService;
 import dev.runbook.engine.transport.shell.script.ShellSettings;
 import dev.runbook.engine.transport.ssh.SshSettings;
@@ -65,6 +66,11 @@ public record DefaultHostConnector(
     @Override
     public Optional<TransportExtension.Controller> findController() {
         return Optional.of(controller());
+    }
+
+    @Override
+    public LocalEnvironment localEnvironment() {
+        return ssh.localEnvironment();
     }
 
     /** Returns the description of this process that the extensions of the transport receive. */

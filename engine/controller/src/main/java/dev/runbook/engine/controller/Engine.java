@@ -123,7 +123,8 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
         var state = store.requireEvents(result.run()).getLast() instanceof RunEvent.RunEnded ended
                 ? ended.ending()
                 : RunEvent.ExitState.INTERRUPTED;
-        FinallySectionRunner.run(call.supplementaryPlanDataOrEmpty(), state, secrets, listener::onNotice);
+        FinallySectionRunner.run(
+                call.supplementaryPlanDataOrEmpty(), state, secrets, connector.localEnvironment(), listener::onNotice);
     }
 
     /** Returns a journal that also adds its events to a list, because parsing the file would slow down a short run. */

@@ -8,6 +8,7 @@ import dev.runbook.engine.formats.ssh.HostConnectionConfig;
 import dev.runbook.engine.formats.text.Secrets;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.SupplementaryPlanData;
+import dev.runbook.engine.transport.local.LocalEnvironment;
 import dev.runbook.engine.transport.local.LocalTransport;
 import dev.runbook.engine.transport.shell.RemoteShellNode;
 import dev.runbook.engine.transport.shell.script.ShellSettings;
@@ -39,7 +40,11 @@ public final class FinallySectionRunner {
 
     /** Runs the {@code finally} actions that apply to the run's outcome in order, and reports each result. */
     static void run(
-            SupplementaryPlanData supplement, RunEvent.ExitState outcome, Secrets secrets, Consumer<String> report) {
+            SupplementaryPlanData supplement,
+            RunEvent.ExitState outcome,
+            Secrets secrets,
+            LocalEnvironment environment,
+            Consumer<String> report) {
         var actions = supplement.finalActions().stream()
                 .filter(each -> each.outcome() == outcome)
                 .toList();
@@ -50,7 +55,7 @@ public final class FinallySectionRunner {
                 "localhost",
                 "the current user",
                 new HostConnectionConfig.PrivilegeEscalation.NoPrivilegeEscalation(),
-                LocalTransport::inRootDirectory,
+                () -> LocalTransport.inRootDirectory(environment),
                 ShellSettings.defaults())) {
             controller.setSecrets(secrets);
             for (var each : actions) {

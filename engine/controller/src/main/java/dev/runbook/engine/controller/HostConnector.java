@@ -3,6 +3,7 @@ package dev.runbook.engine.controller;
 import dev.runbook.engine.language.inventory.InventoryHost;
 import dev.runbook.engine.transport.NodeSet;
 import dev.runbook.engine.transport.factory.TransportExtension;
+import dev.runbook.engine.transport.local.LocalEnvironment;
 import java.util.List;
 import java.util.Optional;
 
@@ -15,6 +16,11 @@ public interface HostConnector {
     /** Returns whether {@link #open} creates simulated nodes for the hosts. */
     default boolean isSimulated(List<InventoryHost> hosts) throws UsageException {
         return SimulatedNodeFactory.areHostsSimulated(hosts);
+    }
+
+    /** Returns the environment of the commands that a run executes on the controller. */
+    default LocalEnvironment localEnvironment() {
+        return LocalEnvironment.INHERITED;
     }
 
     /** Returns the settings with which plugins open their own connections, or empty if this connector has none. */

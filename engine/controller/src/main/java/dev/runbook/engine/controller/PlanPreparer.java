@@ -60,7 +60,9 @@ final class PlanPreparer {
         this.strict = strict;
         this.listener = listener;
         this.planningProgress = new PlanningProgress(listener);
-        this.files = new LocalFileReader(request.environment().remote());
+        this.files = new LocalFileReader(
+                request.environment().remote(),
+                engine.connector().localEnvironment().directory());
         this.providers = engine.catalog().extensions(FactProvider.class);
     }
 

@@ -12,10 +12,9 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A lock that lets only one process on the controller execute a run. It is an operating system lock on a file in the
@@ -30,9 +29,10 @@ public final class RunLock implements AutoCloseable {
 
     /**
      * The run directories that this process has locked. A lock file is never opened twice, because closing the second
-     * channel would release the first channel's lock.
+     * channel would release the first channel's lock. Several commands can run in one process, so every use of a lock file
+     * synchronizes on this set.
      */
-    private static final Set<Path> HELD_BY_THIS_PROCESS = ConcurrentHashMap.newKeySet();
+    private static final Set<Path> HELD_BY_THIS_PROCESS = new HashSet<>();
 
     private final FileChannel channel;
     private final Path directory;
@@ -52,38 +52,44 @@ public final class RunLock implements AutoCloseable {
 
     private static Optional<RunLock> tryAcquire(Path directory, Clock clock, Duration timeout)
             throws UsageException, IOException {
-        if (!HELD_BY_THIS_PROCESS.add(directory)) {
-            return Optional.empty();
+        var deadline = System.nanoTime() + timeout.toNanos();
+        while (true) {
+            var lock = tryAcquireOnce(directory, clock);
+            if (lock.isPresent() || System.nanoTime() > deadline) {
+                return lock;
+            }
+            sleepForPollInterval();
         }
-        FileChannel channel = null;
-        boolean acquired = false;
-        try {
-            channel = FileChannel.open(directory.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-            var deadline = System.nanoTime() + timeout.toNanos();
-            while (!tryLockFile(channel, directory)) {
-                if (System.nanoTime() > deadline) {
+    }
+
+    private static Optional<RunLock> tryAcquireOnce(Path directory, Clock clock) throws UsageException, IOException {
+        synchronized (HELD_BY_THIS_PROCESS) {
+            if (HELD_BY_THIS_PROCESS.contains(directory)) {
+                return Optional.empty();
+            }
+            var channel =
+                    FileChannel.open(directory.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+            try {
+                if (!tryLockFile(channel, directory)) {
                     return Optional.empty();
                 }
-                sleepForPollInterval();
-            }
-            Files.deleteIfExists(directory.resolve("stop"));
-            writeAtomically(directory.resolve("controller"), LockOwnerName.formatOwner() + " since " + clock.instant());
-            acquired = true;
-            return Optional.of(new RunLock(channel, directory));
-        } finally {
-            if (!acquired) {
-                release(channel, directory);
+                Files.deleteIfExists(directory.resolve("stop"));
+                writeAtomically(
+                        directory.resolve("controller"), LockOwnerName.formatOwner() + " since " + clock.instant());
+                HELD_BY_THIS_PROCESS.add(directory);
+                return Optional.of(new RunLock(channel, directory));
+            } finally {
+                if (!HELD_BY_THIS_PROCESS.contains(directory)) {
+                    channel.close();
+                }
             }
         }
     }
 
-    private static void release(@Nullable FileChannel channel, Path directory) throws IOException {
-        try {
-            if (channel != null) {
-                channel.close();
-            }
-        } finally {
+    private void release() throws IOException {
+        synchronized (HELD_BY_THIS_PROCESS) {
             HELD_BY_THIS_PROCESS.remove(directory);
+            channel.close();
         }
     }
 
@@ -100,14 +106,16 @@ public final class RunLock implements AutoCloseable {
     /** Returns which process holds a run's lock and since when, or empty if the lock is free. */
     public static Optional<String> findLockHolder(RunStore store, String run) throws UsageException, IOException {
         var directory = store.runDirectory(run);
-        if (HELD_BY_THIS_PROCESS.contains(directory)) {
-            return Optional.of(readLockHolder(directory));
-        }
-        if (!Files.exists(directory.resolve("lock"))) {
-            return Optional.empty();
-        }
-        try (var channel = FileChannel.open(directory.resolve("lock"), StandardOpenOption.WRITE)) {
-            return tryLockFile(channel, directory) ? Optional.empty() : Optional.of(readLockHolder(directory));
+        synchronized (HELD_BY_THIS_PROCESS) {
+            if (HELD_BY_THIS_PROCESS.contains(directory)) {
+                return Optional.of(readLockHolder(directory));
+            }
+            if (!Files.exists(directory.resolve("lock"))) {
+                return Optional.empty();
+            }
+            try (var channel = FileChannel.open(directory.resolve("lock"), StandardOpenOption.WRITE)) {
+                return tryLockFile(channel, directory) ? Optional.empty() : Optional.of(readLockHolder(directory));
+            }
         }
     }
 
@@ -192,7 +200,7 @@ public final class RunLock implements AutoCloseable {
         try {
             Files.deleteIfExists(directory.resolve("controller"));
         } finally {
-            release(channel, directory);
+            release();
         }
     }
 }

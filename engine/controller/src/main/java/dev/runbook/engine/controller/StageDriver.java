@@ -326,7 +326,9 @@ public final class StageDriver implements StageSource, AutoCloseable {
         var steps = stage.runbook();
         requireHostsOfRun(steps);
         // An earlier stage may have written files on the controller, so nothing that was read from them is reused.
-        var files = new LocalFileReader(request.environment().remote());
+        var files = new LocalFileReader(
+                request.environment().remote(),
+                engine.connector().localEnvironment().directory());
         var resolver = new SecretResolver(loaded.inventory(), secrets());
         var planned = new StagePlanner(engine, fleet, run, files, resolver, Planner.ProgressListener.NONE)
                 .plan(

@@ -28,13 +28,21 @@ public final class LocalFileReader implements ControllerFileAccess {
     private final Map<Path, Optional<LocalFile>> files = new ConcurrentHashMap<>();
     private final Map<TreeKey, SequencedMap<Path, Optional<String>>> trees = new ConcurrentHashMap<>();
     private final RemoteFileResolver remote;
+    private final Path workingDirectory;
 
     public LocalFileReader() {
-        this(RemoteFileResolver.NO_FETCH);
+        this(RemoteFileResolver.NO_FETCH, Path.of(""));
     }
 
-    public LocalFileReader(RemoteFileResolver remote) {
+    /** Creates a reader for a command in the given directory. The empty path stands for that of this process. */
+    public LocalFileReader(RemoteFileResolver remote, Path workingDirectory) {
         this.remote = remote;
+        this.workingDirectory = workingDirectory;
+    }
+
+    @Override
+    public Path resolvePath(String path) {
+        return workingDirectory.resolve(path);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.runbook.engine.transport;
 
+import dev.runbook.api.model.SuggestedCommand.Invocation;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -101,7 +102,7 @@ public record NodeSet(SequencedMap<String, Node> nodes) implements AutoCloseable
         var running = new LinkedHashMap<H, Future<T>>();
         try {
             for (var host : hosts) {
-                var task = new FutureTask<>(() -> work.apply(host));
+                var task = createTask(() -> work.apply(host));
                 running.put(host, task);
                 startTask(task, unfinished);
             }
@@ -118,9 +119,13 @@ public record NodeSet(SequencedMap<String, Node> nodes) implements AutoCloseable
 
     /** Starts a task on a separate thread and returns a supplier that waits for the result. */
     public static <T> Supplier<T> startAsync(Supplier<T> work) {
-        var task = new FutureTask<>(work::get);
+        var task = createTask(work);
         THREADS.execute(task);
         return () -> awaitResult(task, List.of(task));
+    }
+
+    private static <T> FutureTask<T> createTask(Supplier<T> work) {
+        return new FutureTask<>(Invocation.propagate(work)::get);
     }
 
     private static void startTask(Runnable task, Phaser unfinished) {

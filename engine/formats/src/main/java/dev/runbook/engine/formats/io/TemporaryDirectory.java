@@ -127,8 +127,11 @@ public final class TemporaryDirectory implements AutoCloseable {
         }
     }
 
-    /** Returns whether a live process, including this one, uses the directory or is about to lock it. */
-    public static boolean isInUse(Path directory) throws IOException {
+    /**
+     * Returns whether a live process, including this one, uses the directory or is about to lock it. The method is
+     * synchronized because the JVM rejects a second lock on a file, even a shared one.
+     */
+    public static synchronized boolean isInUse(Path directory) throws IOException {
         if (OWNED.contains(directory) || Files.exists(directory.resolve(LOCK + ".new"))) {
             return true;
         }

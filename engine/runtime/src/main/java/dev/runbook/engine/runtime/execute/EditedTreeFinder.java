@@ -9,6 +9,7 @@ import dev.runbook.engine.formats.ssh.HostConnectionConfig;
 import dev.runbook.engine.runtime.execute.RecentChangeQuery.Changes;
 import dev.runbook.engine.runtime.execute.RecentChangeQuery.Scope;
 import dev.runbook.engine.transport.Node;
+import dev.runbook.engine.transport.local.LocalEnvironment;
 import dev.runbook.engine.transport.local.LocalTransport;
 import dev.runbook.engine.transport.shell.RemoteShellNode;
 import dev.runbook.engine.transport.shell.script.ShellSettings;
@@ -114,7 +115,7 @@ record EditedTreeFinder(Node node, String run, Duration timeout) {
                         "localhost",
                         "the current user",
                         new HostConnectionConfig.PrivilegeEscalation.NoPrivilegeEscalation(),
-                        LocalTransport::inRootDirectory,
+                        () -> LocalTransport.inRootDirectory(LocalEnvironment.INHERITED),
                         ShellSettings.defaults())) {
                     return listMembers(
                             controller, upload.get().source().toAbsolutePath().toString());

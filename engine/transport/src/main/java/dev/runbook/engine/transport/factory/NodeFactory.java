@@ -2,6 +2,7 @@ package dev.runbook.engine.transport.factory;
 
 import dev.runbook.engine.formats.ssh.HostConnectionConfig;
 import dev.runbook.engine.transport.Node;
+import dev.runbook.engine.transport.local.LocalEnvironment;
 import dev.runbook.engine.transport.local.LocalTransport;
 import dev.runbook.engine.transport.shell.HostService;
 import dev.runbook.engine.transport.shell.RemoteShellNode;
@@ -15,12 +16,14 @@ import java.nio.file.Path;
 /** Creates the objects that represent real hosts. No connection is opened until a host is first used. */
 public final class NodeFactory {
     private final SshConnector ssh;
+    private final LocalEnvironment environment;
     private final ShellSettings shell;
     private final HostService.Factory[] services;
     private final SharedFileRegistry shared = new SharedFileRegistry();
 
     public NodeFactory(SshSettings ssh, ShellSettings shell, HostService.Factory... services) {
         this.ssh = new SshConnector(ssh);
+        this.environment = ssh.localEnvironment();
         this.shell = shell;
         this.services = services.clone();
     }
@@ -41,7 +44,13 @@ public final class NodeFactory {
                         + " individually; simulated hosts are created together as a cluster");
             case HostConnectionConfig.LocalConnection local ->
                 new RemoteShellNode(
-                        name, "the current user", local.become(), LocalTransport::new, shell, shared, services);
+                        name,
+                        "the current user",
+                        local.become(),
+                        () -> new LocalTransport(environment),
+                        shell,
+                        shared,
+                        services);
         };
     }
 
@@ -58,7 +67,7 @@ public final class NodeFactory {
                 name,
                 "the current user",
                 new HostConnectionConfig.PrivilegeEscalation.NoPrivilegeEscalation(),
-                LocalTransport::inRootDirectory,
+                () -> LocalTransport.inRootDirectory(environment),
                 settings,
                 shared,
                 services);

@@ -48,15 +48,19 @@ final class LocalChannel implements RemoteProcessChannel {
 
     private LocalChannel() {}
 
-    static LocalChannel start(String command) throws IOException {
+    static LocalChannel start(String command, LocalEnvironment environment) throws IOException {
         var channel = new LocalChannel();
         var line = new CommandLine("sh").addArguments(new String[] {"-c", NEW_SESSION_SCRIPT, "sh", command}, false);
-        var executor = DaemonExecutor.builder().get();
+        var builder = DaemonExecutor.builder();
+        if (!environment.equals(LocalEnvironment.INHERITED)) {
+            builder.setWorkingDirectory(environment.directory().toAbsolutePath());
+        }
+        var executor = builder.get();
         // Report every exit status as a result instead of throwing an exception.
         executor.setExitValues(null);
         executor.setWatchdog(channel.watchdog);
         executor.setStreamHandler(channel.new ProcessStreamHandler());
-        executor.execute(line, channel.new ExitHandler());
+        executor.execute(line, environment.variables().orElse(null), channel.new ExitHandler());
         channel.open = channel.awaitStreams();
         return channel;
     }

@@ -13,13 +13,20 @@ import java.util.concurrent.ConcurrentHashMap;
 /** A transport that runs commands and opens connections directly on the local machine. */
 public final class LocalTransport implements HostTransport {
     private final Set<LocalChannel> channels = ConcurrentHashMap.newKeySet();
+    private final LocalEnvironment environment;
     private final String commandPrefix;
 
+    /** Creates a transport whose commands inherit the environment of this process. */
     public LocalTransport() {
-        this("");
+        this(LocalEnvironment.INHERITED);
     }
 
-    private LocalTransport(String commandPrefix) {
+    public LocalTransport(LocalEnvironment environment) {
+        this(environment, "");
+    }
+
+    private LocalTransport(LocalEnvironment environment, String commandPrefix) {
+        this.environment = environment;
         this.commandPrefix = commandPrefix;
     }
 
@@ -27,14 +34,14 @@ public final class LocalTransport implements HostTransport {
      * Returns a transport whose commands start in the root directory. A host that keeps no run directory needs a fixed
      * location, or a rollback that is started elsewhere would apply an undo command to other files.
      */
-    public static LocalTransport inRootDirectory() {
-        return new LocalTransport("cd / && ");
+    public static LocalTransport inRootDirectory(LocalEnvironment environment) {
+        return new LocalTransport(environment, "cd / && ");
     }
 
     @Override
     public RemoteProcessChannel start(String command, boolean bulk) throws NodeUnreachableException {
         try {
-            var channel = LocalChannel.start(commandPrefix + command);
+            var channel = LocalChannel.start(commandPrefix + command, environment);
             channels.add(channel);
             return channel;
         } catch (IOException e) {

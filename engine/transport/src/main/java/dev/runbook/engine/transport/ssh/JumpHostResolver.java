@@ -23,7 +23,9 @@ final class JumpHostResolver {
 
     JumpHostResolver(SshSettings settings) {
         this.settings = settings;
-        this.userConfig = settings.openSsh().map(openSsh -> new OpenSshSettings(openSsh.home(), openSsh.file(), "ssh"));
+        this.userConfig = settings.openSsh()
+                .map(openSsh ->
+                        new OpenSshSettings(openSsh.home(), openSsh.file(), "ssh", settings.localEnvironment()));
     }
 
     /** Returns the jump hosts in connection order, followed by the host itself. */

@@ -2,6 +2,7 @@ package dev.runbook.engine.transport.ssh;
 
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.engine.formats.ssh.HostConnectionConfig;
+import dev.runbook.engine.transport.local.LocalEnvironment;
 import dev.runbook.engine.transport.local.LocalTransport;
 import dev.runbook.engine.transport.shell.wire.RemoteProcessChannel;
 import java.io.IOException;
@@ -18,11 +19,11 @@ final class JumpHostSshClient extends SSHClient {
     private final Optional<SSHClient> jumpClient;
     private final Optional<ProxyCommand> proxyCommand;
 
-    JumpHostSshClient(SshTarget target, Optional<SSHClient> jumpClient) {
+    JumpHostSshClient(SshTarget target, Optional<SSHClient> jumpClient, LocalEnvironment environment) {
         super(new SshConfig());
         this.host = target.host();
         this.jumpClient = jumpClient;
-        this.proxyCommand = target.proxyCommand().map(ProxyCommand::new);
+        this.proxyCommand = target.proxyCommand().map(command -> new ProxyCommand(command, environment));
         setSocketFactory(new NoDelaySocketFactory());
         // Disable the socket's connect timeout, because a socket that was connected with a timeout makes three system
         // calls per packet. ConnectDeadline enforces the timeout instead.
@@ -77,13 +78,14 @@ final class JumpHostSshClient extends SSHClient {
         private static final int MAX_ERROR_LENGTH = 500;
         private static final Duration OUTPUT_DRAIN_TIMEOUT = Duration.ofSeconds(1);
 
-        private final LocalTransport localTransport = new LocalTransport();
+        private final LocalTransport localTransport;
         private final String command;
         private volatile String errors = "";
         private volatile Thread errorReader = Thread.ofPlatform().unstarted(() -> {});
 
         /** Creates a proxy from a ProxyCommand value in which tokens such as {@code %h} are already expanded. */
-        ProxyCommand(String command) {
+        ProxyCommand(String command, LocalEnvironment environment) {
+            this.localTransport = new LocalTransport(environment);
             this.command = command;
         }
 

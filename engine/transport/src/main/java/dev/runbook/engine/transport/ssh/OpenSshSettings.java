@@ -4,6 +4,7 @@ import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.engine.formats.ssh.SshArguments;
 import dev.runbook.engine.formats.ssh.SshConfigFile;
 import dev.runbook.engine.formats.ssh.SshDestination;
+import dev.runbook.engine.transport.local.LocalEnvironment;
 import dev.runbook.engine.transport.local.LocalTransport;
 import dev.runbook.engine.transport.shell.script.ShellQuoter;
 import dev.runbook.engine.transport.shell.wire.ProcessTermination;
@@ -25,7 +26,7 @@ import java.util.Optional;
  * @param file the configuration file to use instead of the user and system files
  * @param program the name of the ssh executable
  */
-record OpenSshSettings(Path home, Optional<Path> file, String program) {
+record OpenSshSettings(Path home, Optional<Path> file, String program, LocalEnvironment environment) {
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
     private static final int NOT_INSTALLED = 127;
 
@@ -53,7 +54,7 @@ record OpenSshSettings(Path home, Optional<Path> file, String program) {
         destination.user().ifPresent(user -> SshConfigFile.addSettingValue(settings, "user", user));
         destination.port().ifPresent(port -> SshConfigFile.addSettingValue(settings, "port", port.toString()));
         for (var config : SshConfigFile.readUserAndSystemConfigs(
-                        arguments.configuration().map(Path::of), home, host)
+                        arguments.configuration().map(environment.directory()::resolve), home, host)
                 .values()) {
             if (!config.problems().isEmpty()) {
                 throw new NodeUnreachableException(
@@ -83,7 +84,7 @@ record OpenSshSettings(Path home, Optional<Path> file, String program) {
         commandLine.addAll(List.of("--", host));
         var deadline = new ConnectDeadline();
         try (deadline;
-                var program = new LocalTransport()
+                var program = new LocalTransport(environment)
                         .start("exec " + ShellQuoter.quoteAll(commandLine) + " </dev/null", false)) {
             deadline.start(TIMEOUT, program::close);
             var output = new String(program.output().readAllBytes(), StandardCharsets.UTF_8);

@@ -62,7 +62,7 @@ record OpenSshTransport(String node, Path socket, RemoteProcessChannel master, L
 
     static OpenSshTransport open(String node, List<SshTarget> route, SshSettings settings)
             throws NodeUnreachableException {
-        var localTransport = new LocalTransport();
+        var localTransport = new LocalTransport(settings.localEnvironment());
         var timeout = settings.connectTimeout().multipliedBy(route.size()).plus(LOGIN_TIMEOUT);
         var deadline = new ConnectDeadline();
         try (deadline) {

@@ -123,7 +123,7 @@ public final class SshConnector {
                 target.host().address(),
                 target.host().port(),
                 target.host().user());
-        var client = new JumpHostSshClient(target, jumpClient);
+        var client = new JumpHostSshClient(target, jumpClient, settings.localEnvironment());
         try {
             openConnection(node, client, target, jumps, jumpClient);
             authenticate(node, client, target.host(), credentials);

@@ -1,5 +1,6 @@
 package dev.runbook.engine.transport.ssh;
 
+import dev.runbook.engine.transport.local.LocalEnvironment;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.Optional;
  * @param agentSocket the socket of an ssh-agent
  * @param openSsh the location of the user's OpenSSH configuration, or empty to ignore that configuration
  * @param prompt asks about an unknown key that the built-in client would otherwise reject
+ * @param localEnvironment the environment of ssh, of proxy commands, and of the shells of local hosts
  */
 public record SshSettings(
         List<Path> knownHosts,
@@ -26,7 +28,8 @@ public record SshSettings(
         List<Path> defaultKeys,
         Optional<Path> agentSocket,
         Optional<OpenSshConfigLocation> openSsh,
-        Optional<HostKeyPrompt> prompt) {
+        Optional<HostKeyPrompt> prompt,
+        LocalEnvironment localEnvironment) {
     /**
      * The location of the user's OpenSSH configuration.
      *
@@ -50,7 +53,16 @@ public record SshSettings(
             List<Path> defaultKeys,
             Optional<Path> agentSocket,
             Optional<OpenSshConfigLocation> openSsh) {
-        this(knownHosts, acceptNew, connectTimeout, keepAlive, defaultKeys, agentSocket, openSsh, Optional.empty());
+        this(
+                knownHosts,
+                acceptNew,
+                connectTimeout,
+                keepAlive,
+                defaultKeys,
+                agentSocket,
+                openSsh,
+                Optional.empty(),
+                LocalEnvironment.INHERITED);
     }
 
     public static SshSettings defaults(Path home) {
@@ -75,7 +87,16 @@ public record SshSettings(
     }
 
     public SshSettings withAcceptNewHostKeys() {
-        return new SshSettings(knownHosts, true, connectTimeout, keepAlive, defaultKeys, agentSocket, openSsh, prompt);
+        return new SshSettings(
+                knownHosts,
+                true,
+                connectTimeout,
+                keepAlive,
+                defaultKeys,
+                agentSocket,
+                openSsh,
+                prompt,
+                localEnvironment);
     }
 
     public SshSettings withPrompt(HostKeyPrompt other) {
@@ -87,12 +108,26 @@ public record SshSettings(
                 defaultKeys,
                 agentSocket,
                 openSsh,
-                Optional.of(other));
+                Optional.of(other),
+                localEnvironment);
+    }
+
+    public SshSettings withLocalEnvironment(LocalEnvironment other) {
+        return new SshSettings(
+                knownHosts, acceptNew, connectTimeout, keepAlive, defaultKeys, agentSocket, openSsh, prompt, other);
     }
 
     public SshSettings withAgent(Path socket) {
         return new SshSettings(
-                knownHosts, acceptNew, connectTimeout, keepAlive, defaultKeys, Optional.of(socket), openSsh, prompt);
+                knownHosts,
+                acceptNew,
+                connectTimeout,
+                keepAlive,
+                defaultKeys,
+                Optional.of(socket),
+                openSsh,
+                prompt,
+                localEnvironment);
     }
 
     public SshSettings withOpenSshConfig(OpenSshConfigLocation config) {
@@ -104,6 +139,7 @@ public record SshSettings(
                 defaultKeys,
                 agentSocket,
                 Optional.of(config),
-                prompt);
+                prompt,
+                localEnvironment);
     }
 }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.CommandText;
 import dev.runbook.engine.formats.ssh.HostConnectionConfig;
+import dev.runbook.engine.transport.local.LocalEnvironment;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -238,7 +239,9 @@ class OpenSshSettingsTest extends SshConfigTestBase {
 
     private Map<String, List<String>> resolveSettings(String program, List<String> arguments)
             throws NodeUnreachableException {
-        var settings = new HashMap<>(new OpenSshSettings(directory, Optional.of(config), program).resolve(arguments));
+        var settings =
+                new HashMap<>(new OpenSshSettings(directory, Optional.of(config), program, LocalEnvironment.INHERITED)
+                        .resolve(arguments));
         settings.values().removeIf(values -> values.equals(List.of("none")));
         return settings;
     }

@@ -291,8 +291,10 @@ public final class SnapshotStep extends ControlPlaneStep<SnapshotStep.Parameters
     }
 
     private static StepPlan planSnapshotStreaming(Parameters parameters, ControlPlaneContext context, String chosen) {
-        var target =
-                parameters.to().map(Path::of).orElse(context.run().artifacts().resolve("snapshot.db"));
+        var target = parameters
+                .to()
+                .map(context.files()::resolvePath)
+                .orElse(context.run().artifacts().resolve("snapshot.db"));
         var outputs = Map.<String, Object>of("path", target.toString());
         if (context.host().equals(chosen)) {
             return planDownload(parameters, context, outputs, target);

@@ -24,6 +24,6 @@ public final class BackupTransport implements TransportExtension {
 
     public static BackupStoreFactory createStoreFactory(SshSettings ssh) {
         return new DefaultBackupStoreFactory(
-                new DefaultSftpDialer(new SshConnector(ssh), System.getProperty("user.name")));
+                new DefaultSftpDialer(new SshConnector(ssh), System.getProperty("user.name")), ssh.localEnvironment());
     }
 }

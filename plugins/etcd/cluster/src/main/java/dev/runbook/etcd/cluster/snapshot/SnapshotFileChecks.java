@@ -33,7 +33,7 @@ public final class SnapshotFileChecks {
 
     /** Rejects a target file that already exists, because a snapshot never overwrites an earlier one. */
     public static List<Problem> checkSnapshotTarget(ControllerFileAccess files, Optional<String> target) {
-        return target.filter(path -> files.exists(Path.of(path))).stream()
+        return target.filter(path -> files.exists(files.resolvePath(path))).stream()
                 .map(path -> Problem.onCommandLine(
                         "snapshot-target-exists",
                         path + " already exists, and snapshots never overwrite existing files",

@@ -174,7 +174,7 @@ public final class RecoverMemberDataStep extends ControlPlaneStep<RecoverMemberD
             this.best = survivors.selectBestDataDirectory(parameters);
             this.target = parameters
                     .to()
-                    .map(Path::of)
+                    .map(context.files()::resolvePath)
                     .orElse(context.run().artifacts().resolve("salvaged.db"));
             this.timeout =
                     context.timeoutOrDefault(Duration.ofMinutes(10), best.data().databaseBytes());

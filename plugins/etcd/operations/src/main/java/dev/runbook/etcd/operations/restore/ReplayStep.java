@@ -194,7 +194,9 @@ public final class ReplayStep extends ControlPlaneStep<ReplayStep.Parameters> {
         /** A file in the run's directory is the input of a restore, which would discard the writes after the replay. */
         private boolean isAccepted(String code) {
             return code.equals(ReplayFacts.SERVING_CODE)
-                    ? !Path.of(parameters.to()).startsWith(context.run().artifacts())
+                    ? !context.files()
+                            .resolvePath(parameters.to())
+                            .startsWith(context.run().artifacts())
                     : parameters.allow().contains(code);
         }
 
@@ -214,7 +216,7 @@ public final class ReplayStep extends ControlPlaneStep<ReplayStep.Parameters> {
             var result = scratch.path() + "/snapshot.db";
             int port = TemporaryMemberResources.FIRST_PORT;
             var verification = new VerifyReplayAction(
-                    Path.of(parameters.to()).toAbsolutePath(),
+                    context.files().resolvePath(parameters.to()).toAbsolutePath(),
                     replay.revision(),
                     replay.digest(),
                     timeout,

@@ -1,6 +1,7 @@
 package dev.runbook.etcd.backup.store.factory;
 
 import dev.runbook.engine.formats.text.SpellingSuggester;
+import dev.runbook.engine.transport.local.LocalEnvironment;
 import dev.runbook.etcd.backup.store.BackupStore;
 import dev.runbook.etcd.backup.store.BackupStoreException;
 import dev.runbook.etcd.backup.store.BackupStoreFactory;
@@ -10,9 +11,13 @@ import dev.runbook.etcd.backup.store.sftp.SftpDialer;
 import dev.runbook.etcd.backup.store.sftp.SftpStore;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 
 /** Opens the type of store that matches the scheme of a URL. */
-public record DefaultBackupStoreFactory(SftpDialer dialer) implements BackupStoreFactory {
+public record DefaultBackupStoreFactory(SftpDialer dialer, LocalEnvironment environment) implements BackupStoreFactory {
+    public DefaultBackupStoreFactory(SftpDialer dialer) {
+        this(dialer, LocalEnvironment.INHERITED);
+    }
 
     @Override
     public BackupStore open(String url) throws BackupStoreException {
@@ -22,7 +27,7 @@ public record DefaultBackupStoreFactory(SftpDialer dialer) implements BackupStor
         }
         var scheme = url.substring(0, end);
         return switch (scheme) {
-            case "s3" -> S3Store.open(url);
+            case "s3" -> S3Store.open(url, environment.variables().orElse(Map.of()));
             case "sftp" -> SftpStore.open(url, dialer);
             case "file" -> openDirectory(url.substring("file://".length()));
             default ->

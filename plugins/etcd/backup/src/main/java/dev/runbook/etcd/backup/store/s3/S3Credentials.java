@@ -5,12 +5,15 @@ import dev.runbook.etcd.backup.store.BackupStoreException;
 import java.io.UncheckedIOException;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.ProfileCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.WebIdentityTokenFileCredentialsProvider;
 import software.amazon.awssdk.core.SdkSystemSetting;
 import software.amazon.awssdk.core.exception.SdkClientException;
@@ -48,8 +51,19 @@ record S3Credentials(AwsCredentialsProvider source, String description, String h
         }
     }
 
-    /** Selects a source in the order of the default chain. A profile in the URL comes first, like --profile in the AWS CLI. */
-    static AwsCredentialsProvider select(S3Location location) throws BackupStoreException {
+    /**
+     * Selects a source in the order of the default chain. A profile in the URL comes first, like --profile in the AWS CLI.
+     *
+     * @param variables may provide an access key. The SDK itself reads only the variables of this process.
+     */
+    static AwsCredentialsProvider select(S3Location location, Map<String, String> variables)
+            throws BackupStoreException {
+        var key = variables.getOrDefault(SdkSystemSetting.AWS_ACCESS_KEY_ID.environmentVariable(), "");
+        var secret = variables.getOrDefault(SdkSystemSetting.AWS_SECRET_ACCESS_KEY.environmentVariable(), "");
+        if (location.profile().isEmpty() && !key.isBlank() && !secret.isBlank()) {
+            return StaticCredentialsProvider.create(AwsBasicCredentials.create(key, secret));
+        }
+
         var name = location.profile().orElseGet(ProfileFileSystemSetting.AWS_PROFILE::getStringValueOrThrow);
         var found = findProfile(name);
         var settings = found.map(profile -> profile.properties().keySet()).orElse(Set.of());

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import javax.net.ssl.TrustManager;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
@@ -51,9 +52,19 @@ public final class S3Store implements BackupStore {
         return open(url, S3RequestSettings.DEFAULTS);
     }
 
+    /** Opens a store. An access key in the given environment variables takes precedence over that of this process. */
+    public static S3Store open(String url, Map<String, String> variables) throws BackupStoreException {
+        return open(url, S3RequestSettings.DEFAULTS, variables);
+    }
+
     static S3Store open(String url, S3RequestSettings limits) throws BackupStoreException {
+        return open(url, limits, Map.of());
+    }
+
+    private static S3Store open(String url, S3RequestSettings limits, Map<String, String> variables)
+            throws BackupStoreException {
         var location = S3Location.parse(url);
-        var provider = S3Credentials.select(location);
+        var provider = S3Credentials.select(location, variables);
         var client = createClient(location, limits, provider);
         return new S3Store(new S3Bucket(client, location, limits, provider));
     }

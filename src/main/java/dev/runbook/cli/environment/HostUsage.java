@@ -1,0 +1,34 @@
+package dev.runbook.cli.environment;
+
+import dev.runbook.engine.transport.NodeSet;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+
+/** The connections that one command has opened, and whether the command may have changed a host. */
+public final class HostUsage {
+    private final Queue<NodeSet> connections = new ConcurrentLinkedQueue<>();
+    private volatile boolean mayHaveChanged;
+
+    /** Records that a host or a run's journal may have been changed. Call immediately before the first change. */
+    public void markChanged() {
+        mayHaveChanged = true;
+    }
+
+    /** Returns whether an internal error requires the user's attention. */
+    public boolean mayHaveChanged() {
+        return mayHaveChanged;
+    }
+
+    /** Records connections for {@link #disconnectAll}, and returns them. */
+    public NodeSet track(NodeSet nodes) {
+        connections.add(nodes);
+        return nodes;
+    }
+
+    /** Closes the connections that a failed command has left open. A host regards their lock owner as connected. */
+    public void disconnectAll() {
+        for (var nodes = connections.poll(); nodes != null; nodes = connections.poll()) {
+            nodes.disconnect();
+        }
+    }
+}
