@@ -8,6 +8,9 @@ final class KubeadmConfiguration {
     /** The first Kubernetes minor version that supports kubeadm's v1beta4 configuration format. */
     private static final int V1BETA4_MINOR = 31;
 
+    /** The first Kubernetes minor version whose kubelet exits by default on a machine with cgroup v1. */
+    private static final int FAIL_CGROUP_V1_MINOR = 35;
+
     private static final int FIRST_POD_ADDRESS = 64;
     private static final int POD_ADDRESSES_PER_NODE = 16;
 
@@ -46,14 +49,15 @@ final class KubeadmConfiguration {
               nodefs.inodesFree: 0%%
               imagefs.available: 0%%
             imageGCHighThresholdPercent: 100
-            """.formatted(
+            %8$s""".formatted(
                         kubernetes.minor() >= V1BETA4_MINOR ? "v1beta4" : "v1beta3",
                         first.address(),
                         secrets.token(),
                         secrets.certificateKey(),
                         kubernetes,
                         ENDPOINT_NAME,
-                        etcd.etcdVersion());
+                        etcd.etcdVersion(),
+                        kubernetes.minor() >= FAIL_CGROUP_V1_MINOR ? "failCgroupV1: false\n" : "");
     }
 
     /** Returns a node's CNI configuration. Its 16 pod addresses are in the test cluster's subnet and need no routes. */
