@@ -35,6 +35,11 @@ record GoSettings(Map<String, String> variables) {
                 "/etc/systemd/system.conf.d/go.conf",
                 new NodeFile("[Manager]\nDefaultEnvironment=" + String.join(" ", assignments) + "\n", 0644));
         if (privileges == ContainerPrivileges.NESTED_CONTAINERS) {
+            // After each wake-up, the monitor thread of a Go program polls every 20 microseconds. Every process inherits
+            // this timer slack, which saves a quarter of the CPU time of an idle kubeadm cluster.
+            files.put(
+                    "/etc/systemd/system.conf.d/timer-slack.conf",
+                    new NodeFile("[Manager]\nTimerSlackNSec=1ms\n", 0644));
             // containerd has no default environment. This script edits the specification that runc gets.
             files.put("/usr/local/sbin/runc", new NodeFile("""
                 #!/bin/sh
