@@ -35,7 +35,8 @@ record GoSettings(Map<String, String> variables) {
                 "/etc/systemd/system.conf.d/go.conf",
                 new NodeFile("[Manager]\nDefaultEnvironment=" + String.join(" ", assignments) + "\n", 0644));
         if (privileges == ContainerPrivileges.NESTED_CONTAINERS) {
-            // After each wake-up, the monitor thread of a Go program polls every 20 microseconds. Every process inherits
+            // After each wake-up, the monitor thread of a Go program polls every 20 microseconds. Every process
+            // inherits
             // this timer slack, which saves a quarter of the CPU time of an idle kubeadm cluster.
             files.put(
                     "/etc/systemd/system.conf.d/timer-slack.conf",

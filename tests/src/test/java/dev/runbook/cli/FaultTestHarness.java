@@ -105,32 +105,6 @@ public record FaultTestHarness(ControlPlane controlPlane, Path snapshot, String 
         controlPlane.write(after);
     }
 
-    /** Applies the example of the textbook restore to a kubeadm cluster, and checks the result. */
-    public CliResult assertTextbookRestoreCompletes(CliRunner program) {
-        var result = program.run(controlPlane.applyArguments(
-                        CliRunner.shippedRunbook("examples/textbook-restore.yml"),
-                        LoginAccount.ROOT,
-                        "snapshot=" + snapshot))
-                .expect(ExitCode.DONE);
-        assertRestored();
-        assertKubeadmDataDirectory("/var/lib/etcd-restored");
-        assertThat(result.stdout())
-                .containsOnlyOnce("change the data directory from /var/lib/etcd to /var/lib/etcd-restored")
-                .doesNotContain("mountPath:", "dataDir:");
-        return result;
-    }
-
-    /** Asserts that every member has locked the database in the directory, and that kubeadm would keep the directory. */
-    void assertKubeadmDataDirectory(String path) {
-        controlPlane.mapNodes(node -> node.exec("cd " + path + "/member/snap && ! flock -n db true")
-                .requireSuccess("check that etcd uses " + path));
-        assertThat(controlPlane
-                        .fleet()
-                        .runKubectl("-n", "kube-system", "get", "configmap", "kubeadm-config", "-o", "yaml")
-                        .requireSuccess("read kubeadm-config"))
-                .containsPattern("dataDir: \"?" + path + "\"?\n");
-    }
-
     private void runWithInterference(
             RunbookText runbook, Consumer<RunningCommand> interference, ExitCode expected, Path directory) {
         var running =

@@ -1,12 +1,7 @@
 package dev.runbook.cli;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
-import dev.runbook.cli.terminal.ExitCode;
-import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.FleetGuard;
-import dev.runbook.fleet.LoginAccount;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
@@ -20,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Tests a failure in each restore step during the API downtime of a kubeadm cluster. {@link RestoreStackedTest} covers
+ * Tests a failure in each restore step during the API downtime of a kubeadm cluster. {@code KubeadmOperationsTest} covers
  * a failed verification. The full suite has the counterparts {@link FaultsExternalTest} and {@link CrashExternalTest} under
  * systemd, and {@code KubeletRestartTest} on simulated kubeadm hosts.
  */
@@ -124,29 +119,5 @@ public class FaultsStackedTest {
     @Tag("thorough")
     void rollsBackEveryHostWhenDataCannotBeSwitched(@TempDir Path directory) {
         harness.assertFailsAndRollsBack(takenPathForOldData("cp2", "/var/lib/etcd"), directory);
-    }
-
-    /** The kubelets restart before the run is resumed. Without an API server, they start pods but remove none. */
-    @Test
-    @Tag("thorough")
-    void resumesAfterControllerIsKilledDuringDowntime(@TempDir Path directory) throws InterruptedException {
-        var cluster = harness.controlPlane();
-        cluster.awaitSettled();
-        var program = new CliRunner(directory.resolve("state"));
-        var running = program.start(cluster.applyArguments(
-                        CliRunner.shippedRunbook("restore.yml"),
-                        LoginAccount.ROOT,
-                        "snapshot=" + harness.snapshot(),
-                        "--json"))
-                .awaitStep("stop-etcd");
-        var run = running.runId();
-        running.signal("KILL").awaitExitCode(CliRunner.TIMEOUT);
-        assertThat(cluster.readiness()).doesNotContainValue("ok");
-        cluster.mapNodes(
-                node -> node.exec("systemctl restart kubelet").requireSuccess("restart the kubelet of " + node.name()));
-
-        program.run(cluster.argumentsForRun("resume", run)).expect(ExitCode.DONE);
-
-        harness.assertRestored();
     }
 }

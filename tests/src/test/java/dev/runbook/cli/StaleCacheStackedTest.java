@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
- * Verifies that a client's cache is stale after an unsafe restore, which shows that {@link RestoreStackedTest} can
+ * Verifies that a client's cache is stale after an unsafe restore, which shows that {@code KubeadmOperationsTest} can
  * detect a stale cache.
  */
 @Tag("fleet")

@@ -1,18 +1,10 @@
 package dev.runbook.cli;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
-import dev.runbook.cli.terminal.ExitCode;
-import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.FleetGuard;
-import dev.runbook.fleet.LoginAccount;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
@@ -20,8 +12,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Tests the textbook restore on three kubeadm hosts. In the full suite, {@link RestoreStackedTest} covers a failed
- * verification, and {@code KubeadmLifeTest} a successful run.
+ * Tests a failure in each step of the textbook restore on three kubeadm hosts. In the full suite,
+ * {@code KubeadmOperationsTest} covers a failed verification, a successful run and its revert.
  */
 @Tag("fleet")
 @Tag("kubernetes")
@@ -84,29 +76,5 @@ class TextbookRestoreStackedTest {
     void rollsBackEveryHostWhenStepFails(InjectedFault fault) {
         FaultTestHarness.create(ControlPlanes.stacked(), directory)
                 .assertFailsAndRollsBack(fault.inTextbookRestore(), directory);
-    }
-
-    @Test
-    void restoresIntoNewDirectoryAndRevertsToFormerDirectory() {
-        var cluster = ControlPlanes.stacked();
-        var harness = FaultTestHarness.create(cluster, directory);
-        var lost = cluster.writeUniqueObject("lost");
-        var program = new CliRunner(directory.resolve("state"));
-
-        var restored = harness.assertTextbookRestoreCompletes(program);
-        System.out.println(restored);
-        assertThat(cluster.objectPresence(lost)).isEqualTo(cluster.sameForAllNodes(false));
-
-        cluster.backUp(program, directory.resolve("later.db"), LoginAccount.ROOT);
-        for (var command : List.of(List.of("runs", "clean", "--keep", "0", "-y"), List.of("doctor"))) {
-            var arguments = new ArrayList<>(command);
-            arguments.addAll(cluster.connectionArguments(LoginAccount.ROOT));
-            System.out.println(program.run(arguments).expect(ExitCode.DONE));
-        }
-
-        program.run(cluster.argumentsForRun("revert", restored.runId())).expect(ExitCode.DONE);
-        cluster.awaitHealthy();
-        assertThat(cluster.objectPresence(lost)).isEqualTo(cluster.sameForAllNodes(true));
-        harness.assertKubeadmDataDirectory("/var/lib/etcd");
     }
 }

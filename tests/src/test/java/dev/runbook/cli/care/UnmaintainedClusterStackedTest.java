@@ -8,7 +8,6 @@ import dev.runbook.cli.testing.ControlPlane;
 import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.ExpiredCertificates;
 import dev.runbook.cli.testing.FleetGuard;
-import dev.runbook.cli.testing.SecretScan;
 import dev.runbook.fleet.LoginAccount;
 import dev.runbook.fleet.TestCluster;
 import java.io.IOException;
@@ -53,7 +52,8 @@ class UnmaintainedClusterStackedTest {
                 ExpiredCertificates.installOn(node);
                 return node.exec(RESTART_WITH_SMALL_QUOTA_SCRIPT).requireSuccess("restart the control plane");
             });
-            assertRenewsCertificates(members, program);
+            assertDoctorFindsExpiredCertificates(members, program);
+            ExpiredCertificates.assertRenews(members, program);
 
             var first = fleet.nodes().getFirst();
             first.exec(FILL_DATABASE_SCRIPT).requireSuccess("fill the database");
@@ -70,7 +70,7 @@ class UnmaintainedClusterStackedTest {
         }
     }
 
-    private static void assertRenewsCertificates(ControlPlane members, CliRunner program) throws IOException {
+    private static void assertDoctorFindsExpiredCertificates(ControlPlane members, CliRunner program) {
         var list = Stream.concat(
                         Stream.of("doctor", "--certificates"), members.connectionArguments(LoginAccount.OPS).stream())
                 .toList();
@@ -78,24 +78,5 @@ class UnmaintainedClusterStackedTest {
                 .containsPattern("cp1, cp2, cp3: \\d+ certificates have expired")
                 .contains("runbook apply renew-certificates -i ")
                 .containsPattern("expired +/etc/kubernetes/admin.conf");
-
-        var first = members.fleet().nodes().getFirst();
-        var keys = first.exec("cd /etc/kubernetes; sed -n 3p pki/ca.key; sed -n 's/.*client-key-data: //p' admin.conf")
-                .requireSuccess("read keys")
-                .lines()
-                .toList();
-        var renewed = program.run(members.applyArguments(
-                        CliRunner.shippedRunbook("renew-certificates.yml"), LoginAccount.OPS, "days=20", "--details"))
-                .expect(ExitCode.DONE);
-        try (var scan = new SecretScan(keys)) {
-            scan.scan("output", renewed.toString());
-            scan.scan(program.state());
-            assertThat(scan.leakLocations()).isEmpty();
-        }
-        assertThat(members.readiness()).isEqualTo(members.sameForAllNodes("ok"));
-        assertThat(first.exec("kubeadm certs check-expiration --kubeconfig /none")
-                        .requireSuccess("check the expiration dates with kubeadm"))
-                .contains(" 19d ")
-                .doesNotContain("invalid");
     }
 }

@@ -4,16 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.CliRunner;
-import dev.runbook.cli.testing.ControlPlane;
 import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.FleetGuard;
 import dev.runbook.fleet.LoginAccount;
-import dev.runbook.fleet.Poller;
-import dev.runbook.fleet.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -29,8 +25,6 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @ResourceLock(ControlPlanes.STACKED_FLEET)
 @Tag("thorough")
 class DiscoverStackedTest {
-    private static final Duration TIMEOUT = Duration.ofMinutes(3);
-
     @TempDir
     private Path directory;
 
@@ -69,56 +63,6 @@ class DiscoverStackedTest {
             for (var node : controlPlane.fleet().nodes()) {
                 assertThat(inventory).content().contains(node.name() + ":", node.address());
             }
-        }
-    }
-
-    /**
-     * The first host lists only itself, so without its data it forms a second cluster with the same cluster ID.
-     * The shared cluster cannot be used, because a restore rewrites its --initial-cluster.
-     */
-    @Test
-    void refusesRestoreFromFirstHostThatStartedAnew() {
-        try (var fleet = TestCluster.startWithStackedEtcd(3)) {
-            var controlPlane = ControlPlane.stacked(fleet);
-            var first = fleet.node("cp1");
-            var operator = new SingleHostOperator(fleet, directory.resolve("state"));
-            var before = controlPlane.writeUniqueObject("before");
-            var snapshot = controlPlane.backUp(
-                    new CliRunner(operator.state()), directory.resolve("backup.db"), LoginAccount.ROOT);
-            var after = controlPlane.writeUniqueObject("after");
-            first.exec("mv /etc/kubernetes/manifests/etcd.yaml /root").requireSuccess("stop etcd");
-            Poller.pollUntil(
-                    "the exit of etcd",
-                    TIMEOUT,
-                    () -> first.exec("grep -lsx etcd /proc/[0-9]*/comm")
-                            .stdout()
-                            .strip());
-            first.exec("rm -r /var/lib/etcd/member").requireSuccess("delete the data");
-
-            assertThat(operator.run(first, "doctor", "--duration=0s")
-                            .expect(ExitCode.CHANGES)
-                            .stdout())
-                    .contains("cp1", "etcd.yaml");
-
-            first.exec("mv /root/etcd.yaml /etc/kubernetes/manifests").requireSuccess("start etcd");
-            Poller.pollUntil(
-                    "the new data",
-                    TIMEOUT,
-                    () -> first.exec("test -d /var/lib/etcd/member/wal || echo no log")
-                            .stdout()
-                            .strip());
-
-            assertThat(operator.run(first, "doctor", "--duration=0s")
-                            .expect(ExitCode.CHANGES)
-                            .stdout())
-                    .contains("cp2", "cp3");
-            var refusal = operator.run(first, "apply", "restore", "-y", "-e", "snapshot=" + snapshot);
-            assertThat(refusal.expect(ExitCode.PREFLIGHT).stderr())
-                    .contains("member cp2 serves outside", "member cp3 serves outside");
-
-            operator.follow(refusal, "belong to one cluster").expect(ExitCode.DONE);
-            assertThat(controlPlane.objectPresence(before)).isEqualTo(controlPlane.sameForAllNodes(true));
-            assertThat(controlPlane.objectPresence(after)).isEqualTo(controlPlane.sameForAllNodes(false));
         }
     }
 

@@ -12,12 +12,12 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /** A user who names one host instead of an inventory. {@code state} holds the inventories that discovery saves. */
-record SingleHostOperator(TestCluster fleet, Path state, Path knownHosts) {
-    SingleHostOperator(TestCluster fleet, Path state) {
+public record SingleHostOperator(TestCluster fleet, Path state, Path knownHosts) {
+    public SingleHostOperator(TestCluster fleet, Path state) {
         this(fleet, state, fleet.directory().resolve("known_hosts"));
     }
 
-    CliResult run(TestClusterNode host, String... command) {
+    public CliResult run(TestClusterNode host, String... command) {
         return new CliRunner(state).run(buildArguments(host, command));
     }
 
@@ -31,11 +31,16 @@ record SingleHostOperator(TestCluster fleet, Path state, Path knownHosts) {
 
     /** Runs the suggested command that follows the given condition. */
     CliResult follow(CliResult refusal, String condition) {
+        return new CliRunner(state).run(findSuggestion(refusal, condition));
+    }
+
+    /** Returns the arguments of the suggested command that follows the given condition. */
+    public static List<String> findSuggestion(CliResult refusal, String condition) {
         var command = Pattern.compile(Pattern.quote(condition) + ", run `runbook ([^`]+)`")
                 .matcher(refusal.stderr());
         assertThat(command.find())
                 .as("a command after \"%s\" in%n%s", condition, refusal)
                 .isTrue();
-        return new CliRunner(state).run(command.group(1).split(" ", -1));
+        return List.of(command.group(1).split(" ", -1));
     }
 }

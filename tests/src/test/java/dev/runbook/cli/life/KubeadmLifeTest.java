@@ -2,7 +2,6 @@ package dev.runbook.cli.life;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.cli.FaultTestHarness;
 import dev.runbook.cli.members.SiteMigrationFixture;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.CliResult;
@@ -10,12 +9,10 @@ import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ClusterShell;
 import dev.runbook.cli.testing.Completes;
 import dev.runbook.cli.testing.CompletionCheck;
-import dev.runbook.cli.testing.ControlPlane;
 import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.FleetGuard;
 import dev.runbook.fleet.TestClusterNode;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -94,10 +91,6 @@ class KubeadmLifeTest implements CompletionCheck.Subject {
                         .stderr())
                 .contains("[old-site-reachable]", "kubeadm is not installed");
         host.exec("mv /root/kubeadm /usr/bin").requireSuccess("install kubeadm");
-        // This restore moves the data directory, so it runs on the one cluster that no later test needs.
-        var textbook = Files.createDirectory(directory.resolve("textbook"));
-        FaultTestHarness.create(ControlPlane.stacked(oldSite), textbook)
-                .assertTextbookRestoreCompletes(new CliRunner(textbook.resolve("state")));
         sites.destroyOldSite();
 
         var report = attempt("restore-elsewhere", one, backup).expect(ExitCode.DONE);

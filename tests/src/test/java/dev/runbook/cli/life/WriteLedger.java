@@ -119,6 +119,11 @@ final class WriteLedger {
                 """.formatted(addresses, name));
     }
 
+    /** Stops the client, which is necessary on a cluster that other tests use. */
+    void stop() {
+        host.exec("systemctl stop ledger").requireSuccess("stop the writer on " + host.name());
+    }
+
     /** Waits until a write that began after this call has been acknowledged, and returns its number. */
     long awaitWrite() {
         // The next write in the log may already be in progress.

@@ -3,9 +3,11 @@ package dev.runbook.cli.members;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.runbook.cli.testing.ClusterShell;
 import dev.runbook.cli.testing.ControlPlane;
 import dev.runbook.fleet.DebianSuite;
 import dev.runbook.fleet.TestClusterImages;
+import dev.runbook.fleet.TestClusterNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,6 +52,27 @@ public final class EtcdTestBinaries {
                     binary, content.replace(DebianSuite.TRIXIE.etcdVersion(), NEXT_PATCH_VERSION), ISO_8859_1);
         }
         return binaries;
+    }
+
+    /** Builds the image for static pods with the binaries of {@link #extractAsNextPatchVersion}, and returns its name. */
+    public static String buildImageOfNextPatchVersion(Path directory) throws IOException {
+        var binaries = extractAsNextPatchVersion(directory);
+        var base = TestClusterImages.ensureEtcdImage(DebianSuite.TRIXIE, _ -> {});
+        var image = base.replace(DebianSuite.TRIXIE.etcdVersion(), NEXT_PATCH_VERSION);
+        Files.writeString(binaries.resolve("Dockerfile"), "FROM " + base + "\nCOPY etcd* /usr/local/bin/\n");
+        // BuildKit would look for the base image in a registry.
+        new ClusterShell(directory, Map.of("DOCKER_BUILDKIT", "0", "binaries", binaries.toString()))
+                .run("docker build -q -t " + image + " \"$binaries\"");
+        return image;
+    }
+
+    /** Copies an image from the container engine to kubeadm hosts, which have no registry. */
+    public static void importImage(String image, List<TestClusterNode> hosts, Path directory) throws IOException {
+        var shell = new ClusterShell(directory, Map.of());
+        shell.run("docker save -o image.tar " + image);
+        for (var host : hosts) {
+            shell.run("docker exec -i " + host.containerId() + " ctr -n k8s.io images import - <image.tar");
+        }
     }
 
     /** Returns the etcd version installed on each host. */

@@ -13,12 +13,9 @@ import dev.runbook.cli.testing.SampleStore;
 import dev.runbook.fleet.DebianSuite;
 import dev.runbook.fleet.LoginAccount;
 import dev.runbook.fleet.TestClusterImages;
-import dev.runbook.fleet.TestClusterNode;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Tag;
@@ -40,11 +37,11 @@ class UpgradeStackedTest {
     private Path directory;
 
     @Test
-    void upgradesAndDowngradesEtcdWithoutLosingWrites() throws IOException, InterruptedException {
+    void upgradesAndDowngradesEtcdWithoutLosingWrites() throws IOException {
         var members = ControlPlanes.stacked();
         members.awaitSettled();
         var nodes = members.fleet().nodes();
-        loadImage(TestClusterImages.ensureEtcdImage(DebianSuite.FORKY, _ -> {}), nodes);
+        EtcdTestBinaries.importImage(TestClusterImages.ensureEtcdImage(DebianSuite.FORKY, _ -> {}), nodes, directory);
         var writes = NumberedKeyWriter.startOn(nodes.getFirst(), nodes.get(1), nodes.getLast());
         long acknowledged;
         try {
@@ -112,7 +109,7 @@ class UpgradeStackedTest {
     }
 
     @Test
-    void rollsBackEveryMemberWhenLastMemberFailsToStart() throws IOException, InterruptedException {
+    void rollsBackEveryMemberWhenLastMemberFailsToStart() throws IOException {
         var image = TestClusterImages.ensureEtcdImage(DebianSuite.FORKY, _ -> {});
         var members = ControlPlanes.stacked();
         members.awaitSettled();
@@ -122,7 +119,7 @@ class UpgradeStackedTest {
         var last = Objects.requireNonNull(members.memberIds().get("cp3"));
         nodes.forEach(node -> members.fleet().runEtcdctl(node, "move-leader", last));
         var before = ControlPlaneState.of(members);
-        loadImage(image, nodes.subList(0, 2));
+        EtcdTestBinaries.importImage(image, nodes.subList(0, 2), directory);
         nodes.getLast()
                 .exec(IMAGES + "tag --force $(" + IMAGES + "ls -q | grep /pause:) " + image)
                 .requireSuccess("give the last host an image without etcd");
@@ -142,21 +139,5 @@ class UpgradeStackedTest {
     private static Map<String, String> hashManifests(ControlPlane members) {
         return members.mapNodes(
                 node -> node.exec("sha256sum /etc/kubernetes/manifests/*").requireSuccess("read the manifests"));
-    }
-
-    private void loadImage(String image, List<TestClusterNode> nodes) throws IOException, InterruptedException {
-        var log = directory.resolve("load.log");
-        for (var node : nodes) {
-            var loaded = new ProcessBuilder(
-                            "sh",
-                            "-euc",
-                            "docker save \"$0\" | docker exec -i \"$1\" " + IMAGES + "import -",
-                            image,
-                            node.containerId())
-                    .redirectErrorStream(true)
-                    .redirectOutput(log.toFile())
-                    .start();
-            assertThat(loaded.waitFor()).as(Files.readString(log)).isZero();
-        }
     }
 }

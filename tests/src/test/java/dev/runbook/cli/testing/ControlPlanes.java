@@ -4,6 +4,7 @@ import dev.runbook.fleet.DebianSuite;
 import dev.runbook.fleet.TestCluster;
 import dev.runbook.fleet.TestClusterPool;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -20,6 +21,7 @@ public final class ControlPlanes {
     private static final TestClusterPool POOL = new TestClusterPool();
     private static final Object STACKED_LOCK = new Object();
     private static Optional<ControlPlane> stacked = Optional.empty();
+    private static Map<String, List<String>> kernelParametersBeforeStacked = Map.of();
 
     private ControlPlanes() {}
 
@@ -55,10 +57,21 @@ public final class ControlPlanes {
         return lock.equals(STACKED_FLEET) ? stacked.stream().toList() : List.of();
     }
 
+    private static ControlPlane startStacked() {
+        kernelParametersBeforeStacked = KernelParameters.read();
+        return ControlPlane.stacked(TestCluster.startWithStackedEtcd(3));
+    }
+
+    /** Returns the kernel parameters that this machine had just before {@link #stacked} started its cluster. */
+    public static Map<String, List<String>> kernelParametersBeforeStacked() {
+        synchronized (STACKED_LOCK) {
+            return kernelParametersBeforeStacked;
+        }
+    }
+
     public static ControlPlane stacked() {
         synchronized (STACKED_LOCK) {
-            var running =
-                    discardIfBroken(stacked).orElseGet(() -> ControlPlane.stacked(TestCluster.startWithStackedEtcd(3)));
+            var running = discardIfBroken(stacked).orElseGet(ControlPlanes::startStacked);
             stacked = Optional.of(running);
             return FleetGuard.resumeIfPaused(running);
         }

@@ -1,6 +1,11 @@
 package dev.runbook.cli.testing;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.fleet.LoginAccount;
 import dev.runbook.fleet.TestClusterNode;
+import java.io.IOException;
 
 /** Replaces the control plane certificates of a kubeadm host, except the CAs, with certificates that have expired. */
 public final class ExpiredCertificates {
@@ -34,5 +39,27 @@ public final class ExpiredCertificates {
     /** Also replaces the kubelet's client certificate, which the kubelet cannot rotate while its host is powered off. */
     public static void installWithKubeletOn(TestClusterNode node) {
         node.exec(SCRIPT + KUBELET_SCRIPT).requireSuccess("expire the certificates on " + node.name());
+    }
+
+    /** Asserts that the shipped runbook renews the certificates, that the API returns, and that no key leaks. */
+    public static void assertRenews(ControlPlane members, CliRunner program) throws IOException {
+        var first = members.fleet().nodes().getFirst();
+        var keys = first.exec("cd /etc/kubernetes; sed -n 3p pki/ca.key; sed -n 's/.*client-key-data: //p' admin.conf")
+                .requireSuccess("read keys")
+                .lines()
+                .toList();
+        var renewed = program.run(members.applyArguments(
+                        CliRunner.shippedRunbook("renew-certificates.yml"), LoginAccount.OPS, "days=300", "--details"))
+                .expect(ExitCode.DONE);
+        try (var scan = new SecretScan(keys)) {
+            scan.scan("output", renewed.toString());
+            scan.scan(program.state());
+            assertThat(scan.leakLocations()).isEmpty();
+        }
+        assertThat(members.readiness()).isEqualTo(members.sameForAllNodes("ok"));
+        assertThat(first.exec("kubeadm certs check-expiration --kubeconfig /none")
+                        .requireSuccess("check the expiration dates with kubeadm"))
+                .contains(" 299d ")
+                .doesNotContain("invalid");
     }
 }
