@@ -144,14 +144,53 @@ class SshConnectionTest {
                 .isEqualTo("rw-------");
     }
 
-    @Test
-    void rejectsChangedHostKeyAndReportsBothFingerprints() throws Exception {
+    /** An attacker chooses the type of the key, so a key of another type than the known one is a changed key too. */
+    @ParameterizedTest
+    @ValueSource(strings = {"ed25519", "ecdsa"})
+    void rejectsChangedHostKeyAndReportsBothFingerprints(String type) throws Exception {
         var before = fingerprint();
-        sshd.replaceHostKey("ed25519");
+        var known = Files.readString(sshd.knownHosts());
+        sshd.replaceHostKey(type);
         assertThatConnectError(sshd.settings(), sshd.connection())
                 .contains(sshd.knownHosts() + ":1", before, fingerprint());
         assertThatConnectError(sshd.settings().withAcceptNewHostKeys(), sshd.connection())
                 .contains(before);
+        assertThat(sshd.knownHosts()).hasContent(known);
+    }
+
+    @Test
+    void trustsHostWithSeveralKeysIfAnyOfThemIsKnown() throws Exception {
+        var second = directory.resolve("second");
+        TestSshd.generateKey(second, "ecdsa", "");
+        sshd.configure("HostKey " + second);
+        assertConnects(sshd.settings(), sshd.connection());
+
+        sshd.write(sshd.knownHosts(), sshd.name() + " " + Files.readString(directory.resolve("second.pub")));
+        assertConnects(sshd.settings(), sshd.connection());
+    }
+
+    @Test
+    void rejectsHostIfKnownHostsFileIsUnreadable() throws Exception {
+        // File permissions do not stop root, but nobody can read a directory as a file.
+        Files.delete(sshd.knownHosts());
+        Files.createDirectory(sshd.knownHosts());
+
+        assertThatConnectError(sshd.settings().withAcceptNewHostKeys(), sshd.connection())
+                .contains("cannot read or write the known_hosts file");
+    }
+
+    @Test
+    void doesNotTakeKnownHostKeyForCa() throws Exception {
+        TestSshd.generateKey(directory.resolve("authority"), "ed25519", "");
+        sshd.certifyHostKey(directory.resolve("authority"), "127.0.0.1");
+        TestSshd.generateKey(directory.resolve("other"), "ed25519", "");
+        // The entry of the other CA makes the client ask for the certificate.
+        sshd.write(
+                sshd.knownHosts(),
+                "@cert-authority * " + Files.readString(directory.resolve("other.pub")) + sshd.name() + " "
+                        + Files.readString(directory.resolve("authority.pub")));
+
+        assertThatConnectError(sshd.settings(), sshd.connection()).contains("has changed");
     }
 
     @Test
