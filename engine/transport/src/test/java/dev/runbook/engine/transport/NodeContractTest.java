@@ -76,6 +76,16 @@ public abstract class NodeContractTest extends FileActionContract {
                 .isTrue();
     }
 
+    /** Two controllers that take over a run at the same time choose the same epoch. */
+    @Test
+    void grantsEachEpochToOnlyOneController() throws Exception {
+        var first = claim(2, "you@there");
+        assertThat(node.acquireLock(first)).isEqualTo(new NodeLockResult.AcquiredLock());
+
+        assertThat(node.acquireLock(claim(2, "they@elsewhere"))).isEqualTo(new NodeLockResult.LockConflict(first));
+        assertThat(node.acquireLock(first)).isEqualTo(new NodeLockResult.AcquiredLock());
+    }
+
     /**
      * The first controller is paused and its run is taken over. The host must then reject actions from the first
      * controller and accept actions from the new controller.

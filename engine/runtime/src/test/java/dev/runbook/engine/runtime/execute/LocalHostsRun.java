@@ -144,7 +144,13 @@ public final class LocalHostsRun {
 
     /** Takes over the run from the plan on a host, as a controller on another machine. The journal is not changed. */
     RunOwnershipTransfer.TakeoverResult takeOver(NamespacedHost host) throws IOException, NodeUnreachableException {
-        try (var fleet = connect()) {
+        return takeOver(host, UnaryOperator.identity());
+    }
+
+    /** Takes over the run in the same way, and accesses each host through the node that {@code wrapper} returns. */
+    RunOwnershipTransfer.TakeoverResult takeOver(NamespacedHost host, UnaryOperator<Node> wrapper)
+            throws IOException, NodeUnreachableException {
+        try (var fleet = connect(wrapper)) {
             var sha256 = RunOwnershipTransfer.readStoredPlanDigest(fleet, host.name(), RUN.id())
                     .orElseThrow();
             var storedPlan = RunOwnershipTransfer.collectSharedStages(fleet, RUN.id(), sha256)
@@ -194,9 +200,13 @@ public final class LocalHostsRun {
     }
 
     NodeSet connect() {
+        return connect(UnaryOperator.identity());
+    }
+
+    private NodeSet connect(UnaryOperator<Node> wrapper) {
+        var settings = ShellSettings.defaults().withReconnectTimeout(RECONNECT_TIMEOUT);
         var nodes = new LinkedHashMap<String, Node>();
-        hosts.forEach(host ->
-                nodes.put(host.name(), host.connect(ShellSettings.defaults().withReconnectTimeout(RECONNECT_TIMEOUT))));
+        hosts.forEach(host -> nodes.put(host.name(), wrapper.apply(host.connect(settings))));
         return new NodeSet(nodes);
     }
 

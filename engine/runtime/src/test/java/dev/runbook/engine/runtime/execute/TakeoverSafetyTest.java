@@ -1,19 +1,29 @@
 package dev.runbook.engine.runtime.execute;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.engine.runtime.execute.RunOwnershipTransfer.TakeoverResult;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunState;
+import dev.runbook.engine.transport.Node;
+import dev.runbook.engine.transport.NodeLockRequest;
+import dev.runbook.engine.transport.NodeLockResult;
 import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.ThrowingConsumer;
 
 /** Checks that no controller changes the hosts unless it knows the current state of a run that was taken over. */
 @Tag("root")
@@ -67,6 +77,82 @@ class TakeoverSafetyTest extends TwoHostsFixture {
             assertAllLocked();
         }
         assertThat(captureState()).isEqualTo(before);
+    }
+
+    /** The previous controller commits the run after the new controller has read the journals for the first time. */
+    @Test
+    void adoptsProgressThatPreviousControllerMadeUntilItLostItsLocks() throws IOException, NodeUnreachableException {
+        var run = new LocalHostsRun(directory, RUNBOOK, a, b);
+        var paused = new CompletableFuture<Boolean>();
+        var released = new CompletableFuture<Boolean>();
+        var previous = CompletableFuture.supplyAsync(
+                () -> run.applyUntil(event -> {
+                    if (isEndOfStep(0).test(event)) {
+                        paused.complete(true);
+                        released.join();
+                    }
+                    return event instanceof RunEvent.RunCommitted;
+                }),
+                Thread::startVirtualThread);
+        CompletableFuture.anyOf(paused, previous).join();
+
+        run.adoptJournal(run.takeOver(a, runBeforeLocking(_ -> {
+            released.complete(true);
+            assertThat(previous.join()).isEmpty();
+        })));
+
+        assertThat(run.state().phase()).isEqualTo(RunState.RunPhase.COMMITTED);
+        assertThat(run.resume()).isEqualTo(new RunOutcome.SuccessOutcome());
+        assertCreatedOnAllHosts("one", "two", "three");
+    }
+
+    /** Both controllers have read the same journals, so they choose the same epoch. */
+    @Test
+    void rejectsTakeoverIfAnotherControllerLocksOneHostFirst() throws IOException, NodeUnreachableException {
+        var run = crashBeforeCommit();
+        var rival = new NodeLockRequest(LocalHostsRun.RUN.id(), 2, "they@elsewhere", LocalHostsRun.NOW);
+        var isFirstRequest = new AtomicBoolean(true);
+        var before = captureState();
+
+        var result = run.takeOver(a, runBeforeLocking(node -> {
+            if (isFirstRequest.getAndSet(false)) {
+                assertThat(node.acquireLock(rival)).isEqualTo(new NodeLockResult.AcquiredLock());
+            }
+        }));
+
+        assertThat(result)
+                .isInstanceOf(TakeoverResult.RejectedTakeover.class)
+                .asString()
+                .contains("they@elsewhere");
+        assertThat(captureState()).isEqualTo(before);
+    }
+
+    /** Returns a wrapper that runs a task before each lock request reaches the host. */
+    private static UnaryOperator<Node> runBeforeLocking(ThrowingConsumer<Node> task) {
+        return node -> (Node) Proxy.newProxyInstance(
+                Node.class.getClassLoader(), new Class<?>[] {Node.class}, (_, method, arguments) -> {
+                    if (method.getName().equals("acquireLock")) {
+                        task.accept(node);
+                    }
+                    try {
+                        return method.invoke(node, arguments);
+                    } catch (InvocationTargetException e) {
+                        throw e.getCause();
+                    }
+                });
+    }
+
+    @Test
+    void rejectsStoredPlanOfAnotherRun() throws IOException {
+        var run = crashBeforeCommit();
+        var runs = a.disk().resolve("runbook/runs");
+        var other = "20260101-000000-ffff";
+        Files.move(runs.resolve(LocalHostsRun.RUN.id()), runs.resolve(other));
+
+        try (var fleet = run.connect()) {
+            assertThatThrownBy(() -> RunOwnershipTransfer.readStoredPlan(fleet.node("a"), other))
+                    .hasMessage("the plan file on the host belongs to another run");
+        }
     }
 
     /** Returns a run that was stopped after its commit record had reached only the first host. */
