@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests individual retention rules against a fixed backup history. */
 class RetentionTest {
@@ -101,6 +102,41 @@ class RetentionTest {
                 backup("2026-12-17T02:00", IntegrityStatus.COMPLETE),
                 backup("2026-12-18T02:00", IntegrityStatus.CHECK_FAILED));
         assertThat(formatRetained(policy, history)).isEqualTo("12-15T02:00 12-17T02:00 12-18T02:00");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"LAST", "DAILY"})
+    void keepsRequestedNumberOfGoodBackupsNextToCorruptBackups(RetentionInterval interval) {
+        var policy = new RetentionPolicy(Map.of(interval, 2), Optional.empty(), Optional.empty());
+        var history = List.of(
+                backup("2026-12-14T02:00", IntegrityStatus.COMPLETE),
+                backup("2026-12-15T02:00", IntegrityStatus.COMPLETE),
+                backup("2026-12-16T02:00", IntegrityStatus.COMPLETE),
+                backup("2026-12-17T02:00", IntegrityStatus.CHECK_FAILED),
+                backup("2026-12-18T02:00", IntegrityStatus.CHECK_FAILED));
+        assertThat(formatRetained(policy, history)).isEqualTo("12-15T02:00 12-16T02:00 12-17T02:00 12-18T02:00");
+    }
+
+    @Test
+    void keepsOldIncompleteBackupUntilNewerGoodBackupExists() {
+        var policy = new RetentionPolicy(Map.of(RetentionInterval.LAST, 1), Optional.empty(), Optional.empty());
+        var incomplete = backup("2026-12-10T02:00", IntegrityStatus.INCOMPLETE);
+        var corrupt = backup("2026-12-11T02:00", IntegrityStatus.CHECK_FAILED);
+        var good = backup("2026-12-12T02:00", IntegrityStatus.COMPLETE);
+
+        assertThat(formatRetained(policy, List.of(incomplete, corrupt))).isEqualTo("12-10T02:00 12-11T02:00");
+        assertThat(formatRetained(policy, List.of(incomplete, corrupt, good))).isEqualTo("12-12T02:00");
+    }
+
+    @Test
+    void keepsBackupThatNoLaterBackupContinuesDespiteSizeLimit() {
+        var policy = new RetentionPolicy(Map.of(RetentionInterval.YEARLY, 4), Optional.empty(), Optional.of(1L));
+        var uncontinued = HISTORY.getFirst();
+
+        assertThat(RetentionEvaluator.decideRetention(policy, HISTORY, Set.of(uncontinued.name()), NOW))
+                .filteredOn(RetentionDecision::kept)
+                .extracting(RetentionDecision::backup)
+                .containsExactly(HISTORY.getLast(), uncontinued);
     }
 
     @Test
