@@ -79,8 +79,13 @@ public final class SamplePlans {
 
     /** Sets the backups and new hosts to plan with. */
     public SamplePlans withBackup(RemoteFileResolver backups, PluginFacts newHosts) {
-        remote = backups;
         allFacts = allFacts.with(newHosts);
+        return withBackup(backups);
+    }
+
+    /** Sets the backups to plan with. */
+    public SamplePlans withBackup(RemoteFileResolver backups) {
+        remote = backups;
         return this;
     }
 
@@ -257,7 +262,7 @@ public final class SamplePlans {
      * facts.
      */
     private final class EditedSnapshots implements SnapshotReader {
-        private final CachingSnapshotReader library = new CachingSnapshotReader();
+        private final CachingSnapshotReader library = new CachingSnapshotReader(remote);
         private long largest;
 
         @Override
