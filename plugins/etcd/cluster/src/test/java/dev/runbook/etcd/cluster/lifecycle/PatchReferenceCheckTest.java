@@ -8,7 +8,6 @@ import dev.runbook.api.model.PathAttributes;
 import dev.runbook.api.model.PathState;
 import dev.runbook.api.model.PredictedHostState;
 import dev.runbook.api.model.Problem;
-import dev.runbook.api.step.RemoteFileResolver;
 import dev.runbook.api.step.StepContext;
 import dev.runbook.engine.runtime.plan.Planner;
 import dev.runbook.engine.transport.LocalFileReader;
@@ -90,7 +89,7 @@ class PatchReferenceCheckTest {
                         cluster.toFacts().withQueries(answers),
                         Map.of("etcd1", state),
                         SamplePlans.RUN,
-                        new LocalFileReader(RemoteFileResolver.NO_FETCH),
+                        new LocalFileReader(),
                         Set.of(),
                         Set.of(),
                         Optional.empty()),

@@ -175,7 +175,7 @@ public final class SamplePlans {
     }
 
     public Planner.PlanningResult plan(Path runbook, String... values) throws IOException {
-        return plan(loadRunbook(runbook, values), allFacts, new LocalFileReader(remote));
+        return plan(loadRunbook(runbook, values), allFacts, new LocalFileReader(remote, Path.of("")));
     }
 
     private Planner.PlanningResult plan(
