@@ -13,9 +13,7 @@ import dev.runbook.fleet.LoginAccount;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -30,21 +28,8 @@ record CrashTestHarness(
         ControlPlane controlPlane, Path snapshot, String before, String after, List<CrashPoint> points) {
     private static final AtomicInteger SNAPSHOT_COUNT = new AtomicInteger(10_000);
 
-    /**
-     * The test harness for each control plane. Harnesses are cached because two test classes use the same hosts one
-     * after the other.
-     */
-    private static final Map<ControlPlane, CrashTestHarness> HARNESSES = new ConcurrentHashMap<>();
-
-    /** Returns the harness for a control plane. The first call runs a restore to record the crash points. */
+    /** Takes a snapshot, and runs a restore to record the crash points. */
     static CrashTestHarness forControlPlane(ControlPlane controlPlane) {
-        var harness = HARNESSES.computeIfAbsent(controlPlane, CrashTestHarness::recordCrashPoints);
-        controlPlane.awaitSettled();
-        controlPlane.write(harness.after);
-        return harness;
-    }
-
-    private static CrashTestHarness recordCrashPoints(ControlPlane controlPlane) {
         var directory = controlPlane.fleet().directory();
         controlPlane.awaitSettled();
         var before = controlPlane.writeUniqueObject("before");

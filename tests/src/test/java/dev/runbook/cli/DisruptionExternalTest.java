@@ -2,6 +2,7 @@ package dev.runbook.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.runbook.cli.CrashTestHarness.Successor;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.CliResult;
 import dev.runbook.cli.testing.CliRunner;
@@ -31,6 +32,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,10 +42,11 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests that a run ends restored or rolled back when a host or its connection is temporarily lost after a journal
+ * Tests that a run ends restored or rolled back when the controller, a host or a connection is lost after a journal
  * record. CI runs a sample. Pass {@code -Ddisruption.cuts=10 -Ddisruption.partitions=6} to test more points.
  */
 @Tag("fleet")
+@Order(2) // a long class
 @ExtendWith(FleetGuard.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init") // set before every test
@@ -60,6 +63,39 @@ class DisruptionExternalTest {
 
     private ControlPlane members() {
         return harness.controlPlane();
+    }
+
+    /**
+     * Kills the CLI after a journal record and lets another process finish the run, alternating between resume and
+     * rollback. {@code -Dcrash.points=all} uses the first and last record of each kind in each step, and {@code
+     * -Dcrash.points=every} uses all records.
+     */
+    @TestFactory
+    Stream<DynamicTest> recoversCrashedRunUsingControllerJournal() {
+        return createCrashTests(
+                CrashPoint.selectByProperty(harness.points(), "crash.points", 2), Successor.WITH_LOCAL_JOURNAL);
+    }
+
+    /** {@code -Dcrash.taken} takes the same values as {@code -Dcrash.points}. */
+    @TestFactory
+    Stream<DynamicTest> recoversCrashedRunUsingNodeJournal() {
+        var stored = harness.points().stream().filter(CrashPoint::isAfterPlan).toList();
+        return createCrashTests(CrashPoint.selectByProperty(stored, "crash.taken", 1), Successor.WITH_NODE_JOURNAL);
+    }
+
+    private Stream<DynamicTest> createCrashTests(List<CrashPoint> points, Successor successor) {
+        return points.stream().map(point -> {
+            boolean rollBack = points.indexOf(point) % 2 == 1 && !point.isAfterCommit(harness.points());
+            var name = (rollBack ? "rollback" : "resume") + " after " + point;
+            return DynamicTest.dynamicTest(name, () -> {
+                var run = directory.resolve(successor + "-" + point.number());
+                if (rollBack) {
+                    harness.assertRollsBack(point, successor, run);
+                } else {
+                    harness.assertResumes(point, successor, run);
+                }
+            });
+        });
     }
 
     /** Simulates a power failure: the entire machine stops and loses the contents of its memory. */

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Tests a failure in each restore step during the API downtime of a kubeadm cluster. {@code KubeadmOperationsTest} covers
- * a failed verification. The full suite has the counterparts {@link FaultsExternalTest} and {@link CrashExternalTest} under
+ * a failed verification. The full suite has the counterparts {@link FaultsExternalTest} and {@link DisruptionExternalTest} under
  * systemd, and {@code KubeletRestartTest} on simulated kubeadm hosts.
  */
 @Tag("fleet")

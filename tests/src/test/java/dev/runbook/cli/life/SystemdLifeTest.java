@@ -478,11 +478,11 @@ class SystemdLifeTest implements CompletionCheck.Subject {
                 .allSatisfy(status -> assertThat(status).contains(", " + version + ","));
     }
 
-    /** Writes 20 MB. */
+    /** Writes 20 MB of zeros. Every later stage that copies the log would spend seconds on compressing random data. */
     private void writeLargeKeys() {
         run(
                 first,
-                PKI + "for key in $(seq 20); do head -c 750000 /dev/urandom | base64 -w0 | " + ETCDCTL
+                PKI + "for key in $(seq 20); do head -c 750000 /dev/zero | base64 -w0 | " + ETCDCTL
                         + " put /large/$key; done");
     }
 

@@ -30,6 +30,28 @@ final class WriteLedger {
     private static final String OVERWRITTEN_KEY = PREFIX + "last";
     private static final String TEMPORARY_PREFIX = PREFIX + "temporary-";
 
+    /**
+     * A filter that replaces each text in angle brackets with its Base64 encoding. Starting {@code base64} for each key
+     * and value would cost more than the writes.
+     */
+    private static final String ENCODE = """
+        encode() {
+            awk -F '[<>]' -v OFS= -v digits=ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/ '
+                BEGIN { for (i = 1; i < 128; i++) code[sprintf("%c", i)] = i }
+                function base64(text,  result, group, bits, i) {
+                    for (; text != ""; text = substr(text, 4)) {
+                        group = substr(text, 1, 3)
+                        bits = 0
+                        for (i = 1; i <= 3; i++) bits = bits * 256 + code[substr(group, i, 1)]
+                        for (i = 0; i <= 3; i++)
+                            result = result (i > length(group) ? "=" : substr(digits, int(bits / 64 ^ (3 - i)) % 64 + 1, 1))
+                    }
+                    return result
+                }
+                { for (field = 2; field <= NF; field += 2) $field = base64($field); print }'
+        }
+        """;
+
     private final TestClusterNode host;
     private final String prefix;
 
@@ -46,6 +68,7 @@ final class WriteLedger {
         this.prefix = prefix;
         host.exec("""
                 cat >/run/ledger <<'END'
+                %3$s
                 %1$s
                 n=0
                 write_batch() {
@@ -55,7 +78,7 @@ final class WriteLedger {
                         request "$1" "$number"
                         printf '%%s\\n' silent fail no-buffer 'max-time 5'
                         printf '%%s\\n' "write-out \\"%%{stderr}\\\\nended %%{exitcode} $number\\\\n\\""
-                    done | curl --rate 3/s --fail-early -K - 2>&1 | {
+                    done | encode | curl --rate 3/s --fail-early -K - 2>&1 | {
                         cluster=
                         while read -r line; do
                             case $line in
@@ -75,7 +98,7 @@ final class WriteLedger {
                 END
                 : >%2$s
                 systemd-run -q --unit ledger sh /run/ledger
-                """.formatted(definitions, LOG)).requireSuccess("start the writer on " + host.name());
+                """.formatted(definitions, LOG, ENCODE)).requireSuccess("start the writer on " + host.name());
     }
 
     /**
@@ -87,16 +110,14 @@ final class WriteLedger {
         return new WriteLedger(
                 hosts.getFirst(), PREFIX, """
                 cd /etc/etcd/pki
-                key() { printf '"key":"%%s"' "$(printf %%s "$1" | base64)"; }
                 servers='%4$s'
-                overwritten=$(key %2$s)
                 request() {
-                    value='"value":"'$(printf "value-$2." | base64)'"'
+                    value='"value":"<value-'$2'.>"'
                     printf %%s 'data {"success":[' \\
-                        '{"requestPut":{'$(key "%1$s$2"),$value'}},' \\
-                        '{"requestPut":{'$overwritten,$value'}},' \\
-                        '{"requestPut":{'$(key "%3$s$2"),$value'}},' \\
-                        '{"requestDeleteRange":{'$(key "%3$s$(($2 - 1))")'}}]}'
+                        '{"requestPut":{"key":"<%1$s'$2'>",'$value'}},' \\
+                        '{"requestPut":{"key":"<%2$s>",'$value'}},' \\
+                        '{"requestPut":{"key":"<%3$s'$2'>",'$value'}},' \\
+                        '{"requestDeleteRange":{"key":"<%3$s'$(($2 - 1))'>"}}]}'
                     printf '%%s\\n' '' "url https://$1:2379/v3/kv/txn" \\
                         'cacert ca.crt' 'cert healthcheck-client.crt' 'key healthcheck-client.key'
                 }

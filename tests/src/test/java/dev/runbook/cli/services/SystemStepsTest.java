@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * with the whole host before the run, and a successful run with the host after the Ansible module has run.
  */
 @Tag("fleet")
+@Order(2) // a long class
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SystemStepsTest {
     private static final String LAST_STEP_FAILS = "- command: {argv: [sh, -c, 'exit 42'], read_only: true}\n";

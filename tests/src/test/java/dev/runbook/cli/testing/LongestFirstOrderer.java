@@ -16,7 +16,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
  * first, so the worker that finishes one of them continues with the next. The other workers take the classes with
  * containers, then the slow classes, and then the rest. {@link Order} moves a class to the front of its group.
  */
-public final class LongestFirstOrderer implements ClassOrderer {
+public final class LongestFirstOrderer extends ClassOrderer.OrderAnnotation {
     private enum Group {
         KUBEADM,
         CONTAINERS,
@@ -27,9 +27,10 @@ public final class LongestFirstOrderer implements ClassOrderer {
     @Override
     public void orderClasses(ClassOrdererContext context) {
         var classes = context.getClassDescriptors();
-        classes.sort(Comparator.comparing(LongestFirstOrderer::groupOf)
-                .thenComparingInt(LongestFirstOrderer::orderOf)
-                .thenComparing(descriptor -> descriptor.getTestClass().getName()));
+        // Each sort is stable, so the last sort has the highest priority.
+        classes.sort(Comparator.comparing(ClassDescriptor::getDisplayName));
+        super.orderClasses(context);
+        classes.sort(Comparator.comparing(LongestFirstOrderer::groupOf));
 
         // JUnit reserves the very first class for one worker, even if another worker takes its lock first. The worker
         // would then wait for the lock, and keep it unused until the queue is empty. So begin with a class without one.
@@ -54,9 +55,5 @@ public final class LongestFirstOrderer implements ClassOrderer {
             return Group.CONTAINERS;
         }
         return tags.contains("slow") ? Group.SLOW : Group.FAST;
-    }
-
-    private static int orderOf(ClassDescriptor descriptor) {
-        return descriptor.findAnnotation(Order.class).map(Order::value).orElse(Order.DEFAULT);
     }
 }
