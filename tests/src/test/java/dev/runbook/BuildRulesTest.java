@@ -19,7 +19,10 @@ import org.junit.jupiter.api.Test;
 /** Checks the rules of the build that no suite would otherwise notice, in the sources of all modules. */
 class BuildRulesTest {
     private static final Pattern MODULE = Pattern.compile("<module>(.+)</module>");
-    private static final Pattern THOROUGH = Pattern.compile("@Tag\\(\"thorough\"\\)");
+
+    /** The part "ansible" checks the recorded answers of the classes with that tag. */
+    private static final Pattern THOROUGH = Pattern.compile("@Tag\\(\"(thorough|ansible)\"\\)");
+
     private static final Pattern SUPERCLASS = Pattern.compile("(?m)^[a-z ]*class \\w+ extends (\\w+)");
     private static final Pattern ABSTRACT = Pattern.compile("(?m)^(public )?abstract class ");
 

@@ -2,6 +2,7 @@ package dev.runbook.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.runbook.AnsibleAnswers;
 import dev.runbook.AnsibleBinary;
 import dev.runbook.engine.controller.testing.LocalShellsTestBase;
 import dev.runbook.engine.runtime.execute.RunOutcome;
@@ -17,12 +18,15 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import tools.jackson.core.type.TypeReference;
 
 /**
  * Compares the commands that generated playbooks run on three hosts with those that ansible-core runs. The property
  * {@code traces} sets the number of playbooks, and {@code seed} the seed of the first.
  */
 @Tag("slow")
+@Tag("ansible")
 class TraceDifferentialTest extends LocalShellsTestBase {
     /** Ansible takes longer to start than to run a playbook, so one process gets this many. */
     private static final int BATCH_SIZE = 20;
@@ -33,6 +37,9 @@ class TraceDifferentialTest extends LocalShellsTestBase {
     /** What Ansible has done: the log of each host, and the hosts with a failure that nothing has handled. */
     private record Trace(Map<String, List<String>> logs, List<String> failedHosts) {}
 
+    @RegisterExtension
+    private final AnsibleAnswers ansible = new AnsibleAnswers(List.of("seed", "traces"), List.of());
+
     @Test
     void runsTheSameCommandsWithTheSameValuesOnEveryHost() throws Exception {
         writeInventory();
@@ -41,28 +48,43 @@ class TraceDifferentialTest extends LocalShellsTestBase {
         for (int number = 0; number < Integer.getInteger("traces", 5); number++) {
             playbooks.add(writePlaybook(first + number));
         }
+        var traces = ansible.askAll(
+                playbooks, TraceDifferentialTest::describe, new TypeReference<Trace>() {}, this::runAnsible);
         var different = new ArrayList<Path>();
-        int done = 0;
         int failing = 0;
-        while (done < playbooks.size()) {
-            for (var expected : runAnsible(selectBatch(playbooks.subList(done, playbooks.size())))) {
-                var playbook = playbooks.get(done++);
-                failing += expected.failedHosts().isEmpty() ? 0 : 1;
-                try {
-                    compare(playbook, expected);
-                } catch (AssertionError e) {
-                    different.add(playbook.getFileName());
-                    System.out.printf(
-                            "seed %s differs:%n%s%s%n%s%n",
-                            playbook.getFileName(),
-                            Files.readString(playbook.resolve("site.yml")),
-                            expected,
-                            e.getMessage());
-                }
+        for (int index = 0; index < playbooks.size(); index++) {
+            var playbook = playbooks.get(index);
+            var expected = traces.get(index);
+            failing += expected.failedHosts().isEmpty() ? 0 : 1;
+            try {
+                compare(playbook, expected);
+            } catch (AssertionError e) {
+                different.add(playbook.getFileName());
+                System.out.printf(
+                        "seed %s differs:%n%s%s%n%s%n",
+                        playbook.getFileName(),
+                        Files.readString(playbook.resolve("site.yml")),
+                        expected,
+                        e.getMessage());
             }
-            System.out.printf("%d playbooks, %d with an unhandled failure, different: %s%n", done, failing, different);
         }
+        System.out.printf("%d playbooks, %d with an unhandled failure%n", playbooks.size(), failing);
         assertThat(different).as("seeds with another trace").isEmpty();
+    }
+
+    /** Returns the seed, which is the name of the playbook's directory, and the generated files. */
+    private static String describe(Path playbook) {
+        long seed = Long.parseLong(playbook.getFileName().toString());
+        return "seed " + seed + " on " + TraceGenerator.HOSTS + ": " + TraceGenerator.generate(seed);
+    }
+
+    private List<Trace> runAnsible(List<Path> playbooks) throws IOException, InterruptedException {
+        var traces = new ArrayList<Trace>();
+        while (traces.size() < playbooks.size()) {
+            traces.addAll(runBatch(selectBatch(playbooks.subList(traces.size(), playbooks.size()))));
+            System.out.printf("Ansible has run %d of %d playbooks%n", traces.size(), playbooks.size());
+        }
+        return traces;
     }
 
     /**
@@ -178,7 +200,7 @@ class TraceDifferentialTest extends LocalShellsTestBase {
     }
 
     /** Returns a trace for each playbook up to the first that fails, after which Ansible stops. */
-    private List<Trace> runAnsible(List<Path> playbooks) throws IOException, InterruptedException {
+    private List<Trace> runBatch(List<Path> playbooks) throws IOException, InterruptedException {
         var command = new ArrayList<>(List.of(AnsibleBinary.find(), "-i", directory + "/inventory.yml"));
         playbooks.forEach(playbook -> command.add(playbook + "/site.yml"));
         var builder = new ProcessBuilder(command).redirectErrorStream(true);

@@ -2,6 +2,7 @@ package dev.runbook.reference;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.runbook.AnsibleAnswers;
 import dev.runbook.AnsibleBinary;
 import dev.runbook.GoldenFiles;
 import dev.runbook.LocalBinaries;
@@ -10,8 +11,8 @@ import dev.runbook.engine.controller.testing.LocalShellsTestBase;
 import dev.runbook.engine.language.TaskSyntax;
 import dev.runbook.engine.language.catalog.Catalog;
 import dev.runbook.engine.language.playbooks.ModuleLimits;
+import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -23,14 +24,18 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import tools.jackson.core.type.TypeReference;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Tests that every argument and result field in ansible-doc is implemented or has a reason in modules.yml.
- * {@code -Dgolden.update=true} regenerates the reference page.
+ * {@code -Dgolden.update=true} regenerates the reference page and the record of ansible-doc.
  */
 @Tag("slow")
+@Tag("ansible")
 class ModuleReferenceTest extends LocalShellsTestBase {
     /** No module has this argument, so its refusal proves that a task has got as far as the check of the names. */
     private static final String CANARY = "canary";
@@ -59,10 +64,13 @@ class ModuleReferenceTest extends LocalShellsTestBase {
 
     private record Sample(String module, String option, Map<String, Object> arguments, String spelling) {}
 
+    @RegisterExtension
+    private final AnsibleAnswers ansible = new AnsibleAnswers(List.of(), List.of());
+
     @Test
     void implementsOrExplainsEverythingInAnsibleDoc() throws Exception {
         var modules = TaskSyntax.listModules(Catalog.installed());
-        var documentation = readDocumentation(modules);
+        var documentation = readDocumentation(List.copyOf(new TreeSet<>(modules)));
         assertThat(documentation).containsKeys("copy", "apt", "script");
         var errors = new TreeSet<String>();
         var refused = findRefusedOptions(documentation, errors);
@@ -76,8 +84,20 @@ class ModuleReferenceTest extends LocalShellsTestBase {
         GoldenFiles.assertReferencePageMatches("modules.md", page.toString());
     }
 
-    private Map<String, JsonNode> readDocumentation(Set<String> modules) throws Exception {
-        var playbook = Path.of(AnsibleBinary.find());
+    /** Returns the options and result fields of the modules that ansible-core documents. */
+    private Map<String, JsonNode> readDocumentation(List<String> modules) throws Exception {
+        var answers = ansible.askAll(modules, name -> name, new TypeReference<JsonNode>() {}, this::runAnsibleDoc);
+        var entries = new TreeMap<String, JsonNode>();
+        for (int index = 0; index < modules.size(); index++) {
+            if (!answers.get(index).isEmpty()) {
+                entries.put(modules.get(index), answers.get(index));
+            }
+        }
+        return entries;
+    }
+
+    private List<JsonNode> runAnsibleDoc(List<String> modules) throws IOException, InterruptedException {
+        var pythonPath = AnsibleBinary.findPythonPath();
         var command = new ArrayList<>(List.of(
                 "sh",
                 "-c",
@@ -85,7 +105,7 @@ class ModuleReferenceTest extends LocalShellsTestBase {
                 "sh",
                 "LC_ALL=C.UTF-8",
                 "ANSIBLE_HOME=" + directory,
-                "PYTHONPATH=" + playbook.resolveSibling("python"),
+                "PYTHONPATH=" + pythonPath,
                 "/usr/bin/python3",
                 "-m",
                 "ansible",
@@ -93,21 +113,36 @@ class ModuleReferenceTest extends LocalShellsTestBase {
                 "--json"));
         // Only ansible-core is installed. Another name would resolve to whatever collection the machine has.
         modules.stream()
-                .filter(module -> Files.exists(playbook.resolveSibling("python/ansible/modules/" + module + ".py")))
+                .filter(module -> Files.exists(pythonPath.resolve("ansible/modules/" + module + ".py")))
                 .forEach(module -> command.add("ansible.builtin." + module));
-        var _ = LocalBinaries.run(directory, command.toArray(String[]::new));
-        var entries = new TreeMap<String, JsonNode>();
-        for (var entry : JsonMapper.shared()
-                .readTree(Files.readString(directory.resolve("doc.json")))
-                .properties()) {
-            entries.put(TaskSyntax.removeCollection(entry.getKey()), entry.getValue());
+        var _ = LocalBinaries.run(directory, command);
+        var all = JsonMapper.shared().readTree(Files.readString(directory.resolve("doc.json")));
+        return modules.stream()
+                .map(module -> removeProse(all.path("ansible.builtin." + module)))
+                .toList();
+    }
+
+    /** Keeps the parts of an entry of ansible-doc that the test reads. Returns an empty object for a missing entry. */
+    private static JsonNode removeProse(JsonNode entry) {
+        var reduced = JsonMapper.shared().createObjectNode();
+        if (entry.isMissingNode()) {
+            return reduced;
         }
-        return entries;
+        var options = reduced.putObject("options");
+        for (var property : entry.at("/doc/options").properties()) {
+            var option = ((ObjectNode) property.getValue()).retain("aliases", "choices", "required", "type");
+            if (option.path("choices") instanceof ObjectNode described) {
+                described.propertyNames().forEach(option.putArray("choices")::add);
+            }
+            options.set(property.getKey(), option);
+        }
+        entry.path("return").propertyNames().forEach(reduced.putArray("fields")::add);
+        return reduced;
     }
 
     private static Map<String, JsonNode> listOptions(JsonNode entry) {
         var options = new TreeMap<String, JsonNode>();
-        entry.at("/doc/options").properties().forEach(option -> options.put(option.getKey(), option.getValue()));
+        entry.path("options").properties().forEach(option -> options.put(option.getKey(), option.getValue()));
         // These names stand for the text of the task.
         options.keySet().removeIf(name -> name.matches("free.form|key_value"));
         return options;
@@ -115,10 +150,7 @@ class ModuleReferenceTest extends LocalShellsTestBase {
 
     private static List<Object> listValues(String name, JsonNode option) {
         var values = new ArrayList<Object>();
-        values.addAll(option.path("choices").propertyNames());
-        if (values.isEmpty()) {
-            option.path("choices").forEach(values::add);
-        }
+        option.path("choices").forEach(values::add);
         if (!values.isEmpty()) {
             return values;
         }
@@ -232,7 +264,8 @@ class ModuleReferenceTest extends LocalShellsTestBase {
         supplied.forEach(
                 (name, when) -> addRow(rows, when.equals("always") ? "In the result" : "In the result, " + when, name));
         missing.forEach((name, reason) -> addRow(rows, "Not in the result: " + reason, name));
-        for (var name : entry.path("return").propertyNames()) {
+        for (var field : entry.path("fields")) {
+            var name = field.asString();
             if (supplied.containsKey(name) == missing.containsKey(name)) {
                 errors.add("the field " + module + "." + name + " must be under either `fields` or `results`");
             }

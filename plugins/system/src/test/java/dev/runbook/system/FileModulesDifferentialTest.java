@@ -3,6 +3,7 @@ package dev.runbook.system;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.runbook.AnsibleAnswers;
 import dev.runbook.AnsibleBinary;
 import dev.runbook.LocalBinaries;
 import dev.runbook.api.action.ShellScript;
@@ -25,15 +26,23 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.core.type.TypeReference;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Compares generated text edits and symbolic modes with Ansible. The property {@code edits.count} sets their number. */
 @Tag("slow")
+@Tag("ansible")
 class FileModulesDifferentialTest {
     private static final int COUNT = Integer.getInteger("edits.count", 2000);
     private static final String BEGIN = "# BEGIN ANSIBLE MANAGED BLOCK";
     private static final String END = "# END ANSIBLE MANAGED BLOCK";
+    private static final Path ORACLE = Path.of("src/test/resources/oracles/file_modules.py");
+
+    @RegisterExtension
+    private final AnsibleAnswers ansible =
+            new AnsibleAnswers(List.of("edits.count", "differential.seed"), List.of(ORACLE));
 
     private final SplittableRandom random = new SplittableRandom(Long.getLong("differential.seed", 1));
 
@@ -108,15 +117,23 @@ class FileModulesDifferentialTest {
         }
     }
 
-    record ModeCase(String mode, String current, boolean directory, int umask) {}
+    record ModeCase(String mode, String current, boolean directory, int umask) {
+        String describe() {
+            return "%s on %s %s, umask %03o".formatted(mode, directory ? "directory" : "file", current, umask);
+        }
+    }
 
     @Test
-    void editsTextLikeAnsibleOrRefuses() throws IOException, InterruptedException {
+    void editsTextLikeAnsibleOrRefuses() throws Exception {
         var cases = Stream.generate(this::generateEdit)
                 .filter(each -> !each.hasTextThatAnsibleMisses() && !each.hasStrayMarker())
                 .limit(COUNT)
                 .toList();
-        var answers = callModules(directory, cases);
+        var answers = ansible.askAll(
+                cases,
+                each -> each.parameters() + " in " + each.content(),
+                new TypeReference<Optional<String>>() {},
+                this::callModules);
         var differences = new ArrayList<String>();
         int changed = 0;
         int refused = 0;
@@ -144,7 +161,7 @@ class FileModulesDifferentialTest {
     }
 
     @Test
-    void evaluatesSymbolicModesLikeAnsibleInPlannerAndShell() throws IOException, InterruptedException {
+    void evaluatesSymbolicModesLikeAnsibleInPlannerAndShell() throws Exception {
         var cases = Stream.generate(() -> new ModeCase(
                         generateClause() + repeat(2, () -> "," + generateClause()),
                         "%04o".formatted(random.nextInt(010000)),
@@ -152,7 +169,7 @@ class FileModulesDifferentialTest {
                         random.nextInt(0100)))
                 .limit(COUNT)
                 .toList();
-        var expected = callModules(directory, cases).stream()
+        var expected = ansible.askAll(cases, ModeCase::describe, new TypeReference<Optional<String>>() {}, this::callModules).stream()
                 .map(Optional::orElseThrow)
                 .toList();
         var script = new StringBuilder(
@@ -306,16 +323,10 @@ class FileModulesDifferentialTest {
     }
 
     /** Returns the answers of {@code file_modules.py}, which calls Ansible's modules without a playbook. */
-    private static List<Optional<String>> callModules(Path directory, List<? extends Record> cases)
+    private List<Optional<String>> callModules(List<? extends Record> cases)
             throws IOException, InterruptedException {
         JsonMapper.shared().writeValue(directory.resolve("cases"), cases);
-        var output = LocalBinaries.run(
-                Path.of("."),
-                "env",
-                "PYTHONPATH=" + Path.of(AnsibleBinary.find()).resolveSibling("python"),
-                "/usr/bin/python3",
-                "src/test/resources/oracles/file_modules.py",
-                directory.toString());
+        var output = AnsibleBinary.runPython(Path.of("."), List.of(ORACLE.toString(), directory.toString()));
         return Stream.of(JsonMapper.shared().readValue(output, String[].class))
                 .map(Optional::ofNullable)
                 .toList();

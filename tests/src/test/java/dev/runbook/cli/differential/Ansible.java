@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /** Applies scenarios with the real ansible-playbook. The property {@code differential.ansible} selects the binary. */
@@ -17,17 +18,34 @@ final class Ansible {
     private static final Path PLUGINS =
             Path.of("src/test/resources/differential").toAbsolutePath();
 
+    /** The connection plugin, on which every result depends. */
+    static final Path CONNECTION = PLUGINS.resolve("forked.py");
+
+    /** Ansible takes longer to start than to apply a scenario, so one playbook has this many. */
+    private static final int BATCH_SIZE = 20;
+
     /** What Ansible did. {@code failure} is the message of the task that failed. */
     record Result(Optional<String> failure, Tree tree, Map<String, String> fetched) {}
 
     private Ansible() {}
 
-    static String readVersion() throws IOException {
-        return Site.run(AnsibleBinary.find(), "--version").lines().findFirst().orElseThrow();
+    /** Returns everything that Ansible gets for a scenario, without the paths of a real site. */
+    static String describe(Scenario scenario) {
+        return "seed " + scenario.seed() + "\n" + scenario.toSetupScript()
+                + formatTasks(scenario, new Site(Path.of("/site"), Path.of("/memory/site")))
+                + new TreeMap<>(ScenarioGenerator.SOURCES);
     }
 
-    /** Applies all scenarios in one playbook, because Ansible takes longer to start than to apply a scenario. */
     static List<Result> apply(Path parent, List<Scenario> scenarios) throws IOException {
+        var results = new ArrayList<Result>();
+        for (int first = 0; first < scenarios.size(); first += BATCH_SIZE) {
+            results.addAll(
+                    applyBatch(parent, scenarios.subList(first, Math.min(scenarios.size(), first + BATCH_SIZE))));
+        }
+        return results;
+    }
+
+    private static List<Result> applyBatch(Path parent, List<Scenario> scenarios) throws IOException {
         var sites = new ArrayList<Site>();
         try {
             var playbook = new StringBuilder("- hosts: all\n  gather_facts: false\n  tasks:\n");
@@ -35,12 +53,7 @@ final class Ansible {
                 var site = Site.create(parent);
                 sites.add(site);
                 Site.run("sh", "-ec", site.toLocalPaths(scenario.toSetupScript()));
-                playbook.append("  - block:\n");
-                for (var step : scenario.steps()) {
-                    playbook.append(
-                            "    - " + site.toLocalPaths(toTask(step, site).toYaml()) + "\n");
-                    playbook.append(site.toLocalPaths(chooseTemporaryDirectory(step, site)));
-                }
+                playbook.append("  - block:\n").append(formatTasks(scenario, site));
                 playbook.append(
                         "    rescue:\n    - debug: {msg: \"scenario %d failed: {{ ansible_failed_result.msg }}\"}\n"
                                 .formatted(sites.size() - 1));
@@ -53,6 +66,7 @@ final class Ansible {
                         .matcher(output)
                         .results()
                         .map(match -> site.toHostPaths(match.group(1)))
+                        .map(message -> message.replace(site.directory() + "/", ""))
                         .findFirst();
                 results.add(new Result(failure, site.readTree(), site.readFetchedFiles()));
             }
@@ -64,8 +78,20 @@ final class Ansible {
         }
     }
 
+    private static String formatTasks(Scenario scenario, Site site) {
+        var tasks = new StringBuilder();
+        for (var step : scenario.steps()) {
+            tasks.append("    - " + toTask(step, site).toYaml() + "\n").append(chooseTemporaryDirectory(step, site));
+        }
+        return site.toLocalPaths(tasks.toString());
+    }
+
     private static String runPlaybook(Path directory, String playbook) throws IOException {
         return Site.run(
+                "sh",
+                "-c",
+                "umask 022; exec \"$@\"",
+                "sh",
                 "env",
                 "LC_ALL=C.UTF-8",
                 "PYTHONDONTWRITEBYTECODE=1",

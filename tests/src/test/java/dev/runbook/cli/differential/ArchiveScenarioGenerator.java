@@ -8,8 +8,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 
 /**
  * Generates scenarios that download an archive and extract it over an existing tree. Real tar and zip create the archives.
@@ -18,6 +20,42 @@ import java.util.SplittableRandom;
 final class ArchiveScenarioGenerator {
     private static final List<String> DIRECTORIES = List.of("", "/bin", "/bin/sub dir", "/.git");
     private static final List<String> FILES = List.of("/a", "/-b c", "/[x]*");
+
+    /**
+     * A scenario and its archive. The bytes of the archive depend on the time and on the versions of the tools, so
+     * the recorded input and result of Ansible have placeholders for the archive's content and checksum.
+     *
+     * @param recipe the script that has created the archive
+     * @param url the URL of the directory of the archive
+     */
+    record ArchiveScenario(Scenario scenario, Path archive, String recipe, String url) {
+        private static final String CONTENT = "the archive";
+
+        String describe() {
+            return (Ansible.describe(scenario) + recipe)
+                    .replace(url, "URL")
+                    .replace(archive.resolveSibling("").toString(), "DIR")
+                    .replaceAll("(sha\\d+):\\p{XDigit}{40,}", "$1:CHECKSUM");
+        }
+
+        Ansible.Result hideArchive(Ansible.Result result) throws IOException {
+            return replaceContent(result, Site.readContent(archive), CONTENT);
+        }
+
+        Ansible.Result insertArchive(Ansible.Result result) throws IOException {
+            return replaceContent(result, CONTENT, Site.readContent(archive));
+        }
+
+        private static Ansible.Result replaceContent(Ansible.Result result, String old, String replacement) {
+            var paths = new TreeMap<String, Map<String, String>>();
+            result.tree().paths().forEach((path, properties) -> {
+                var changed = new TreeMap<>(properties);
+                changed.replace(Tree.CONTENT, old, replacement);
+                paths.put(path, changed);
+            });
+            return new Ansible.Result(result.failure(), new Tree(paths), result.fetched());
+        }
+    }
 
     private final SplittableRandom random;
     private final Path directory;
@@ -28,12 +66,12 @@ final class ArchiveScenarioGenerator {
     }
 
     /** Generates a scenario, whose archive is created below the directory that the URL serves. */
-    static Scenario generate(long seed, Path served, String url) throws IOException {
+    static ArchiveScenario generate(long seed, Path served, String url) throws IOException {
         return new ArchiveScenarioGenerator(seed, Files.createDirectory(served.resolve("seed" + seed)))
                 .generate(seed, url + "/seed" + seed);
     }
 
-    private Scenario generate(long seed, String url) throws IOException {
+    private ArchiveScenario generate(long seed, String url) throws IOException {
         var format = pick(List.of("tar", "tar.gz", "tar.bz2", "tar.xz", "tar.zst", "zip", "zip"));
         boolean isZip = format.equals("zip");
         boolean strips = !isZip && random.nextInt(3) == 0;
@@ -44,11 +82,9 @@ final class ArchiveScenarioGenerator {
         if (random.nextBoolean()) {
             members.add(createPath(Kind.HARD_LINK, directory + "/app/alias", directory + "/app/new"));
         }
-        Site.run(
-                "sh",
-                "-ec",
-                new Scenario(seed, members, List.of()).toSetupScript() + "cd " + directory + "\n"
-                        + (isZip ? "zip -qry " : "tar -caf ") + archive + " app");
+        var recipe = new Scenario(seed, members, List.of()).toSetupScript() + "cd " + directory + "\n"
+                + (isZip ? "zip -qry " : "tar -caf ") + archive + " app";
+        Site.run("sh", "-ec", recipe);
 
         var root = pick(List.of(Scenario.DISK, Scenario.MEMORY));
         var tree = strips || random.nextInt(4) > 0 ? generateTree(root + "/app") : new ArrayList<InitialPath>();
@@ -86,7 +122,7 @@ final class ArchiveScenarioGenerator {
                                         : List.of("app/new"));
                     default -> extract;
                 });
-        return new Scenario(seed, tree, steps);
+        return new ArchiveScenario(new Scenario(seed, tree, steps), archive, recipe, url);
     }
 
     private List<InitialPath> generateTree(String top) {

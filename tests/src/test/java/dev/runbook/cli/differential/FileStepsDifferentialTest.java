@@ -2,6 +2,7 @@ package dev.runbook.cli.differential;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.runbook.AnsibleAnswers;
 import dev.runbook.cli.differential.ScenarioCheck.Observation;
 import dev.runbook.cli.differential.ScenarioCheck.Property;
 import dev.runbook.cli.differential.ScenarioCheck.Report;
@@ -12,7 +13,9 @@ import java.util.Optional;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.core.type.TypeReference;
 
 /**
  * Generates sequences of file steps and checks each against three results that this project did not write: the tree
@@ -22,28 +25,34 @@ import org.junit.jupiter.api.io.TempDir;
  * sequences. {@code differential.shrink=false} prints failing sequences as they were generated.
  */
 @Tag("slow")
+@Tag("ansible")
 class FileStepsDifferentialTest {
     private static final long FIRST_SEED = Long.getLong("differential.seed", 1);
     private static final int COUNT = Integer.getInteger("differential.count", 20);
     private static final boolean SHRINK = Boolean.parseBoolean(System.getProperty("differential.shrink", "true"));
-    private static final int BATCH_SIZE = 20;
+
+    @RegisterExtension
+    private final AnsibleAnswers ansible =
+            new AnsibleAnswers(List.of("differential.seed", "differential.count"), List.of(Ansible.CONNECTION));
 
     @TempDir
     private Path directory;
 
     @Test
     void matchesAnsibleAndRollsBackExactly() throws Exception {
+        var scenarios = LongStream.range(FIRST_SEED, FIRST_SEED + COUNT)
+                .mapToObj(ScenarioGenerator::generate)
+                .toList();
+        var expected = ansible.askAll(
+                scenarios,
+                Ansible::describe,
+                new TypeReference<Ansible.Result>() {},
+                inputs -> Ansible.apply(directory, inputs));
         var reports = new ArrayList<Report>();
-        while (reports.size() < COUNT) {
-            var batch = LongStream.range(reports.size(), Math.min(COUNT, reports.size() + BATCH_SIZE))
-                    .mapToObj(index -> ScenarioGenerator.generate(FIRST_SEED + index))
-                    .toList();
-            var expected = Ansible.apply(directory, batch);
-            for (int index = 0; index < batch.size(); index++) {
-                var report = ScenarioCheck.check(directory, batch.get(index), expected.get(index));
-                reports.add(report);
-                print(report);
-            }
+        for (int index = 0; index < COUNT; index++) {
+            var report = ScenarioCheck.check(directory, scenarios.get(index), expected.get(index));
+            reports.add(report);
+            print(report);
         }
         printFigures(reports);
 
@@ -62,7 +71,7 @@ class FileStepsDifferentialTest {
                 .isLessThanOrEqualTo(Math.max(3, reports.size() / 3));
     }
 
-    /** Removes steps and initial paths for as long as the scenario still violates the same property. */
+    /** Removes steps and initial paths for as long as the scenario still violates the same property. Runs Ansible. */
     private Report shrink(Report failed) throws Exception {
         var property = failed.violations().keySet().iterator().next();
         var smaller = findSmallerViolation(failed.scenario(), property);
@@ -90,8 +99,8 @@ class FileStepsDifferentialTest {
         }
     }
 
-    private static void printFigures(List<Report> reports) throws Exception {
-        System.out.printf("%d sequences from seed %d, %s%n", reports.size(), FIRST_SEED, Ansible.readVersion());
+    private static void printFigures(List<Report> reports) {
+        System.out.printf("%d sequences from seed %d%n", reports.size(), FIRST_SEED);
         for (var observation : Observation.values()) {
             System.out.printf("%6d %s%n", count(reports, observation), observation);
         }

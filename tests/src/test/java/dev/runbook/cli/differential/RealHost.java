@@ -71,6 +71,8 @@ final class RealHost implements AutoCloseable {
             #!/bin/sh
             while [ "$1" != -- ]; do shift; done
             shift
+            # The recorded results of Ansible depend on the umask.
+            umask 022
             export SITE='%s' PATH='%s':"$PATH"
             exec unshare --mount sh -ec 'mount --rbind "$SITE/lib" /var/lib; mount --bind "$0" %s; exec "$@"' '%s' "$@"
             """.formatted(site.directory(), tools, Scenario.MEMORY, site.memory()));

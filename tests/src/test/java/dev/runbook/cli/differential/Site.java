@@ -32,6 +32,12 @@ record Site(Path directory, Path memory) implements AutoCloseable {
             Files.createDirectories(site.directory.resolve(source.getKey()).getParent());
             Files.writeString(site.directory.resolve(source.getKey()), source.getValue());
         }
+        // The recorded results of Ansible contain these modes, so they must not depend on the umask.
+        try (var files = Files.walk(site.directory)) {
+            for (var file : files.skip(1).toList()) {
+                Files.setAttribute(file, "unix:mode", Files.isDirectory(file) ? 0755 : 0644);
+            }
+        }
         Files.setAttribute(site.memory, "unix:mode", 0755);
         return site;
     }
@@ -98,12 +104,17 @@ record Site(Path directory, Path memory) implements AutoCloseable {
         boolean initial =
                 FileTime.from(Instant.ofEpochSecond(Scenario.INITIAL_TIME)).equals(unix.get("lastModifiedTime"));
         properties.put(Tree.TYPE, "file");
-        properties.put(Tree.CONTENT, '"' + new String(Files.readAllBytes(file), StandardCharsets.UTF_8) + '"');
+        properties.put(Tree.CONTENT, readContent(file));
         properties.put(Tree.MODIFIED, initial ? "initial" : "during the run");
         properties.put(
                 Tree.HARD_LINK,
                 firstPathOfInode.computeIfAbsent(unix.get("fileKey"), _ -> toHostPaths(file.toString())));
         return properties;
+    }
+
+    /** Returns the value of {@link Tree#CONTENT} for a file. */
+    static String readContent(Path file) throws IOException {
+        return '"' + new String(Files.readAllBytes(file), StandardCharsets.UTF_8) + '"';
     }
 
     /** Returns the content of each fetched file, by its path on the controller. */
