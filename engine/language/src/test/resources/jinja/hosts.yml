@@ -1,4 +1,4 @@
-# The variables of the templates that JinjaDifferentialTest generates.
+# The variables of the templates in inventory-templates.txt.
 all:
   hosts:
     node2: {ip: 10.0.0.2}
@@ -12,9 +12,6 @@ all:
     ratio: 1.10
     enabled: yes
     nothing:
-    title: "Hello, wörld-wide web"
-    lines: "one\n\n  two: 'x' \nthree\n"
-    prose: "The quick brown fox jumps over the lazy dog,  and it's still running after more than eighty columns of text"
     url: "https://{{ ip }}:{{ port }}"
     next_port: "{{ port + 1 }}"
     folded: >

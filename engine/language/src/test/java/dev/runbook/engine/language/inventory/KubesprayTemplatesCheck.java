@@ -1,9 +1,11 @@
 package dev.runbook.engine.language.inventory;
 
+import dev.runbook.TemplateComparison;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -15,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class KubesprayTemplatesCheck {
     @Test
-    void rendersTemplatesWithDefaultsOfAllRoles(@TempDir Path scratch) throws IOException {
+    void rendersTemplatesWithDefaultsOfAllRoles(@TempDir Path scratch) throws IOException, InterruptedException {
         var defaults = new ArrayList<Path>();
         var templates = new ArrayList<String>();
 
@@ -28,8 +30,9 @@ class KubesprayTemplatesCheck {
                 }
             }
         }
-        var inventory = TemplateComparison.RESOURCES.resolve("kubespray-hosts.yml");
+        var inventory = InventoryTemplates.RESOURCES.resolve("kubespray-hosts.yml");
+        var expected = TemplateComparison.renderWithAnsible(templates, Optional.of(inventory), defaults, scratch);
 
-        TemplateComparison.assertAgreement(TemplateComparison.compare(inventory, defaults, templates, scratch), 0.9);
+        TemplateComparison.assertAgreement(new InventoryTemplates(inventory, defaults, scratch).compare(templates, expected), 0.9);
     }
 }

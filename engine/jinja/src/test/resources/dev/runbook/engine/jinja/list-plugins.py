@@ -9,5 +9,5 @@ for kind, operator, names in ("filter", "|", set(DEFAULT_FILTERS)), ("test", "is
     for module in pkgutil.iter_modules(package.__path__, package.__name__ + "."):
         plugin = getattr(importlib.import_module(module.name), kind.title() + "Module")()
         names.update(getattr(plugin, kind + "s")())
-    for name in filter(str.isidentifier, names):
+    for name in sorted(filter(str.isidentifier, names)):
         print(operator, name)

@@ -1,6 +1,7 @@
 """Renders templates with ansible-core 2.19, with the settings of its template module.
 
-Usage: render.py INVENTORY HOST TEMPLATES RESULTS [DEFAULTS...]
+Usage: render.py TEMPLATES RESULTS INVENTORY [DEFAULTS...]
+The variables are those of the host node1 in INVENTORY, which may be the empty string, and those in the files DEFAULTS.
 TEMPLATES is a JSON list of template texts. RESULTS gets one text for each template, or null if Ansible fails.
 """
 import json
@@ -15,16 +16,17 @@ from ansible.template import Templar, trust_as_template
 from ansible.vars.hostvars import HostVars
 from ansible.vars.manager import VariableManager
 
-source, host, templates, results, *default_files = sys.argv[1:]
+templates, results, source, *default_files = sys.argv[1:]
 init_plugin_loader()
 loader = DataLoader()
-inventory = InventoryManager(loader, [source])
-manager = VariableManager(loader, inventory)
-HostVars(inventory, manager, loader)
 variables = {"ansible_managed": "Ansible managed"}
 for file in default_files:
     variables.update(loader.load_from_file(file, trusted_as_template=True) or {})
-variables.update(manager.get_vars(host=inventory.get_host(host)))
+if source:
+    inventory = InventoryManager(loader, [source])
+    manager = VariableManager(loader, inventory)
+    HostVars(inventory, manager, loader)
+    variables.update(manager.get_vars(host=inventory.get_host("node1")))
 
 
 def render(text):

@@ -1,13 +1,12 @@
-package dev.runbook.engine.language.inventory;
+package dev.runbook.engine.jinja;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.runbook.AnsibleAnswers;
 import dev.runbook.AnsibleBinary;
-import dev.runbook.LocalBinaries;
 import dev.runbook.Repository;
+import dev.runbook.TemplateComparison;
 import dev.runbook.engine.formats.yaml.YamlDocument;
-import dev.runbook.engine.jinja.JinjaTemplate;
-import dev.runbook.engine.jinja.TemplateChecker;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -23,18 +23,27 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.core.type.TypeReference;
 
 /** Compares generated templates with ansible-core. The properties {@code jinja.seed} and {@code jinja.count} vary them. */
-@Tag("slow")
+@Tag("ansible")
 class JinjaDifferentialTest {
     private static final Pattern SYMBOL = Pattern.compile("\\$([A-Za-z])");
+    private static final Path RESOURCES = Path.of("src/test/resources/dev/runbook/engine/jinja");
+    private static final Path VARIABLES = RESOURCES.resolve("variables.yml");
+    private static final Path PLUGIN_LISTER = RESOURCES.resolve("list-plugins.py");
+
+    @RegisterExtension
+    private final AnsibleAnswers ansible = new AnsibleAnswers(
+            List.of("jinja.seed", "jinja.count"), List.of(TemplateComparison.ORACLE, VARIABLES, PLUGIN_LISTER));
 
     private final Map<String, List<String>> grammar = new TreeMap<>();
     private final Random random = new Random(Long.getLong("jinja.seed", 1));
 
     @Test
-    void rendersAsAnsibleDoesOrRefuses(@TempDir Path scratch) throws IOException {
+    void rendersAsAnsibleDoesOrRefuses(@TempDir Path scratch) throws Exception {
         readGrammar();
         var templates = new ArrayList<>(List.of("", "a\r\nb\r\n", "a\r\n{{ 1 }}\r\n\r\n"));
         for (var symbol : List.of("S", "N", "B", "L", "M", "A")) {
@@ -45,23 +54,28 @@ class JinjaDifferentialTest {
             templates.add(expand(i % 3 == 0 ? "$h$T" : "={{ $A }}", 2 + random.nextInt(3)));
         }
 
-        TemplateComparison.assertAgreement(
-                TemplateComparison.compare(
-                        TemplateComparison.RESOURCES.resolve("hosts.yml"), List.of(), templates, scratch),
-                0.95);
+        var expected = ansible.askAll(
+                templates,
+                template -> template,
+                new TypeReference<Optional<String>>() {},
+                inputs -> TemplateComparison.renderWithAnsible(inputs, Optional.empty(), List.of(VARIABLES), scratch));
+
+        var variables = new Variables(VARIABLES);
+        var comparisons = new ArrayList<TemplateComparison>();
+        for (int index = 0; index < templates.size(); index++) {
+            comparisons.add(compare(templates.get(index), expected.get(index), variables));
+        }
+        TemplateComparison.assertAgreement(comparisons, 0.95);
     }
 
     @Test
     void implementsEveryBuiltInFilterAndTestOrDocumentsWhyNot() throws Exception {
-        var uses = LocalBinaries.run(
-                        TemplateComparison.RESOURCES,
-                        "env",
-                        "LC_ALL=C.UTF-8",
-                        "PYTHONPATH=" + Path.of(AnsibleBinary.find()).resolveSibling("python"),
-                        "/usr/bin/python3",
-                        "list-plugins.py")
-                .lines()
-                .toList();
+        var uses = ansible.ask(
+                "the filters and tests",
+                new TypeReference<List<String>>() {},
+                () -> AnsibleBinary.runPython(Path.of("."), List.of(PLUGIN_LISTER.toString()))
+                        .lines()
+                        .toList());
         var missing = new TreeSet<String>();
         for (var use : uses) {
             var _ = JinjaTemplate.parseExpression(YamlDocument.createStringScalar("use", "1 " + use))
@@ -80,9 +94,20 @@ class JinjaDifferentialTest {
         assertThat(missing).containsExactlyElementsOf(documented);
     }
 
+    private static TemplateComparison compare(String template, Optional<String> expected, Variables variables) {
+        try {
+            var text = JinjaTemplate.parseFile(YamlDocument.createStringScalar("template", template))
+                    .render(variables::lookUp);
+            return new TemplateComparison(template, expected, text.findPlainText(), "");
+        } catch (JinjaException e) {
+            assertThat(e.position()).as(template).isPresent();
+            return new TemplateComparison(template, expected, Optional.empty(), e.reason());
+        }
+    }
+
     private void readGrammar() throws IOException {
         var alternatives = new ArrayList<String>();
-        for (var line : Files.readAllLines(TemplateComparison.RESOURCES.resolve("grammar.txt"))) {
+        for (var line : Files.readAllLines(RESOURCES.resolve("grammar.txt"))) {
             if (line.startsWith("@")) {
                 alternatives = new ArrayList<>();
                 grammar.put(line.substring(1), alternatives);
