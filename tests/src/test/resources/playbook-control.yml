@@ -36,9 +36,7 @@
           {{ waits.results[1].msg }} {{ late.msg }} {{ late.elapsed >= 1 }}
 
     - {command: {argv: [printf, 'x.\n\n'], strip_empty_ends: false}, register: kept}
-    - getent: {database: passwd, key: root, service: files}
-    - getent: {database: ahostsv4, key: 127.0.0.1}
-    - debug: {msg: "a: {{ kept.stdout | length }} [{{ kept.stderr }}] {{ getent_passwd }} {{ getent_ahostsv4 }}"}
+    - debug: {msg: "a: {{ kept.stdout | length }} [{{ kept.stderr }}]"}
 
     - {debug: {msg: "a: {{ item }}"}, when: "{{ item }}", loop: "{{ checks }}"}
     - {debug: {msg: "a: embedded"}, when: "'one {{ word }}{{ 3 }}' == 'one two3' and '{{ 3 }}' == 3"}

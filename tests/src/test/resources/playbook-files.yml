@@ -39,11 +39,11 @@
     - {lineinfile: {path: out/vars/b.yml, line: added}, diff: true, register: edited}
     - debug:
         msg: >-
-          a: {{ dated.diff.after | sort }} {{ dated.diff.before.mode }} {{ dated.diff.after.mode }} {{ linked.stat.nlink }} {{ linked.stat.mtime | int }}
-          {{ linked.stat.mimetype }} {{ linked.stat.attributes }} {{ ghost.state }} {{ ghost.warnings | length }}
+          a: {{ dated.diff.after | sort }} {{ dated.diff.before.mode }} {{ dated.diff.after.mode }} {{ linked.stat.nlink }} {{ '%F %T' | strftime(linked.stat.mtime | int) }}
+          {{ ghost.state }} {{ ghost.warnings | length }}
           {{ edited.diff[0].before.split() }} {{ edited.diff[0].after.split() }} {{ edited.diff[1] | sort }}
     - shell: >
         find out \
-        -printf '%p:%y:%l\n' | sort; cksum out/conf out/target; rm -r out
+        -printf '%p:%y:%l\n' | LC_ALL=C sort; cksum out/conf out/target; rm -r out
       register: state
     - debug: {msg: "a: {{ state.stdout_lines | join(' ') }}"}

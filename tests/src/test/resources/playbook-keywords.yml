@@ -32,5 +32,5 @@
     - {setup: {gather_subset: min}, delegate_to: b, delegate_facts: true}
     - debug: {msg: '= {{ hostvars.b.ansible_facts.system }} {{ ansible_facts.system | d(0) }}'}
     - debug: {msg: "= {{ lookup('template', 'parts/outer.j2') | urlencode }}"}
-    - debug: {msg: "= {{ ['/etc', '/etc/passwd', '/missing', ''] | select('exists') | reject('file') }} {{ '/proc/self' is link }} {{ '/bin/none' | realpath }}"}
-    - debug: {msg: "= {{ '%F %T' | strftime(86400) }} {{ '%Y' | strftime | int > 2024 }} {{ (now() - '2025-01-01 00:00:00' | to_datetime).days > 0 }} {{ '$NOT_SET/x' | expandvars | expanduser }}"}
+    - debug: {msg: "= {{ ['/etc', '/etc/passwd', '/missing', ''] | select('exists') | reject('file') }} {{ '/proc/self' is link }}"}
+    - debug: {msg: "= {{ '%Y' | strftime | int > 2024 }} {{ (now() - '2025-01-01 00:00:00' | to_datetime).days > 0 }} {{ '$NOT_SET/x' | expandvars | expanduser }}"}

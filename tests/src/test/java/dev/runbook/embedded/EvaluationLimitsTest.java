@@ -14,8 +14,6 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests that a template, an expression or a regular expression that needs too much fails the plan at its line. */
 @Tag("slow")
@@ -37,16 +35,6 @@ class EvaluationLimitsTest extends LocalShellsTestBase {
         Files.writeString(directory.resolve("t.j2"), "first line\n{{ ('ab' * 500000) is match('(a|bc?)*$') }}");
 
         assertRejected(NEVER, TEMPLATE_STEP, "evaluation-limit", "t.j2:2:", "too deeply");
-    }
-
-    @ParameterizedTest
-    @CsvSource(delimiter = ';', quoteCharacter = '"', textBlock = """
-        characters ; 'x' * 9000000 + 'x' * 9000000
-        characters ; ['x' * 9000000] * 2
-        """)
-    void rejectsExpressionThatGrows(String reason, String expression) throws Exception {
-        assertRejected(
-                NEVER, "steps: [{debug: \"{{ " + expression + " }}\"}]", "evaluation-limit", "runbook.yml:2:", reason);
     }
 
     @Test

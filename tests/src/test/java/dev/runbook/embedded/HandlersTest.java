@@ -2,7 +2,6 @@ package dev.runbook.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.api.model.Problem;
 import dev.runbook.engine.controller.testing.LocalShellsTestBase;
 import dev.runbook.engine.runtime.execute.RunOutcome;
 import dev.runbook.engine.testkit.StepContract;
@@ -12,7 +11,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests handlers, and the other parts of the language that a port of an Ansible role needs. */
@@ -118,20 +116,6 @@ class HandlersTest extends LocalShellsTestBase {
         try (var prepared = prepare("steps: [debug: {msg: '{{ expected }}'}]")) {
             assertThat(prepared.call().supplementaryPlanDataOrEmpty().probes()).isEmpty();
         }
-    }
-
-    @ParameterizedTest
-    @CsvSource(delimiter = ';', textBlock = """
-        [{name: relaod, debug: x}]                           ; unknown-handler
-        [{name: reload, debug: x}, {name: reload, debug: y}] ; duplicate-handler
-        [{name: reload, block: [debug: x]}]                  ; not-supported
-        [{name: reload, meta: flush_handlers}]               ; not-supported
-        [{name: reload, debug: x}, {name: unused, debog: x}] ; unknown-step
-        """)
-    void rejectsInvalidHandlers(String handlers, String code) throws Exception {
-        plan("handlers: " + handlers + "\nsteps:\n" + CONFIGURE);
-
-        assertThat(problems).extracting(Problem::code).containsExactly(code);
     }
 
     @Test

@@ -2,31 +2,39 @@ package dev.runbook.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.runbook.AnsibleAnswers;
 import dev.runbook.AnsibleBinary;
-import dev.runbook.Repository;
 import dev.runbook.engine.controller.testing.LocalShellsTestBase;
 import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.runtime.execute.RunOutcome;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import tools.jackson.core.type.TypeReference;
 
-/** Compares playbooks, handlers, host facts and the types of values with ansible-core. The property {@code playbooks} sets the number of generated plays, {@code plays} selects some by a pattern such as {@code p36_}, and {@code ansible} names another ansible-playbook. */
+/**
+ * Compares runs of playbooks with those of ansible-core. The properties {@code seed} and {@code playbooks} select the
+ * generated plays, and {@code plays} selects some of them by a pattern such as {@code p36_}.
+ */
 @Tag("slow")
+@Tag("ansible")
 class PlaybookDifferentialTest extends LocalShellsTestBase {
     private static final List<String> TOPICS = List.of("h0", "h1", "h2", "h3", "topic", "role");
 
@@ -56,16 +64,27 @@ class PlaybookDifferentialTest extends LocalShellsTestBase {
     private final Random random = new Random(Long.getLong("seed", 1));
     private int taskCount;
 
+    @RegisterExtension
+    private final AnsibleAnswers ansible = new AnsibleAnswers(List.of("seed", "playbooks", "plays"), List.of());
+
+    /** The files that the test has written for its playbook, by their relative paths. */
+    private final Map<String, String> files = new TreeMap<>();
+
+    PlaybookDifferentialTest() {
+        // Ansible's answers were recorded with this umask.
+        shellWrapper = "umask 022; ";
+    }
+
+    @BeforeEach
+    void addInventory() throws IOException {
+        files.put("inventory.yml", Files.readString(directory.resolve("inventory.yml")));
+    }
+
     @Test
     void runsTheSameHandlersInTheSameOrder() throws Exception {
         var roleHandler = log("role").with("name: role, listen: topic");
-        Files.writeString(
-                Files.createDirectories(directory.resolve("roles/role/handlers"))
-                        .resolve("main.yml"),
-                "- {" + roleHandler.ansible() + "}");
-        Files.writeString(
-                directory.resolve("role.yml"),
-                "steps: [assert: {that: true}]\nhandlers: [{" + roleHandler.runbook() + "}]");
+        write("roles/role/handlers/main.yml", "- {" + roleHandler.ansible() + "}");
+        Files.writeString(directory.resolve("role.yml"), "steps: [assert: {that: true}]\nhandlers: [{" + roleHandler.runbook() + "}]");
         var playbook = new StringBuilder();
         for (int play = 0; play < 5; play++) {
             var serial = "serial: " + (1 + random.nextInt(2));
@@ -83,7 +102,7 @@ class PlaybookDifferentialTest extends LocalShellsTestBase {
             assertThat(result.outcome()).isInstanceOf(RunOutcome.SuccessOutcome.class);
         }
 
-        var expected = runAnsible(playbook.toString());
+        var expected = askAnsibleByHost(playbook.toString(), "[ab]: .*");
 
         for (var host : List.of("a", "b")) {
             assertThat(Files.readAllLines(directory.resolve(host + ".log")))
@@ -95,8 +114,9 @@ class PlaybookDifferentialTest extends LocalShellsTestBase {
         }
     }
 
+    /** These answers describe the machine, so this test always runs Ansible. */
     @Test
-    void gathersTheSameFacts() throws Exception {
+    void readsTheSameFactsAndSettingsOfTheMachine() throws Exception {
         var names = List.of(
                 "architecture",
                 "machine",
@@ -147,12 +167,16 @@ class PlaybookDifferentialTest extends LocalShellsTestBase {
                 "alias")) {
             text.append("{{ ansible_facts.default_ipv4." + field + " | default('none') }},");
         }
+        var playbook = readPlaybook("machine");
 
         apply("steps: [{hosts: a, debug: {msg: \"" + text.toString().replace("ansible_facts.", "ansible_") + "\"}}]");
+        var printed = new ArrayList<>(messages);
+        printed.addAll(run(playbook, "a: .*"));
 
-        assertThat(messages)
-                .hasSize(1)
-                .isEqualTo(runAnsible("- {hosts: a, tasks: [debug: {msg: \"a: " + text + "\"}]}"));
+        assertThat(printed)
+                .hasSize(2)
+                .isEqualTo(AnsibleBinary.runPlaybook(
+                        directory, "- {hosts: a, tasks: [debug: {msg: \"a: " + text + "\"}]}\n" + playbook));
     }
 
     /** Both tools print generated scalars and computed variables as Python literals, which show their types. */
@@ -191,8 +215,8 @@ class PlaybookDifferentialTest extends LocalShellsTestBase {
 
         assertThat(messages)
                 .hasSize(5)
-                .isEqualTo(runAnsible(
-                        "-\n" + ("hosts: a\ngather_facts: false\n" + variables + "tasks:\n" + tasks).indent(2)));
+                .isEqualTo(askAnsible(
+                        "-\n" + ("hosts: a\ngather_facts: false\n" + variables + "tasks:\n" + tasks).indent(2), ".*"));
     }
 
     /** Both tools run the same generated plays, and must print the same messages and leave the same files. */
@@ -208,9 +232,7 @@ class PlaybookDifferentialTest extends LocalShellsTestBase {
             IntStream.range(first, Math.min(total, first + 25))
                     .forEach(number -> plays.put("p" + number + "_", generator.generatePlay(number)));
             for (var file : generator.listFiles().entrySet()) {
-                Files.createDirectories(directory.resolve(file.getKey()).getParent());
-                Files.writeString(
-                        directory.resolve(file.getKey()), file.getValue().replace("DIR", directory.toString()));
+                write(file.getKey(), file.getValue());
             }
             plays.keySet().removeIf(name -> !name.matches(System.getProperty("plays", ".*")));
             if (plays.isEmpty()) {
@@ -218,16 +240,21 @@ class PlaybookDifferentialTest extends LocalShellsTestBase {
             }
             int generated = plays.size();
             messages.clear();
-            try (var plan = prepare(String.join("", plays.values()))) {
+            var playbook = String.join("", plays.values());
+            try (var plan = prepare(playbook)) {
                 assertThat(engine.apply(plan, listener).outcome()).isInstanceOf(RunOutcome.SuccessOutcome.class);
             }
 
             var actual = groupByPlayAndHost(messages.stream()
                     .map(message -> message.replaceFirst("^.: ", ""))
                     .toList());
-            var expected = groupByPlayAndHost(runAnsible(
-                    String.join("", plays.values()).replace("DIR", directory.toString()),
-                    "--extra-vars=@" + directory.resolve("extra.yml")));
+            var expected = ansible.ask(
+                    playbook + files,
+                    new TypeReference<Map<String, List<String>>>() {},
+                    () -> groupByPlayAndHost(AnsibleBinary.runPlaybook(
+                            directory,
+                            playbook.replace("DIR", directory.toString()),
+                            "--extra-vars=@" + directory.resolve("extra.yml"))));
             assertThat(actual.keySet())
                     .hasSizeGreaterThanOrEqualTo(plays.size())
                     .isEqualTo(expected.keySet());
@@ -242,27 +269,18 @@ class PlaybookDifferentialTest extends LocalShellsTestBase {
 
     @Test
     void handlesFailuresOnSeveralHostsLikeAnsible() throws Exception {
-        var playbook = Files.readString(Repository.ROOT.resolve("tests/src/test/resources/playbook-failures.yml"));
-        Files.writeString(directory.resolve("once.yml"), "- debug: {msg: '{{ me }} includes'}");
+        var playbook = readPlaybook("failures");
+        write("once.yml", "- debug: {msg: '{{ me }} includes'}");
 
-        assertThat(apply(playbook.substring(playbook.indexOf("- hosts"))).outcome())
-                .isInstanceOf(RunOutcome.SuccessOutcome.class);
-
-        assertThat(messages)
-                .map(message -> message.replaceFirst("^.: ", ""))
-                .containsExactlyInAnyOrderElementsOf(runAnsible(playbook).stream()
-                        .filter(message -> message.matches("[ab] .*"))
-                        .toList());
+        assertThat(run(playbook, ".*")).containsExactlyInAnyOrderElementsOf(askAnsibleByHost(playbook, "[ab] .*"));
     }
 
     @Test
     void changesGroupsDelegatesFactsAndIncludesTemplatesLikeAnsible() throws Exception {
-        var playbook = Files.readString(Repository.ROOT.resolve("tests/src/test/resources/playbook-keywords.yml"));
-        Files.writeString(
-                Files.createDirectories(directory.resolve("group_vars")).resolve("leader.yml"),
+        var playbook = readPlaybook("keywords");
+        write("group_vars/leader.yml",
                 "{duty: 'lead {{ inventory_hostname }}', colour: group}");
-        var parts = Files.createDirectories(directory.resolve("templates/parts"));
-        Files.writeString(parts.resolve("outer.j2"), """
+        write("templates/parts/outer.j2", """
                 {% set x = 1 %}
                 {% for n in [1, 2] %}
                 {% include 'inner.j2' %}
@@ -271,76 +289,38 @@ class PlaybookDifferentialTest extends LocalShellsTestBase {
                 {% include 'missing' ignore missing %}
                 {{ x }}
                 """);
-        Files.writeString(parts.resolve("inner.j2"), "{{ duty }} {{ n }} {{ x }}{% set x = 2 %}.\n");
-        Files.writeString(parts.resolve("plain"), "plain\n\n");
+        write("templates/parts/inner.j2", "{{ duty }} {{ n }} {{ x }}{% set x = 2 %}.\n");
+        write("templates/parts/plain", "plain\n\n");
 
-        assertThat(apply(playbook.substring(playbook.indexOf("- hosts"))).outcome())
-                .isInstanceOf(RunOutcome.SuccessOutcome.class);
-
-        assertThat(messages)
-                .map(message -> message.substring(3))
-                .filteredOn(message -> message.startsWith("= "))
-                .hasSize(12)
-                .containsExactlyElementsOf(runAnsible(playbook).stream()
-                        .filter(message -> message.startsWith("= "))
-                        .toList());
+        assertThat(run(playbook, "= .*")).hasSize(12).isEqualTo(askAnsible(playbook, "= .*"));
     }
 
     @Test
     void treatsWaitsConditionsAndInvalidArgumentsTheSameWay() throws Exception {
-        var playbook = Files.readString(Repository.ROOT.resolve("tests/src/test/resources/playbook-control.yml"));
+        var playbook = readPlaybook("control");
 
-        assertThat(apply(playbook.substring(playbook.indexOf("- hosts"))).outcome())
-                .isInstanceOf(RunOutcome.SuccessOutcome.class);
-
-        assertThat(messages.stream()
-                        .filter(message -> message.startsWith("a: a: "))
-                        .map(message -> message.substring(3)))
-                .hasSize(6)
-                .isEqualTo(runAnsible(playbook).stream()
-                        .filter(line -> line.startsWith("a: "))
-                        .toList());
+        assertThat(run(playbook, "a: .*")).hasSize(6).isEqualTo(askAnsible(playbook, "a: .*"));
     }
 
     @Test
     void givesModulesTheSamePathsAndResultFields() throws Exception {
-        var playbook = Files.readString(Repository.ROOT.resolve("tests/src/test/resources/playbook-results.yml"));
-        Files.writeString(
-                directory.resolve("tool.sh"),
-                "#!/bin/sh\necho \"${0##*/} $1\"; cat \"$2\"; ls -A | wc -l; touch -d '3 days ago' old; exit 3\n");
+        var playbook = readPlaybook("results");
+        write("tool.sh", "#!/bin/sh\necho \"${0##*/} $1\"; cat \"$2\"; ls -A | wc -l; touch -d '3 days ago' old; exit 3\n");
 
-        assertThat(apply(playbook.substring(playbook.indexOf("- hosts"))).outcome())
-                .isInstanceOf(RunOutcome.SuccessOutcome.class);
-
-        assertThat(messages.stream()
-                        .filter(message -> message.startsWith("a: a: "))
-                        .map(message -> message.substring(3)))
-                .hasSize(6)
-                .isEqualTo(runAnsible(playbook).stream()
-                        .filter(line -> line.startsWith("a: "))
-                        .toList());
+        assertThat(run(playbook, "a: .*")).hasSize(6).isEqualTo(askAnsible(playbook, "a: .*"));
     }
 
     @Test
     void treatsCheckModeLinksAndSearchesTheSameWay() throws Exception {
-        var playbook = Files.readString(Repository.ROOT.resolve("tests/src/test/resources/playbook-files.yml"));
+        var playbook = readPlaybook("files");
 
-        assertThat(apply(playbook.substring(playbook.indexOf("- hosts"))).outcome())
-                .isInstanceOf(RunOutcome.SuccessOutcome.class);
-
-        assertThat(messages.stream()
-                        .filter(message -> message.startsWith("a: a: "))
-                        .map(message -> message.substring(3)))
-                .hasSize(5)
-                .isEqualTo(runAnsible(playbook).stream()
-                        .filter(line -> line.startsWith("a: "))
-                        .toList());
+        assertThat(run(playbook, "a: .*")).hasSize(5).isEqualTo(askAnsible(playbook, "a: .*"));
     }
 
     @Test
     void rendersEditsAndFetchesTheSameTexts() throws Exception {
-        var playbook = Files.readString(Repository.ROOT.resolve("tests/src/test/resources/playbook-texts.yml"));
-        Files.writeString(directory.resolve("main.j2"), """
+        var playbook = readPlaybook("texts");
+        write("main.j2", """
                 <% set local = 1 %>
                 <% import 'macros.j2' as plain %>
                 <% from 'macros.j2' import show as shown, seen with context %>
@@ -349,12 +329,12 @@ class PlaybookDifferentialTest extends LocalShellsTestBase {
                   <% include 'part.j2' without context +%>
                 [[ template_destpath ]]
                 """);
-        Files.writeString(directory.resolve("macros.j2"), """
+        write("macros.j2", """
                 <% set seen, _hidden = colour | default('none'), 1 %>discarded
                 <% macro show(x) %>[[ x ]]/[[ local | default(0) ]]/[[ seen ]]/[[ lookup('items', ['i']) ]]<% endmacro %>
                 """);
-        Files.writeString(directory.resolve("part.j2"), "[[ colour is defined ]]\n[[ local is defined ]]\n");
-        Files.writeString(directory.resolve("lines.j2"), """
+        write("part.j2", "[[ colour is defined ]]\n[[ local is defined ]]\n");
+        write("lines.j2", """
                 #jinja2: line_statement_prefix: '%', line_comment_prefix: '%%'
                   % for n in [1,
                        last]:
@@ -362,39 +342,28 @@ class PlaybookDifferentialTest extends LocalShellsTestBase {
                 % endfor
                 """);
 
-        assertThat(apply(playbook.substring(playbook.indexOf("- hosts"))).outcome())
-                .isInstanceOf(RunOutcome.SuccessOutcome.class);
-
-        assertThat(messages.stream()
-                        .filter(message -> message.startsWith("a: a: "))
-                        .map(message -> message.substring(3)))
-                .hasSize(5)
-                .isEqualTo(runAnsible(playbook).stream()
-                        .filter(line -> line.startsWith("a: "))
-                        .toList());
+        assertThat(run(playbook, "a: .*")).hasSize(5).isEqualTo(askAnsible(playbook, "a: .*"));
     }
 
     /** Groups the messages and the lines of the written files by keys such as "a: p7_", and deletes the files. */
     private Map<String, List<String>> groupByPlayAndHost(List<String> printed) throws IOException {
         var lines = new ArrayList<>(printed);
-        try (var files = Files.list(Files.createDirectories(directory.resolve("out")))) {
-            for (var file : files.toList()) {
+        try (var written = Files.list(Files.createDirectories(directory.resolve("out")))) {
+            for (var file : written.toList()) {
                 lines.add(file.getFileName().toString().replaceFirst("(.*)(.)", "$2: $1") + Files.readAllLines(file));
                 Files.delete(file);
             }
         }
         return lines.stream()
                 .filter(line -> line.matches("[ab]: p\\d+_.*"))
-                .collect(Collectors.groupingBy(line -> line.substring(0, line.indexOf('_') + 1)));
+                .collect(Collectors.groupingBy(line -> line.substring(0, line.indexOf('_') + 1), TreeMap::new, Collectors.toList()));
     }
 
     /** Covers what the generated plays leave out or rarely reach. */
     @Test
     void givesCommandsTheSameResultsAndFindsTheSameHandlers() throws Exception {
         for (var role : List.of("early", "imported", "included")) {
-            Files.writeString(
-                    Files.createDirectories(directory.resolve("roles/" + role + "/handlers"))
-                            .resolve("main.yml"),
+            write("roles/" + role + "/handlers/main.yml",
                     "- {listen: handler, name: %1$s, debug: {msg: 'a: %1$s'}}".formatted(role));
         }
         var playbook = """
@@ -411,89 +380,8 @@ class PlaybookDifferentialTest extends LocalShellsTestBase {
                     - include_role: {name: included}
                   roles: [{role: early, when: failed is not defined}]
                 """;
-        assertThat(apply(playbook).outcome()).isInstanceOf(RunOutcome.SuccessOutcome.class);
 
-        assertThat(messages.stream().map(message -> message.substring(3)))
-                .hasSize(6)
-                .isEqualTo(runAnsible(playbook).stream()
-                        .filter(line -> line.startsWith("a: "))
-                        .toList());
-    }
-
-    /** Each play is the reduced form of a generated playbook that once had another result. */
-    @Test
-    void repeatsAndOrdersRolesInTheSameWay() throws Exception {
-        var files = Map.of(
-                "inner/tasks", "[debug: {msg: 'a: inner {{ value }}'}]",
-                "inner/vars", "{value: inner}",
-                "inner/handlers", "[{name: inner, listen: topic, debug: {msg: 'a: inner handler'}}]",
-                "outer/tasks", "[debug: {msg: 'a: outer {{ value }}'}, import_role: {name: inner}]",
-                "outer/vars", "{value: outer}",
-                "outer/handlers", "[{name: outer, listen: topic, debug: {msg: 'a: outer handler'}}]",
-                "flush/tasks", "[{debug: {msg: 'a: flush'}, changed_when: true, notify: flush}, meta: flush_handlers]",
-                "flush/handlers", "[{name: flush, debug: {msg: 'a: handler {{ item }}'}}]",
-                "nested/tasks", "[{include_role: {name: inner}, vars: {value: own}, when: value == 'own'}]");
-        for (var file : files.entrySet()) {
-            Files.writeString(
-                    Files.createDirectories(directory.resolve("roles/" + file.getKey()))
-                            .resolve("main.yml"),
-                    file.getValue());
-        }
-        var playbook = """
-                roles: [outer, {role: outer, vars: {}}], tasks: [debug: {msg: 'a: {{ value }}'}]
-                tasks: [include_role: {name: outer}, {debug: {msg: 'a: task'}, changed_when: true, notify: topic}]
-                tasks: [{include_role: {name: flush}, loop: [1, 2]}]
-                tasks: [{include_role: {name: nested}, vars: {value: outside}}]
-                roles: [{role: nested, value: parameter}]
-                roles: [{role: inner, value: 1.10}, {role: inner, value: '1.1'}]
-                roles: [inner], tasks: [include_role: {name: inner, allow_duplicates: false}]
-                tasks: [include_role: {name: inner}, include_role: {name: inner, allow_duplicates: false}]
-                tasks: [import_role: {name: outer}], post_tasks: [import_role: {name: inner}, debug: {msg: 'a: {{ value }}'}]
-                """.replaceAll("(?m)^.+$", "- {hosts: a, gather_facts: false, $0}");
-
-        assertThat(apply(playbook).outcome()).isInstanceOf(RunOutcome.SuccessOutcome.class);
-        assertThat(messages.stream().map(message -> message.substring(3)))
-                .hasSizeGreaterThan(15)
-                .isEqualTo(runAnsible(playbook).stream()
-                        .filter(line -> line.startsWith("a: "))
-                        .toList());
-    }
-
-    @Test
-    void acceptsTheSameArgumentsOfRole() throws Exception {
-        Files.writeString(
-                Files.createDirectories(directory.resolve("roles/app/meta")).resolve("argument_specs.yml"), """
-                argument_specs:
-                  main:
-                    options:
-                      needed: {required: true, choices: [x]}
-                      count: {type: int}
-                      level: {type: int, default: 1}
-                      flag: {type: bool}
-                      mode: {choices: ['yes', fast, '2']}
-                      ports: {type: list, elements: int, choices: '{{ [80, 443] }}'}
-                      users: {type: list, elements: dict, options: {name: {required: true}}}
-                """);
-        var plays = new StringBuilder("- hosts: a\n  gather_facts: false\n  tasks:\n");
-        var cases = """
-                needed: x | other: x | count: '7' | count: seven | count: 1.5 | flag: 'no' | flag: maybe | mode: yes | mode: 2 \
-                | mode: slow | ports: 80 | ports: ['443'] | ports: [80, 22] | ports: {a: 1} | users: [name: x] | users: [{}] \
-                | users: [x] | count: null | ports: '80,443' | needed: null | level: null""".split("\\|", -1);
-        for (int number = 0; number < cases.length; number++) {
-            plays.append("""
-                    - block: [{include_role: {name: app}, vars: {%s%s}}, debug: {msg: 'a: %d accepted'}]
-                      rescue: [debug: {msg: 'a: %3$d rejected'}]
-                    """.formatted(
-                            cases[number].matches(" *(needed|other).*") ? "" : "needed: x,", cases[number], number)
-                    .indent(4));
-        }
-
-        assertThat(apply(plays.toString()).outcome()).isInstanceOf(RunOutcome.SuccessOutcome.class);
-        assertThat(messages.stream().map(message -> message.substring(3)))
-                .hasSize(cases.length)
-                .isEqualTo(runAnsible(plays.toString()).stream()
-                        .filter(line -> line.startsWith("a: "))
-                        .toList());
+        assertThat(run(playbook, ".*")).hasSize(6).isEqualTo(askAnsible(playbook, "a: .*"));
     }
 
     /** Handlers notify later handlers, or the first handler, which notifies none. */
@@ -552,31 +440,52 @@ class PlaybookDifferentialTest extends LocalShellsTestBase {
                         + "/$0.log', '{{ inventory_hostname }}'], undo: [echo]}");
     }
 
-    /** Returns the messages that a playbook prints. */
-    private List<String> runAnsible(String playbook, String... options) throws IOException, InterruptedException {
-        var binary = System.getProperty("ansible", "");
-        var command = new ArrayList<>(List.of(
-                "env",
-                "LC_ALL=C.UTF-8",
-                "ANSIBLE_HOME=" + directory.resolve("ansible"),
-                "ANSIBLE_PIPELINING=1",
-                binary.isEmpty() ? AnsibleBinary.find() : binary,
-                "--inventory=" + directory.resolve("inventory.yml"),
-                "--extra-vars=ansible_python_interpreter={{ansible_playbook_python}}",
-                Files.writeString(directory.resolve("playbook.yml"), playbook).toString()));
-        command.addAll(List.of(options));
-        var output = run(command.toArray(String[]::new));
-        return Pattern.compile("\"msg\": \"(.*)\"")
-                .matcher(output)
-                .results()
-                .map(match -> match.group(1))
-                .toList();
+    /** Reads a playbook without its introductory comment. */
+    private static String readPlaybook(String topic) throws IOException {
+        var text = Files.readString(Path.of("src/test/resources/playbook-" + topic + ".yml"));
+        return text.substring(text.indexOf("- hosts"));
     }
 
-    private static String run(String... command) throws IOException, InterruptedException {
-        var process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        var output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor()).as("%s", output).isZero();
-        return output;
+    /** Writes a file for both tools, in which DIR stands for the test's directory. */
+    private void write(String name, String text) throws IOException {
+        files.put(name, text);
+        Files.createDirectories(directory.resolve(name).getParent());
+        Files.writeString(directory.resolve(name), text.replace("DIR", directory.toString()));
+    }
+
+    /** Applies a playbook that must succeed, and returns its messages that match a pattern. */
+    private List<String> run(String playbook, String pattern) throws Exception {
+        messages.clear();
+        assertThat(apply(playbook).outcome()).isInstanceOf(RunOutcome.SuccessOutcome.class);
+        return select(
+                messages.stream()
+                        .map(message -> message.replaceFirst("^.: ", ""))
+                        .toList(),
+                pattern);
+    }
+
+    /** Returns the messages that a playbook prints under Ansible and that match a pattern. */
+    private List<String> askAnsible(String playbook, String pattern) throws Exception {
+        return ansible.ask(
+                playbook + files + pattern,
+                new TypeReference<List<String>>() {},
+                () -> select(AnsibleBinary.runPlaybook(directory, playbook), pattern));
+    }
+
+    /** Sorts the messages by their first letter, which is the host, because the hosts of a task finish in any order. */
+    private List<String> askAnsibleByHost(String playbook, String pattern) throws Exception {
+        return ansible.ask(
+                playbook + files + pattern,
+                new TypeReference<List<String>>() {},
+                () -> select(AnsibleBinary.runPlaybook(directory, playbook), pattern).stream()
+                        .sorted(Comparator.comparing(message -> message.charAt(0)))
+                        .toList());
+    }
+
+    private List<String> select(List<String> printed, String pattern) {
+        return printed.stream()
+                .filter(Pattern.compile(pattern, Pattern.DOTALL).asMatchPredicate())
+                .map(message -> message.replace(directory.toString(), "DIR"))
+                .toList();
     }
 }

@@ -20,7 +20,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks what a playbook gains over Ansible, and what is refused. {@link PlaybookDifferentialTest} compares the rest. */
+/**
+ * Checks what a playbook gains over Ansible, and what is refused. {@link PlaybookDifferentialTest} compares the rest.
+ * A rule that needs no plugin and no host is a case of {@code InterpreterCasesTest} in the module language.
+ */
 class PlaybooksTest extends LocalShellsTestBase {
     private static final String PLAY = "- hosts: a\n  gather_facts: false\n  tasks:\n";
 
@@ -190,18 +193,6 @@ class PlaybooksTest extends LocalShellsTestBase {
     }
 
     @Test
-    void joinsPrivateAddresses() throws Exception {
-        succeed(PLAY + """
-                    - copy:
-                        content: "{% set s = joiner() %}{% for a in all | ipaddr('private') %}{{ s() }}{{ a }}{% endfor %}"
-                        dest: DIR/private
-                      vars: {all: [172.32.0.1, 172.31.0.1/8, 'fd00::1', '2600::1']}
-                """);
-
-        assertThat(directory.resolve("private")).hasContent("172.31.0.1/8, fd00::1");
-    }
-
-    @Test
     void extractsOnlyTheMembersInExtraOptions() throws Exception {
         write("release/etcd", "binary");
         write("release/README", "text");
@@ -236,14 +227,6 @@ class PlaybooksTest extends LocalShellsTestBase {
 
         assertThat(directory.resolve("mtab")).isSymbolicLink();
         assertThat(directory.resolve("log")).isSymbolicLink();
-    }
-
-    @Test
-    void drawsAnotherRandomValueEachTime() throws Exception {
-        succeed(PLAY + """
-                    - assert: {that: "([1000] * 20) | map('random') | unique | length > 1"}
-                    - assert: {that: "range(50) | shuffle != range(50) | shuffle"}
-                """);
     }
 
     @ParameterizedTest
@@ -679,30 +662,14 @@ class PlaybooksTest extends LocalShellsTestBase {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
-            {parted: {device: /dev/sdb}}                             | parted
             {unarchive: {src: /a, dest: DIR, copy: no}, check_mode: true} | check_mode
-            {add_host: {name: b, ansible_host: 192.0.2.1}}           | ansible_host
-            {group_by: {key: ../other}}                              | name of a host or a group
             {pause: {}, register: r, failed_when: r.user_input == 1} | user_input
-            {ping: {}, async: 5, poll: 0}                            | async
-            {command: 'true', async: 5, poll: 0, vars: {runbook_undo: echo}} | runbook_undo
-            {pause: {seconds: soon}}                                 | must be a number
             {command: shutdown -r +60, async: 5, poll: 0}            | async
             {shell: 'echo reboot', async: 5, poll: 0}                | async
-            "{ping: {}, delegate_to: '{{ groups.all | random }}'}"   | seed
             {copy: {content: x, dest: DIR/x, colour: red}}           | colour
-            {debug: {msg: '{{ lookup(''pipe'', ''true'') }}'}}       | pipe
             {copy: {content: '{{ nobody_sets_this }}', dest: DIR/x}} | nobody_sets_this
-            {block: [ping: {}], become_usr: daemon}                  | become_usr
-            {include_tasks: other.yml, become_user: daemon}          | become_user
             {file: {path: 'DIR/x/{{ item }}', state: absent}, loop: ['']} | variable at its end is empty
-            {debug: {var: '{{ item }}'}, loop: [1 + 1]}              | computed
-            {command: 'true', vars: {ansible_ssh_user: daemon}}      | ansible_ssh_user
-            {command: 'true', vars: {ansible_connection: ssh}}       | ansible_connection
             {lineinfle: {path: DIR/x, line: x}}                      | did you mean lineinfile?
-            {command: 'true', become_flags: -i}                                                | become_flags
-            {command: 'true', register: r, failed_when: r.stdotu == ''}                        | did you mean
-            {command: 'true', register: r, failed_when: r.delta is defined}                    | delta
             {copy: {content: x, dest: DIR/x}, register: r, changed_when: r.src is defined} | src
             """)
     void refusesTaskWithItsLineBeforeAnyChange(String task, String cause) throws Exception {

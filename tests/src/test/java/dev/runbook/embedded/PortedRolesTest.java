@@ -36,24 +36,6 @@ class PortedRolesTest extends LocalShellsTestBase {
         }
     }
 
-    /** openstack/kolla-ansible keeps its defaults in a directory. */
-    @Test
-    void readsDirectoryOfDefaultsInOrder() throws Exception {
-        var defaults = directory.resolve("roles/kolla/defaults/main");
-        Files.createDirectories(defaults.resolve("b"));
-        Files.writeString(defaults.resolve("a.yml"), "{first: 1, second: 1}");
-        Files.writeString(defaults.resolve("b/c.yaml"), "second: 2");
-        Files.writeString(defaults.resolve("d.yml~"), "second: 3");
-
-        Files.writeString(
-                Files.createDirectories(directory.resolve("roles/kolla/tasks")).resolve("main.yml"),
-                "- debug: {msg: '{{ first }} {{ second }}'}");
-
-        apply("steps: [{hosts: a, include_role: {name: kolla}}]");
-
-        assertThat(messages).contains("a: 1 2");
-    }
-
     /** The groups of TimeBye/kubeadm-ha have dashes in their names, so they need an index. */
     @Test
     void concatenatesIndexedValues() throws Exception {

@@ -2,8 +2,6 @@ package dev.runbook.engine.language.playbooks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.api.action.RunCommandAction;
-import dev.runbook.api.model.CommandResult;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.AbstractStepType;
 import dev.runbook.api.step.ModuleArguments;
@@ -283,23 +281,6 @@ class PlaybookExpansionTest {
 
     private Path write(String name, String text) throws IOException {
         return Files.writeString(directory.resolve(name), text);
-    }
-
-    private static final class UnknownHosts implements HostReader {
-        @Override
-        public Map<String, Map<String, Object>> gatherFacts(List<InventoryHost> hosts) {
-            return Map.of("a", Map.of(), "b", Map.of());
-        }
-
-        @Override
-        public Optional<CommandResult> read(InventoryHost host, RunCommandAction command) {
-            return Optional.empty();
-        }
-
-        @Override
-        public boolean allowsCommands() {
-            return true;
-        }
     }
 
     record CopyParameters(@RelativeToRunbook Optional<Path> src, Optional<String> content, String dest) {}
