@@ -84,7 +84,9 @@ class PlaybookDifferentialTest extends LocalShellsTestBase {
     void runsTheSameHandlersInTheSameOrder() throws Exception {
         var roleHandler = log("role").with("name: role, listen: topic");
         write("roles/role/handlers/main.yml", "- {" + roleHandler.ansible() + "}");
-        Files.writeString(directory.resolve("role.yml"), "steps: [assert: {that: true}]\nhandlers: [{" + roleHandler.runbook() + "}]");
+        Files.writeString(
+                directory.resolve("role.yml"),
+                "steps: [assert: {that: true}]\nhandlers: [{" + roleHandler.runbook() + "}]");
         var playbook = new StringBuilder();
         for (int play = 0; play < 5; play++) {
             var serial = "serial: " + (1 + random.nextInt(2));
@@ -278,8 +280,7 @@ class PlaybookDifferentialTest extends LocalShellsTestBase {
     @Test
     void changesGroupsDelegatesFactsAndIncludesTemplatesLikeAnsible() throws Exception {
         var playbook = readPlaybook("keywords");
-        write("group_vars/leader.yml",
-                "{duty: 'lead {{ inventory_hostname }}', colour: group}");
+        write("group_vars/leader.yml", "{duty: 'lead {{ inventory_hostname }}', colour: group}");
         write("templates/parts/outer.j2", """
                 {% set x = 1 %}
                 {% for n in [1, 2] %}
@@ -305,7 +306,9 @@ class PlaybookDifferentialTest extends LocalShellsTestBase {
     @Test
     void givesModulesTheSamePathsAndResultFields() throws Exception {
         var playbook = readPlaybook("results");
-        write("tool.sh", "#!/bin/sh\necho \"${0##*/} $1\"; cat \"$2\"; ls -A | wc -l; touch -d '3 days ago' old; exit 3\n");
+        write(
+                "tool.sh",
+                "#!/bin/sh\necho \"${0##*/} $1\"; cat \"$2\"; ls -A | wc -l; touch -d '3 days ago' old; exit 3\n");
 
         assertThat(run(playbook, "a: .*")).hasSize(6).isEqualTo(askAnsible(playbook, "a: .*"));
     }
@@ -356,14 +359,16 @@ class PlaybookDifferentialTest extends LocalShellsTestBase {
         }
         return lines.stream()
                 .filter(line -> line.matches("[ab]: p\\d+_.*"))
-                .collect(Collectors.groupingBy(line -> line.substring(0, line.indexOf('_') + 1), TreeMap::new, Collectors.toList()));
+                .collect(Collectors.groupingBy(
+                        line -> line.substring(0, line.indexOf('_') + 1), TreeMap::new, Collectors.toList()));
     }
 
     /** Covers what the generated plays leave out or rarely reach. */
     @Test
     void givesCommandsTheSameResultsAndFindsTheSameHandlers() throws Exception {
         for (var role : List.of("early", "imported", "included")) {
-            write("roles/" + role + "/handlers/main.yml",
+            write(
+                    "roles/" + role + "/handlers/main.yml",
                     "- {listen: handler, name: %1$s, debug: {msg: 'a: %1$s'}}".formatted(role));
         }
         var playbook = """
@@ -478,7 +483,7 @@ class PlaybookDifferentialTest extends LocalShellsTestBase {
                 playbook + files + pattern,
                 new TypeReference<List<String>>() {},
                 () -> select(AnsibleBinary.runPlaybook(directory, playbook), pattern).stream()
-                        .sorted(Comparator.comparing(message -> message.charAt(0)))
+                        .sorted(Comparator.comparingInt(message -> message.charAt(0)))
                         .toList());
     }
 

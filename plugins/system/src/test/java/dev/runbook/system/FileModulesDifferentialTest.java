@@ -169,9 +169,12 @@ class FileModulesDifferentialTest {
                         random.nextInt(0100)))
                 .limit(COUNT)
                 .toList();
-        var expected = ansible.askAll(cases, ModeCase::describe, new TypeReference<Optional<String>>() {}, this::callModules).stream()
-                .map(Optional::orElseThrow)
-                .toList();
+        var expected =
+                ansible
+                        .askAll(cases, ModeCase::describe, new TypeReference<Optional<String>>() {}, this::callModules)
+                        .stream()
+                        .map(Optional::orElseThrow)
+                        .toList();
         var script = new StringBuilder(
                 ShellScript.of(ShellLibrary.class, "contents.sh").readText());
         var predicted = new ArrayList<String>();
@@ -323,8 +326,7 @@ class FileModulesDifferentialTest {
     }
 
     /** Returns the answers of {@code file_modules.py}, which calls Ansible's modules without a playbook. */
-    private List<Optional<String>> callModules(List<? extends Record> cases)
-            throws IOException, InterruptedException {
+    private List<Optional<String>> callModules(List<? extends Record> cases) throws IOException, InterruptedException {
         JsonMapper.shared().writeValue(directory.resolve("cases"), cases);
         var output = AnsibleBinary.runPython(Path.of("."), List.of(ORACLE.toString(), directory.toString()));
         return Stream.of(JsonMapper.shared().readValue(output, String[].class))

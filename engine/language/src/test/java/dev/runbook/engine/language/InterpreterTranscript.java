@@ -58,8 +58,8 @@ final class InterpreterTranscript {
         var transcript = new InterpreterTranscript(directory);
         switch (new RunbookLoader(CATALOG).load(request)) {
             case RunbookLoadResult.LoadFailure failure -> transcript.addErrors(failure.problems());
-            case RunbookLoadResult.LoadedRunbook loaded when loaded.runbook().hasAnsibleContent() ->
-                transcript.interpret(request, loaded);
+            case RunbookLoadResult.LoadedRunbook loaded
+            when loaded.runbook().hasAnsibleContent() -> transcript.interpret(request, loaded);
             case RunbookLoadResult.LoadedRunbook loaded -> transcript.addSteps(loaded);
         }
         return (String.join("\n", transcript.lines) + "\n")

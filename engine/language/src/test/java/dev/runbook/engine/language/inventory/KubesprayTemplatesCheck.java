@@ -33,6 +33,7 @@ class KubesprayTemplatesCheck {
         var inventory = InventoryTemplates.RESOURCES.resolve("kubespray-hosts.yml");
         var expected = TemplateComparison.renderWithAnsible(templates, Optional.of(inventory), defaults, scratch);
 
-        TemplateComparison.assertAgreement(new InventoryTemplates(inventory, defaults, scratch).compare(templates, expected), 0.9);
+        TemplateComparison.assertAgreement(
+                new InventoryTemplates(inventory, defaults, scratch).compare(templates, expected), 0.9);
     }
 }
