@@ -188,6 +188,10 @@ class EtcdNodeTest {
             assertThat(probeFailure(new MemberStateProbe(access(), wrong))).contains("KV hash");
             assertThat(probeFailure(new MemberStateProbe(access(), expectedMember("1234"))))
                     .contains(status.memberId());
+            var otherCluster = new ExpectedMemberState(
+                    Optional.empty(), Optional.of("1234"), OptionalLong.empty(), Optional.empty(), true);
+            assertThat(probeFailure(new MemberStateProbe(access(), otherCluster)))
+                    .contains("the cluster ID is " + status.clusterId());
         }
         assertThat(node.evaluateProbe(new MemberConsistencyProbe(List.of(access(), access())), TIMEOUT))
                 .isEqualTo(new ProbeResult.ProbeSuccess());

@@ -1,0 +1,33 @@
+package dev.runbook.cli.snapshot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.runbook.etcd.core.objects.KeyChange;
+import dev.runbook.etcd.core.objects.KeyChange.ChangeType;
+import dev.runbook.etcd.operations.restore.RestoreDiffCounter;
+import org.junit.jupiter.api.Test;
+
+/** Tests the text with which a plan shows the data that a restore loses. */
+class SnapshotDiffPrinterTest {
+    @Test
+    void countsObjectsThatRestoreDeletesRecreatesAndReverts() {
+        var counts = new RestoreDiffCounter();
+        counts.accept(new KeyChange(ChangeType.DELETED, "/registry/configmaps/shop/prices", 0, 11));
+        counts.accept(new KeyChange(ChangeType.DELETED, "/registry/configmaps/shop/stock", 0, 12));
+        counts.accept(new KeyChange(ChangeType.DELETED, "/registry/secrets/bank/password", 0, 13));
+        counts.accept(new KeyChange(ChangeType.RESTORED, "/registry/secrets/bank/token", 5, 0));
+        counts.accept(new KeyChange(ChangeType.REVERTED, "/registry/configmaps/shop/hours", 6, 14));
+
+        assertThat(SnapshotDiffPrinter.renderOverview(counts))
+                .containsExactly("This restore deletes 3 objects (configmaps: 2, secrets: 1)."
+                        + " It recreates 1 object (secrets: 1)."
+                        + " It reverts 1 object to an older version (configmaps: 1).");
+        assertThat(SnapshotDiffPrinter.renderLines(counts))
+                .map(line -> line.strip().replaceAll(" +", " "))
+                .containsExactly(
+                        "RESOURCE NAMESPACE DELETED RESTORED REVERTED",
+                        "configmaps shop 2 0 1",
+                        "secrets bank 1 1 0",
+                        "A restore would delete 3 objects, recreate 1 object and revert 1 object to an older version.");
+    }
+}
