@@ -234,6 +234,7 @@ class RestoreHintsTest extends ClusterHintsTestBase {
         shell.run("cp prod/*.db.zst copy.db.zst; etcdctl put /registry/configmaps/default/later {}");
         for (var snapshot : List.of("$PWD/prod/latest", "copy.db.zst")) {
             var plan = shell.run("runbook plan restore -i INVENTORY --details -e snapshot=" + snapshot);
+            assertThat(plan.stdout()).containsPattern("configmaps +default +1 +0 +0");
             assertThat(shell.follow(plan, "snapshot diff").stdout()).contains("later");
         }
     }
