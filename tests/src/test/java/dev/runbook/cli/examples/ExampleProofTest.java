@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -36,6 +37,22 @@ class ExampleProofTest {
 
         assertThat(result.stderr().lines().filter(line -> line.contains("no problems found")))
                 .hasSize(7);
+    }
+
+    /** Simulated hosts do not run commands. Only the thorough tests run these examples on real hosts. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        enable-audit-policy    | {}
+        haproxy-rolling-change | {balancer: cp1}
+        patch-and-reboot       | {}
+        upgrade-kubernetes     | {from: 1.33.4, to: 1.34.3, backup: backup.db}
+        """)
+    void completesOnSimulatedHosts(String example, String inputs) {
+        var runbook = ExampleRunner.resolveExample(example).toString();
+
+        new CliRunner(directory.resolve("state"))
+                .run(directory, Map.of(), List.of("apply", runbook, "-i", "simulated", "-y", "-e", inputs))
+                .expect(ExitCode.DONE);
     }
 
     @Test
