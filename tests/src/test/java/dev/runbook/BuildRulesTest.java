@@ -19,10 +19,12 @@ import org.junit.jupiter.api.Test;
 /** Checks the rules of the build that no suite would otherwise notice, in the sources of all modules. */
 class BuildRulesTest {
     private static final Pattern MODULE = Pattern.compile("<module>(.+)</module>");
+    private static final Pattern THOROUGH = Pattern.compile("@Tag\\(\"thorough\"\\)");
 
     /** The part "ansible" checks the recorded answers of the classes with that tag. */
-    private static final Pattern THOROUGH = Pattern.compile("@Tag\\(\"(thorough|ansible)\"\\)");
+    private static final Pattern NEEDS_PART = Pattern.compile("@Tag\\(\"(thorough|ansible)\"\\)");
 
+    private static final Pattern TEST = Pattern.compile("@(Test|ParameterizedTest|TestFactory)\\b");
     private static final Pattern SUPERCLASS = Pattern.compile("(?m)^[a-z ]*class \\w+ extends (\\w+)");
     private static final Pattern ABSTRACT = Pattern.compile("(?m)^(public )?abstract class ");
 
@@ -50,6 +52,35 @@ class BuildRulesTest {
                 .filteredOn(source -> source.getValue().contains("import org.junit.jupiter.api." + "condition."))
                 .extracting(Map.Entry::getKey)
                 .isEmpty();
+    }
+
+    @Test
+    void namesOnlyTestsOfFullSuiteInTablesOfClaims() throws IOException {
+        var sources = readTestSources();
+        var names = findNames("`(\\w+#\\w+)`", readTablesOfClaims());
+
+        assertThat(names)
+                .isNotEmpty()
+                .filteredOn(name -> !isInFullSuite(name, sources))
+                .as("tests in docs/maintainers/testing.md that do not exist or have the tag thorough")
+                .isEmpty();
+    }
+
+    @Test
+    void listsEveryShippedRunbookInTablesOfClaims() throws IOException {
+        var runbooks = CliRunner.home().resolve("runbooks");
+        var shipped = new ArrayList<String>();
+        for (var directory : List.of(runbooks, runbooks.resolve("examples"))) {
+            try (var files = Files.newDirectoryStream(directory, "*.yml")) {
+                for (var file : files) {
+                    shipped.add(runbooks.relativize(file).toString());
+                }
+            }
+        }
+
+        assertThat(findNames("(?m)^\\| `([\\w/-]+\\.yml)` \\|.*#", readTablesOfClaims()))
+                .as("runbooks that have a row with a test in docs/maintainers/testing.md")
+                .containsExactlyInAnyOrderElementsOf(shipped);
     }
 
     /** A test of several packages may be in their parent. The subject of the module "tests" is the whole product. */
@@ -133,6 +164,45 @@ class BuildRulesTest {
                 .isEmpty();
     }
 
+    private static String readTablesOfClaims() throws IOException {
+        var guide = Files.readString(CliRunner.home().resolve("docs/maintainers/testing.md"));
+        int start = guide.indexOf("## Claims and their tests");
+        return guide.substring(start, guide.indexOf("\n## ", start));
+    }
+
+    /** Returns whether {@code Class#method} is a test without the tag thorough. The class must declare the method. */
+    private static boolean isInFullSuite(String name, Map<Path, String> sources) {
+        var parts = name.split("#", 2);
+        var source = findSource(parts[0], sources);
+        var declaration = Pattern.compile("(?m)^    \\S+ " + parts[1] + "\\(").matcher(source);
+        if (!declaration.find()) {
+            return false;
+        }
+        int endOfPreviousMethod = Math.max(0, source.lastIndexOf("\n    }\n", declaration.start()));
+        var annotations = source.substring(endOfPreviousMethod, declaration.start());
+        return TEST.matcher(annotations).find()
+                && !THOROUGH.matcher(annotations).find()
+                && !isThoroughClass(source, sources);
+    }
+
+    private static boolean isThoroughClass(String source, Map<Path, String> sources) {
+        if (source.lines().anyMatch(THOROUGH.asMatchPredicate())) {
+            return true;
+        }
+        var superclass = SUPERCLASS.matcher(source);
+        return superclass.find() && isThoroughClass(findSource(superclass.group(1), sources), sources);
+    }
+
+    /** Returns the source of a test class, or an empty string if no module has the class. */
+    private static String findSource(String className, Map<Path, String> sources) {
+        for (var source : sources.entrySet()) {
+            if (source.getKey().endsWith(className + ".java")) {
+                return source.getValue();
+            }
+        }
+        return "";
+    }
+
     private static String removeShellComments(String script) {
         return script.replaceAll("(?m)^\\s*#.*", "");
     }
@@ -171,7 +241,7 @@ class BuildRulesTest {
         for (int known = -1; known != tagged.size(); ) {
             known = tagged.size();
             sources.forEach((file, source) -> {
-                if (THOROUGH.matcher(source).find()
+                if (NEEDS_PART.matcher(source).find()
                         || SUPERCLASS.matcher(source).results().anyMatch(parent -> tagged.contains(parent.group(1)))) {
                     var name = file.getFileName().toString().replace(".java", "");
                     tagged.add(name);
