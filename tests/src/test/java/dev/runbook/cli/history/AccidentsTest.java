@@ -40,6 +40,7 @@ class AccidentsTest {
     private static Path directory;
 
     private static AgedCluster cluster;
+    private static SampleApplication shop;
     private static SampleApplication lost;
     private static SampleApplication release;
     private static SampleApplication undeleted;
@@ -53,6 +54,7 @@ class AccidentsTest {
     static void createAndAgeObjects() throws IOException {
         cluster = new AgedCluster(directory);
         cluster.start();
+        shop = new SampleApplication(cluster, "shop", Tool.KUBECTL).install("Retain", "");
         lost = new SampleApplication(cluster, "lost", Tool.KUBECTL).install("Retain", "");
         release = new SampleApplication(cluster, "release", Tool.HELM)
                 .install(
@@ -92,6 +94,20 @@ class AccidentsTest {
     @BeforeEach
     void beginIncident() throws IOException {
         cluster.beginIncident();
+    }
+
+    @Test
+    void undoesDeletionOfNamespaceAfterCompactionIfHistoryRanBefore() throws IOException {
+        var before = shop.readState();
+        shop.beginDeletionOfNamespace();
+        shop.finishDeletionOfNamespace();
+        var history = readHistory();
+        cluster.compact();
+
+        cluster.followUndo(history).expect(ExitCode.DONE);
+
+        assertThat(history.stdout()).contains("namespace shop deleted");
+        assertThat(shop.readState()).isEqualTo(before);
     }
 
     @Test
