@@ -36,8 +36,7 @@ record GoSettings(Map<String, String> variables) {
                 new NodeFile("[Manager]\nDefaultEnvironment=" + String.join(" ", assignments) + "\n", 0644));
         if (privileges == ContainerPrivileges.NESTED_CONTAINERS) {
             // After each wake-up, the monitor thread of a Go program polls every 20 microseconds. Every process
-            // inherits
-            // this timer slack, which saves a quarter of the CPU time of an idle kubeadm cluster.
+            // inherits this timer slack, which saves a quarter of the CPU time of an idle kubeadm cluster.
             files.put(
                     "/etc/systemd/system.conf.d/timer-slack.conf",
                     new NodeFile("[Manager]\nTimerSlackNSec=1ms\n", 0644));
