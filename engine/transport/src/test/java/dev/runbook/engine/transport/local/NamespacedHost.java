@@ -33,12 +33,16 @@ import java.util.concurrent.atomic.AtomicInteger;
  * <p>Requires root and Linux namespaces.
  */
 public final class NamespacedHost implements AutoCloseable {
-    /** The script for PID 1. It reaps orphans and exits with this JVM, which holds its standard input open. */
+    /**
+     * The script for PID 1. It prints the PID that it has on the test machine, reaps orphans, and exits with this JVM,
+     * which holds its standard input open.
+     */
     private static final String INIT_SCRIPT = """
-        mount --make-rprivate / && mount --bind "$0" /var/lib && mount -t tmpfs run /run && mount -t proc proc /proc || exit
+        read -r outer_pid _ </proc/self/stat
+        mount --bind "$0" /var/lib && mount -t tmpfs run /run && mount -t proc proc /proc || exit
         exec 3<&0
         cat <&3 >/dev/null &
-        echo up
+        echo "$outer_pid"
         wait
         """;
 
@@ -46,8 +50,11 @@ public final class NamespacedHost implements AutoCloseable {
     private final Path disk;
     private final AtomicInteger logins = new AtomicInteger();
     private final List<HostTransport> connections = new CopyOnWriteArrayList<>();
-    private Optional<Process> hostProcess = Optional.empty();
+    private volatile Optional<Boot> boot = Optional.empty();
     private volatile boolean isPartitioned;
+
+    /** The processes of a host that is powered on. */
+    private record Boot(Process unshare, long initPid) {}
 
     private NamespacedHost(String name, Path disk) {
         this.name = name;
@@ -56,11 +63,9 @@ public final class NamespacedHost implements AutoCloseable {
 
     /** Starts a host. The host's disk is a directory with the host's name, and survives a power-off. */
     public static NamespacedHost start(Path directory, String name) throws IOException {
-        assertThat(run("unshare", "--mount", "--pid", "--fork", "true"))
-                .as("this user may make namespaces")
-                .isZero();
         var host = new NamespacedHost(name, Files.createDirectory(directory.resolve(name)));
         assertThat(run("mount", "-t", "tmpfs", "-o", "size=2m,mode=0755", "disk", host.disk.toString()))
+                .as("this user may mount file systems")
                 .isZero();
         host.powerOn();
         return host;
@@ -98,6 +103,7 @@ public final class NamespacedHost implements AutoCloseable {
             var started = new ProcessBuilder(
                             "unshare",
                             "--mount",
+                            "--propagation=private",
                             "--pid",
                             "--fork",
                             "--kill-child",
@@ -107,9 +113,10 @@ public final class NamespacedHost implements AutoCloseable {
                             disk.toString())
                     .redirectError(ProcessBuilder.Redirect.INHERIT)
                     .start();
-            hostProcess = Optional.of(started);
             var out = new BufferedReader(new InputStreamReader(started.getInputStream(), StandardCharsets.UTF_8));
-            assertThat(out.readLine()).as("%s says", name).isEqualTo("up");
+            var initPid = out.readLine();
+            assertThat(initPid).as("the PID of the init process of %s", name).isNotNull();
+            boot = Optional.of(new Boot(started, Long.parseLong(initPid)));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -117,17 +124,44 @@ public final class NamespacedHost implements AutoCloseable {
 
     /** Kills all processes of the host at once and discards its in-memory files. */
     public void powerOff() {
-        hostProcess.ifPresent(running -> {
-            var first = running.children().findFirst().orElseThrow().pid();
-            running.destroyForcibly();
-            // Do not wait for zombies to be reaped, because the test machine's init process may take seconds to do so.
-            // Check that the process exists, because pgrep cannot read the namespace of a reaped process and then
-            // matches every process whose namespace is unreadable.
-            var alive = "[ -e /proc/%1$d ] && pgrep --ns %1$d --nslist pid --runstates D,R,S,T | grep -qvx %1$d"
-                    .formatted(first);
-            TestWaits.waitUntil(() -> run("sh", "-c", alive) != 0);
-        });
-        hostProcess = Optional.empty();
+        var running = boot;
+        boot = Optional.empty();
+        if (running.isPresent()) {
+            running.get().unshare().destroyForcibly();
+            TestWaits.waitUntil(() -> hasEndedAllProcesses(running.get().initPid()));
+        }
+    }
+
+    /**
+     * Returns whether the host has no process left, except for zombies. The init process of the test machine may take
+     * seconds to reap those, and the init process of the host cannot finish its exit until then.
+     */
+    private static boolean hasEndedAllProcesses(long initPid) {
+        var init = Path.of("/proc/" + initPid);
+        var namespace = findPidNamespace(init);
+        if (namespace.isEmpty()) {
+            return true;
+        }
+        try (var processes = Files.newDirectoryStream(Path.of("/proc"), "[0-9]*")) {
+            for (var process : processes) {
+                // A zombie has no working directory.
+                if (findPidNamespace(process).equals(namespace) && Files.exists(process.resolve("cwd"))) {
+                    return false;
+                }
+            }
+            return true;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Returns the PID namespace of the process with the given directory in /proc, or empty if it was reaped. */
+    private static Optional<Path> findPidNamespace(Path process) {
+        try {
+            return Optional.of(Files.readSymbolicLink(process.resolve("ns/pid")));
+        } catch (IOException reaped) {
+            return Optional.empty();
+        }
     }
 
     public void reboot() {
@@ -158,11 +192,11 @@ public final class NamespacedHost implements AutoCloseable {
 
     private HostTransport login() throws NodeUnreachableException {
         logins.incrementAndGet();
-        var first = hostProcess.flatMap(running -> running.toHandle().children().findFirst());
-        if (isPartitioned || first.isEmpty()) {
+        var running = boot;
+        if (isPartitioned || running.isEmpty() || !running.get().unshare().isAlive()) {
             throw new NodeUnreachableException("no route to " + name, "start it");
         }
-        var connection = new NamespaceTransport(first.get().pid(), new LocalTransport());
+        var connection = new NamespaceTransport(running.get().initPid(), new LocalTransport());
         connections.add(connection);
         return connection;
     }
