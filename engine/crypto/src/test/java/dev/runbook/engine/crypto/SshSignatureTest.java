@@ -38,7 +38,9 @@ class SshSignatureTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"ed25519", "rsa", "ecdsa", "ecdsa -b 384", "ecdsa -b 521", "rsa -m PEM", "ecdsa -m PKCS8"})
+    @ValueSource(
+            strings = {"ed25519", "rsa", "ecdsa", "ecdsa -b 384", "ecdsa -b 521", "rsa -b 2048 -m PEM", "ecdsa -m PKCS8"
+            })
     void interoperatesWithSshKeygenSignatures(String type) throws IOException, InterruptedException {
         runShell("ssh-keygen -q -N '' -f key -t " + type);
         Files.writeString(directory.resolve("signers"), "* " + Files.readString(directory.resolve("key.pub")));
@@ -149,7 +151,7 @@ class SshSignatureTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"ed25519", "rsa -m PEM"})
+    @ValueSource(strings = {"ed25519 -a 1", "rsa -b 2048 -m PEM"})
     void signsWithPassphraseProtectedKey(String type) throws IOException, InterruptedException {
         runShell("ssh-keygen -q -N secret -f key -t " + type);
         var key = directory.resolve("key");

@@ -32,7 +32,7 @@ class CompressedUploadTest extends HiddenCommandsTestBase {
                     source, directory + "/sent", bytes.length, Hashes.sha256(bytes), new PathAttributes("0600", 0, 0));
             assertThat(execute(node, send)).isInstanceOf(ActionResult.SuccessResult.class);
         }
-        assertThat(directory.resolve("sent")).hasBinaryContent(bytes);
+        assertThat(Files.readAllBytes(directory.resolve("sent"))).isEqualTo(bytes);
     }
 
     /**

@@ -110,7 +110,7 @@ class SharedFileRegistryTest {
                 assertThat(one.get()).isInstanceOf(ActionResult.SuccessResult.class);
                 assertThat(other.get()).isInstanceOf(ActionResult.SuccessResult.class);
             }
-            assertThat(directory.resolve("c")).hasBinaryContent(bytes);
+            assertThat(Files.readAllBytes(directory.resolve("c"))).isEqualTo(bytes);
             // If the source host no longer has the file, the controller uploads its own copy.
             Files.delete(directory.resolve("a"));
             assertThat(execute(fourth, sendFileAction(source, bytes, "d", "127.0.0.1")))
@@ -140,8 +140,8 @@ class SharedFileRegistryTest {
             }
         }
         assertThat(seen).hasSize(1).allMatch(text -> text.matches("downloading from [ab]"));
-        assertThat(directory.resolve("a")).hasBinaryContent(bytes);
-        assertThat(directory.resolve("b")).hasBinaryContent(bytes);
+        assertThat(Files.readAllBytes(directory.resolve("a"))).isEqualTo(bytes);
+        assertThat(Files.readAllBytes(directory.resolve("b"))).isEqualTo(bytes);
         // No named pipe or temporary forwarding file is left behind.
         assertThat(directory.toFile().list()).containsExactlyInAnyOrder("source", "a", "b", "state-a", "state-b");
     }
@@ -178,7 +178,7 @@ class SharedFileRegistryTest {
             assertThat(execute(second, sendFileAction(source, bytes, "b", "127.0.0.1")))
                     .isInstanceOf(ActionResult.SuccessResult.class);
         }
-        assertThat(directory.resolve("b")).hasBinaryContent(bytes);
+        assertThat(Files.readAllBytes(directory.resolve("b"))).isEqualTo(bytes);
     }
 
     @Test

@@ -106,7 +106,7 @@ class StoreDownloadTest {
         assertThat(execute(bytes, completeServer.getAddress().getPort(), source))
                 .isInstanceOf(ActionResult.SuccessResult.class);
         completeServer.stop(0);
-        assertThat(directory.resolve("sent")).hasBinaryContent(bytes);
+        assertThat(Files.readAllBytes(directory.resolve("sent"))).isEqualTo(bytes);
         assertThat(observed).containsExactly("/a.zst?" + SIGNATURE);
 
         Files.delete(directory.resolve("sent"));
@@ -115,7 +115,7 @@ class StoreDownloadTest {
         assertThat(execute(bytes, truncatingServer.getAddress().getPort(), source))
                 .isInstanceOf(ActionResult.SuccessResult.class);
         truncatingServer.stop(0);
-        assertThat(directory.resolve("sent")).hasBinaryContent(bytes);
+        assertThat(Files.readAllBytes(directory.resolve("sent"))).isEqualTo(bytes);
 
         Files.delete(directory.resolve("sent"));
         assertThat(execute(bytes, 1, source)).isInstanceOf(ActionResult.SuccessResult.class);

@@ -52,6 +52,7 @@ abstract class SshConfigTestBase {
         List.of(host, first, second).forEach(TestSshd::close);
     }
 
+    /** Names a key exchange, because the default of OpenSSH 9 takes most of the CPU time of a short connection. */
     static String hostConfigBlock(String name, TestSshd sshd) {
         return """
             Host %s
@@ -61,6 +62,7 @@ abstract class SshConfigTestBase {
                 IdentityFile %s/id
                 UserKnownHostsFile %s
                 HostKeyAlias %s
+                KexAlgorithms curve25519-sha256
             """.formatted(name, sshd.port(), sshd.directory(), sshd.knownHosts(), name);
     }
 

@@ -13,6 +13,8 @@ import dev.runbook.api.action.TransferAction;
 import dev.runbook.api.action.WaitForProbeAction;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.engine.formats.ssh.HostConnectionConfig;
+import dev.runbook.engine.transport.ActionBatch;
+import dev.runbook.engine.transport.ActionListener;
 import dev.runbook.engine.transport.Hashes;
 import dev.runbook.engine.transport.shell.ShellNodeContractTest;
 import dev.runbook.engine.transport.shell.TestWaits;
@@ -22,8 +24,10 @@ import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Random;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -123,22 +127,34 @@ class SshNodeTest extends ShellNodeContractTest {
     /** When the upload is retried, the host still has the data that arrived before the connection was dropped. */
     @Test
     void resumesUploadAfterConnectionDrops() throws Exception {
-        var bytes = new byte[60_000_000];
+        var bytes = new byte[12_000_000];
         new Random(3).nextBytes(bytes);
         var source = Files.write(temporary.resolve("large"), bytes);
         var send = new TransferAction.SendFile(
                 source, directory() + "/sent", bytes.length, Hashes.sha256(bytes), fileAttributes("0600"));
         var part = work.resolve("sent.part");
-        Thread.ofVirtual().start(() -> {
-            TestWaits.waitUntil(() -> part.toFile().length() > 5_000_000);
-            sshd.killSessions();
-        });
-        assertThat(execute(send).getLast()).isInstanceOf(ActionResult.UnknownOutcomeResult.class);
+        // The listener holds up the upload, so that the connection drops before the end on a machine of any speed.
+        var dropConnection = new ActionListener() {
+            @Override
+            public void onFinished(int index, ActionResult result) {}
+
+            @Override
+            public void onTransferProgress(int index, long sent, OptionalLong total) {
+                if (sent > 8_000_000) {
+                    TestWaits.waitUntil(
+                            Duration.ofMinutes(1), () -> part.toFile().length() > 5_000_000);
+                    sshd.killSessions();
+                }
+            }
+        };
+        assertThat(node.execute(new ActionBatch(RUN, 1, 90, List.of(send)), dropConnection)
+                        .results()
+                        .getLast())
+                .isInstanceOf(ActionResult.UnknownOutcomeResult.class);
         assertThat(part.toFile().length()).isBetween(5_000_000L, bytes.length - 1L);
-        transferredBytes.clear();
         assertDone(send);
         assertThat(transferredBytes.getFirst()).isGreaterThan(4_000_000);
-        assertThat(work.resolve("sent")).hasBinaryContent(bytes);
+        assertThat(Files.readAllBytes(work.resolve("sent"))).isEqualTo(bytes);
     }
 
     @Test
@@ -146,7 +162,7 @@ class SshNodeTest extends ShellNodeContractTest {
         var script = "echo ran >>" + directory() + "/count; sleep 2; echo ended >>" + directory() + "/count";
         var action = new RunCommandAction(
                 List.of("sh", "-c", script), Optional.empty(), TIMEOUT, new CommandSideEffect.IrreversibleSideEffect());
-        var batch = new dev.runbook.engine.transport.ActionBatch(RUN, 1, 90, List.of(action));
+        var batch = new ActionBatch(RUN, 1, 90, List.of(action));
         Thread.ofVirtual().start(() -> {
             TestWaits.waitUntil(() -> Files.exists(work.resolve("count")));
             sshd.killSessions();

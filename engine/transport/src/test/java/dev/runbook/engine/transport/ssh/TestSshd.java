@@ -100,6 +100,11 @@ public final class TestSshd implements AutoCloseable {
                 path.getFileName().toString(),
                 "-f",
                 path.toString()));
+        // The default RSA size and the default 16 rounds for a passphrase take about a second each.
+        command.addAll(List.of("-a", "1"));
+        if (type.equals("rsa")) {
+            command.addAll(List.of("-b", "2048"));
+        }
         command.addAll(List.of(extraArguments));
         run(command.toArray(String[]::new));
     }

@@ -43,7 +43,7 @@ class CompressedDownloadTest extends HiddenCommandsTestBase {
             var stream = new StreamSnapshot(access, Optional.of(database), target, Duration.ofMinutes(4));
             assertThat(execute(node, stream)).isInstanceOf(ActionResult.SuccessResult.class);
         }
-        assertThat(target).hasBinaryContent(bytes);
+        assertThat(Files.readAllBytes(target)).isEqualTo(bytes);
     }
 
     /** A fake etcd connection factory that streams the host's database file as if it were a complete snapshot. */

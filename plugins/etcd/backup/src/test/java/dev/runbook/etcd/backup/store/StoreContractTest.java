@@ -137,7 +137,7 @@ public abstract class StoreContractTest {
             upload.publish();
         }
         assertThat(store.list("")).extracting(StoredObject::size).containsExactly((long) length);
-        assertThat(hash(store.read("large"))).isEqualTo(hash(randomStream(7, length)));
+        assertThat(readBytes("large")).isEqualTo(randomStream(7, length).readAllBytes());
     }
 
     @Test
@@ -183,8 +183,12 @@ public abstract class StoreContractTest {
     }
 
     private String readText(String name) throws IOException {
+        return new String(readBytes(name), StandardCharsets.UTF_8);
+    }
+
+    private byte[] readBytes(String name) throws IOException {
         try (var stream = store.read(name)) {
-            return new String(stream.readAllBytes(), StandardCharsets.UTF_8);
+            return stream.readAllBytes();
         }
     }
 

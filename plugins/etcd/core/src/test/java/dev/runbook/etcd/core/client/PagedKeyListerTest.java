@@ -1,5 +1,6 @@
 package dev.runbook.etcd.core.client;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -18,7 +19,9 @@ import org.junit.jupiter.api.Test;
 
 @Tag("slow")
 class PagedKeyListerTest {
-    private final NavigableSet<ByteString> keys = new TreeSet<>(ByteString.unsignedLexicographicalComparator());
+    /** The keys with one character for each byte. Such strings have the order of the bytes, and sort much faster. */
+    private final NavigableSet<String> keys = new TreeSet<>();
+
     /** The same keys in a list, in which counting a range takes no time. */
     private List<ByteString> sortedKeys = List.of();
 
@@ -51,14 +54,16 @@ class PagedKeyListerTest {
     }
 
     private void assertListsAllKeys(String prefix) throws EtcdClientException {
-        sortedKeys = List.copyOf(keys);
+        sortedKeys =
+                keys.stream().map(key -> ByteString.copyFrom(key, ISO_8859_1)).toList();
         var found = new ArrayList<ByteString>();
         var prefixBytes = ByteString.copyFromUtf8(prefix);
         assertThat(new PagedKeyLister(this::read, 0, prefixBytes, true).visitKeys(entry -> found.add(entry.key())))
                 .isEqualTo(7);
         assertThat(found)
-                .isEqualTo(
-                        keys.stream().filter(key -> key.startsWith(prefixBytes)).toList());
+                .isEqualTo(sortedKeys.stream()
+                        .filter(key -> key.startsWith(prefixBytes))
+                        .toList());
     }
 
     /**
@@ -71,13 +76,12 @@ class PagedKeyListerTest {
         for (var kind : new String[] {"configmaps", "events", "pods", "replicasets", "secrets"}) {
             for (int space = 0; space < 200; space++) {
                 for (int number = random.nextInt(600); number > 0; number--) {
-                    keys.add(ByteString.copyFromUtf8(
-                            "/registry/" + kind + "/team-" + space + "/app-" + Long.toHexString(random.nextLong())));
+                    keys.add("/registry/" + kind + "/team-" + space + "/app-" + Long.toHexString(random.nextLong()));
                 }
             }
         }
         for (int node = 0; node < 100_000; node++) {
-            keys.add(ByteString.copyFromUtf8("/registry/minions/node-" + node));
+            keys.add("/registry/minions/node-" + node);
         }
         assertListsAllKeys("");
         assertThat(counted).isLessThan(20L * keys.size());
@@ -96,7 +100,7 @@ class PagedKeyListerTest {
                     key[at] = -1;
                 }
             }
-            keys.add(ByteString.copyFrom(key));
+            keys.add(new String(key, ISO_8859_1));
         }
         assertListsAllKeys("");
     }
