@@ -2,13 +2,12 @@ package dev.runbook.etcd.operations.members;
 
 import static dev.runbook.etcd.cluster.testing.SampleProofs.assertInvariantsHold;
 import static dev.runbook.etcd.cluster.testing.SampleProofs.external;
+import static dev.runbook.etcd.cluster.testing.SampleProofs.findTraceOfViolation;
 import static dev.runbook.etcd.cluster.testing.SampleProofs.stacked;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.engine.runtime.simulator.SimulatedNodeSet;
 import dev.runbook.engine.runtime.simulator.SimulationContext;
-import dev.runbook.engine.runtime.simulator.prove.ScenarioResult;
-import dev.runbook.engine.runtime.simulator.prove.ScenarioRunner;
 import dev.runbook.engine.transport.ActionBatch;
 import dev.runbook.engine.transport.NodeLockRequest;
 import dev.runbook.etcd.cluster.etcdctl.EtcdctlConnection;
@@ -66,9 +65,7 @@ class MemberRunbooksTest {
 
         var plan = SamplePlans.requirePlan(plans.plan(runbook, "member=etcd3"));
 
-        assertThat(new ScenarioRunner(2).runAllScenarios(plan, _ -> {}).failed())
-                .flatMap(ScenarioResult::trace)
-                .anyMatch(line -> line.startsWith("VIOLATION: "));
+        assertThat(findTraceOfViolation(plan, "")).isPresent();
     }
 
     /** Under systemd, a replacement has the same steps. */
