@@ -9,8 +9,10 @@ import dev.runbook.engine.runtime.simulator.InjectedFaultType;
 import dev.runbook.etcd.cluster.testing.MemoryFleet;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
@@ -52,13 +54,29 @@ class FaultInjectionTest {
         return new ActionCounts(before, all);
     }
 
+    /** Returns at least one fault. With a stride above 1, neighbouring hosts get different faults for the same action. */
+    private static List<InjectedFaultType> selectFaults(Plan plan, String host, int action, int stride) {
+        int position = List.copyOf(plan.hosts()).indexOf(host) + action;
+        var selected = new ArrayList<InjectedFaultType>();
+        for (var fault : FAULTS) {
+            if (position++ % stride == 0) {
+                selected.add(fault);
+            }
+        }
+        return selected;
+    }
+
     @ParameterizedTest
     @EnumSource
     void rollsBackRunWhenActionFailsBeforeCommit(RestoreScenario setting) throws IOException {
+        checkFaultsBeforeCommit(setting, setting.stride());
+    }
+
+    private void checkFaultsBeforeCommit(RestoreScenario setting, int stride) throws IOException {
         var plan = setting.plan(directory);
         countActions(setting, plan).beforeCommit().forEach((host, actions) -> {
             for (int number = 0; number < actions; number++) {
-                for (var fault : FAULTS) {
+                for (var fault : selectFaults(plan, host, number, stride)) {
                     var fleet = new MemoryFleet(setting.facts());
                     var before = fleet.view();
                     fleet.node(host).faultInjector().injectFaultAt(number, fault);
@@ -129,13 +147,17 @@ class FaultInjectionTest {
     @ParameterizedTest
     @EnumSource
     void continuesOnOtherHostsWhenOneHostFailsAfterCommit(RestoreScenario setting) throws IOException {
+        checkFaultsAfterCommit(setting, setting.stride());
+    }
+
+    private void checkFaultsAfterCommit(RestoreScenario setting, int stride) throws IOException {
         var plan = setting.plan(directory);
         var counts = countActions(setting, plan);
         var done = new MemoryFleet(setting.facts());
         done.apply(plan);
         counts.total().forEach((host, actions) -> {
             for (int number = counts.beforeCommit().getOrDefault(host, 0); number < actions; number++) {
-                for (var fault : FAULTS) {
+                for (var fault : selectFaults(plan, host, number, stride)) {
                     var fleet = new MemoryFleet(setting.facts());
                     int actionNumber = number;
                     if (fault == InjectedFaultType.FAILED_BEFORE) {
@@ -181,6 +203,16 @@ class FaultInjectionTest {
                 }
             }
         });
+    }
+
+    @ParameterizedTest
+    @EnumSource(
+            mode = EnumSource.Mode.EXCLUDE,
+            names = {"STACKED", "EXTERNAL", "FILES"})
+    @Tag("thorough")
+    void handlesEveryFaultInVariant(RestoreScenario setting) throws IOException {
+        checkFaultsBeforeCommit(setting, 1);
+        checkFaultsAfterCommit(setting, 1);
     }
 
     @ParameterizedTest

@@ -33,6 +33,15 @@ enum RestoreScenario {
         - commit:
         """;
 
+    /**
+     * Returns the distance between the cases of this scenario that the full suite runs. A variant differs from a basic
+     * scenario in a few actions, so it runs every third case. Little is left out, because three members execute the
+     * same actions. The tests with the tag {@code thorough} run every case.
+     */
+    int stride() {
+        return this == STACKED || this == EXTERNAL || this == FILES ? 1 : 3;
+    }
+
     ClusterFacts facts() {
         return switch (this) {
             case STACKED, STACKED_WITH_THE_KUBELET_KEPT, STACKED_REPOINTED, TEXTBOOK, FILES -> SampleFacts.stacked();

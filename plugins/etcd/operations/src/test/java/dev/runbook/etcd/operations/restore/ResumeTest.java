@@ -26,10 +26,17 @@ class ResumeTest {
     @ParameterizedTest
     @EnumSource
     void resumesRunAfterControllerCrashesAtAnyPoint(RestoreScenario setting) throws IOException {
+        checkResumeAfterCrashes(setting, setting.stride());
+    }
+
+    private void checkResumeAfterCrashes(RestoreScenario setting, int stride) throws IOException {
         var plan = setting.plan(directory);
         var reference = ReferenceRun.of(setting, plan);
         for (int prefix = 1; prefix < reference.events().size(); prefix++) {
             for (boolean nodesContinue : List.of(true, false)) {
+                if ((prefix + (nodesContinue ? 0 : 1)) % stride != 0) {
+                    continue;
+                }
                 var fleet = new MemoryFleet(setting.facts());
                 var journal = new MemoryJournal();
                 int eventsBeforeCrash = prefix;
@@ -40,6 +47,15 @@ class ResumeTest {
                         fleet, journal, 2, before, reference, prefix + " events, nodes continue: " + nodesContinue);
             }
         }
+    }
+
+    @ParameterizedTest
+    @EnumSource(
+            mode = EnumSource.Mode.EXCLUDE,
+            names = {"STACKED", "EXTERNAL", "FILES"})
+    @Tag("thorough")
+    void resumesVariantAfterEveryCrash(RestoreScenario setting) throws IOException {
+        checkResumeAfterCrashes(setting, 1);
     }
 
     /** The second controller also crashes at various points, and a third controller finishes the run. */

@@ -47,10 +47,17 @@ class RollbackTest {
     @ParameterizedTest
     @EnumSource
     void rollsBackRunAfterControllerCrashesAtAnyPoint(RestoreScenario setting) throws IOException {
+        checkRollbackAfterCrashes(setting, setting.stride());
+    }
+
+    private void checkRollbackAfterCrashes(RestoreScenario setting, int stride) throws IOException {
         var plan = setting.plan(directory);
         int events = countEventsBeforeCommit(setting, plan);
         for (int prefix = 1; prefix <= events; prefix++) {
             for (boolean nodesContinue : List.of(true, false)) {
+                if ((prefix + (nodesContinue ? 0 : 1)) % stride != 0) {
+                    continue;
+                }
                 var fleet = new MemoryFleet(setting.facts());
                 var before = fleet.view();
                 var journal = new MemoryJournal();
@@ -66,6 +73,15 @@ class RollbackTest {
                 assertThat(fleet.isLocked()).as(description).isFalse();
             }
         }
+    }
+
+    @ParameterizedTest
+    @EnumSource(
+            mode = EnumSource.Mode.EXCLUDE,
+            names = {"STACKED", "EXTERNAL", "FILES"})
+    @Tag("thorough")
+    void rollsBackVariantAfterEveryCrash(RestoreScenario setting) throws IOException {
+        checkRollbackAfterCrashes(setting, 1);
     }
 
     /**
