@@ -15,6 +15,8 @@
 
   <properties>
     <test.jar.skip>false</test.jar.skip>
+    <!-- Many tests wait for processes, timeouts or the disk. -->
+    <test.classesPerCore>2</test.classesPerCore>
   </properties>
 
   <dependencies>

@@ -13,6 +13,13 @@
   <name>runbook: system</name>
   <description>The step types for files, services and commands.</description>
 
+  <properties>
+    <!-- The checksum of a secret is three times faster with the product's options, which optimize cryptography early. -->
+    <test.jvm>@../../src/dist/java.options</test.jvm>
+    <!-- Many tests wait for processes, timeouts or the disk. -->
+    <test.classesPerCore>2</test.classesPerCore>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.runbook</groupId>

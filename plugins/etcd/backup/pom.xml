@@ -16,6 +16,8 @@
   <properties>
     <s3mock.version>5.2.0</s3mock.version>
     <s3proxy.version>4.1.0</s3proxy.version>
+    <!-- The tests hash and encrypt hundreds of MB. The product's options optimize cryptography early. -->
+    <test.jvm>@../../../src/dist/java.options</test.jvm>
   </properties>
 
   <dependencies>
