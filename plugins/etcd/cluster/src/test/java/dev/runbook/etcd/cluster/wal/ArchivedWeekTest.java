@@ -41,7 +41,6 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Random;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -59,6 +58,11 @@ import org.junit.jupiter.api.io.TempDir;
 class ArchivedWeekTest {
     private static final int SEGMENTS = Integer.getInteger("segments", 2);
     private static final int POINTS = Integer.getInteger("points", 1);
+
+    /** Only the full week compares the latency of writes, which needs many samples and the priority of the real unit. */
+    private static final boolean IS_FULL_WEEK = SEGMENTS >= 20;
+
+    private static final Duration WRITE_INTERVAL = Duration.ofMillis(IS_FULL_WEEK ? 20 : 200);
 
     /** A leader keeps 5,000 entries for slow members, and sends a snapshot to a member that is further behind. */
     private static final int ENTRIES_FOR_GAP = 5700;
@@ -84,7 +88,7 @@ class ArchivedWeekTest {
     void startCluster() throws Exception {
         var connections = new LinkedHashMap<String, Node>();
         for (var name : List.of("a", "b", "c")) {
-            hosts.add(new ArchivingHost(directory, name, hosts.size()));
+            hosts.add(new ArchivingHost(directory, name, hosts.size(), IS_FULL_WEEK ? 19 : 0));
             peers.put(name, LocalEtcd.newPeerUrl());
             connections.put(
                     name,
@@ -226,11 +230,7 @@ class ArchivedWeekTest {
         for (; filledSegments < Math.ceilDiv(SEGMENTS * day, 7); filledSegments++) {
             for (int request = 0; request < 50; request++) {
                 random.nextBytes(noise);
-                // The branch is never taken, so the request fills the log and not the database.
-                var put = Map.of(
-                        "request_put", Map.of("key", new byte[1], "value", Arrays.copyOf(noise, 10 * noise.length)));
-                assertThat(getRevision(call(a.member(), "kv/txn", Map.of("failure", List.of(put)))))
-                        .isPositive();
+                a.member().fillLog(List.of(Arrays.copyOf(noise, 10 * noise.length)));
             }
         }
         return put("/registry/leases/kube-system/kube-scheduler", """
@@ -258,11 +258,8 @@ class ArchivedWeekTest {
         b.kill();
         readAllKeys(a.member());
         long missed = write();
-        Callable<Long> request = () -> getRevision(call(a.member(), "kv/deleterange", Map.of("key", new byte[1])));
-        try (var pool = Executors.newFixedThreadPool(32)) {
-            for (var response : pool.invokeAll(Collections.nCopies(ENTRIES_FOR_GAP, request))) {
-                assertThat(response.get()).isPositive();
-            }
+        for (int entries = 0; entries < ENTRIES_FOR_GAP; entries += 300) {
+            a.member().fillLog(Collections.nCopies(300, new byte[0]));
         }
         write();
         b.start(peers, "original");
@@ -378,14 +375,13 @@ class ArchivedWeekTest {
             });
             while (!runs.isDone()) {
                 latenciesWithArchiver.add(measureWrite());
-                Thread.sleep(20);
+                Thread.sleep(WRITE_INTERVAL);
             }
             runs.get();
         }
-        // Only the full week takes the time for a comparison.
-        while (SEGMENTS >= 20 && latenciesWithout.size() < latenciesWithArchiver.size()) {
+        while (IS_FULL_WEEK && latenciesWithout.size() < latenciesWithArchiver.size()) {
             latenciesWithout.add(measureWrite());
-            Thread.sleep(20);
+            Thread.sleep(WRITE_INTERVAL);
         }
     }
 

@@ -23,11 +23,13 @@ final class ArchivingHost {
     final Path archive;
     private final Path tools;
     private final int position;
+    private final int niceness;
     private @Nullable LocalEtcd member;
 
-    ArchivingHost(Path directory, String name, int position) throws IOException {
+    ArchivingHost(Path directory, String name, int position, int niceness) throws IOException {
         this.name = name;
         this.position = position;
+        this.niceness = niceness;
         disk = Files.createDirectories(directory.resolve(name));
         archive = disk.resolve("archive");
         tools = Files.createDirectory(directory.resolve(name + "-tools"));
@@ -69,7 +71,7 @@ final class ArchivingHost {
                         "setsid",
                         "nice",
                         "-n",
-                        "19",
+                        Integer.toString(niceness),
                         "ionice",
                         "-t",
                         "-c",

@@ -1,8 +1,13 @@
 package dev.runbook.etcd.core.client;
 
+import com.google.protobuf.ByteString;
 import dev.runbook.LocalBinaries;
 import dev.runbook.LocalPorts;
 import dev.runbook.etcd.core.identity.InitialCluster;
+import io.etcd.jetcd.api.KVGrpc;
+import io.etcd.jetcd.api.PutRequest;
+import io.etcd.jetcd.api.RequestOp;
+import io.etcd.jetcd.api.TxnRequest;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -13,6 +18,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 
 /** A real etcd process on the loopback interface, with its data in a test directory. Closing it stops the process. */
 public final class LocalEtcd implements AutoCloseable {
@@ -102,6 +110,29 @@ public final class LocalEtcd implements AutoCloseable {
                 }
             }
             Thread.sleep(50);
+        }
+    }
+
+    /**
+     * Appends one entry for each value to the log, and changes no key. The requests run concurrently, and use gRPC
+     * because the JSON gateway would take several times the CPU time.
+     */
+    public void fillLog(List<byte[]> values) throws EtcdClientException, InterruptedException, ExecutionException {
+        try (var connection = GrpcChannelFactory.open(address(), Optional.empty(), "127.0.0.1")) {
+            var store = KVGrpc.newFutureStub(connection.channel()).withDeadlineAfter(1, TimeUnit.MINUTES);
+            var responses = new ArrayList<Future<?>>();
+            for (var value : values) {
+                var put = PutRequest.newBuilder()
+                        .setKey(ByteString.copyFromUtf8("unused"))
+                        .setValue(ByteString.copyFrom(value));
+                // A transaction without comparisons never takes its failure branch.
+                responses.add(store.txn(TxnRequest.newBuilder()
+                        .addFailure(RequestOp.newBuilder().setRequestPut(put))
+                        .build()));
+            }
+            for (var response : responses) {
+                response.get();
+            }
         }
     }
 
