@@ -15,8 +15,11 @@
 
   <properties>
     <test.jar.skip>false</test.jar.skip>
-    <!-- The failure simulations compute for a long time, so they need the optimizing compiler and the collector with the best throughput. -->
-    <test.jvm>-XX:+UseParallelGC -Xmn512m</test.jvm>
+    <!--
+      The failure simulations need the optimizing compiler. With its defaults, that compiler takes almost as much CPU time
+      as the tests, so it starts late, as in the product, and inlines less.
+    -->
+    <test.jvm>@../../../src/dist/java.options -Xms512m -Xmn384m -XX:MaxInlineLevel=6 -XX:FreqInlineSize=150 -XX:InlineSmallCode=1000</test.jvm>
   </properties>
 
   <dependencies>

@@ -14,8 +14,11 @@
   <description>Restores, membership changes, upgrades, maintenance, certificates, encryption keys and new sites.</description>
 
   <properties>
-    <!-- These tests compute for minutes, so they need the optimizing compiler and the collector with the best throughput. -->
-    <test.jvm>-XX:+UseParallelGC -Xmn512m</test.jvm>
+    <!--
+      The failure simulations need the optimizing compiler. With its defaults, that compiler takes almost as much CPU time
+      as the tests, so it starts late, as in the product, and inlines less.
+    -->
+    <test.jvm>@../../../src/dist/java.options -Xms512m -Xmn384m -XX:MaxInlineLevel=6 -XX:FreqInlineSize=150 -XX:InlineSmallCode=1000</test.jvm>
   </properties>
 
   <dependencies>
