@@ -57,12 +57,20 @@ record ParsedYamlDocument(String text, Node root) {
 
     /** Returns the index of a node's first character in the text. The parser counts code points instead. */
     int findStart(Node node) {
-        return text.offsetByCodePoints(0, node.getStartMark().orElseThrow().getIndex());
+        return toCharIndex(node.getStartMark().orElseThrow());
     }
 
     /** Returns the index after a node's last character. A block collection ends where the next node starts. */
     int findEnd(Node node) {
-        return text.offsetByCodePoints(0, node.getEndMark().orElseThrow().getIndex());
+        return toCharIndex(node.getEndMark().orElseThrow());
+    }
+
+    private int toCharIndex(Mark mark) {
+        // Counting takes constant time for Latin-1 text, whereas the conversion reads the text up to every node.
+        if (text.codePointCount(0, text.length()) == text.length()) {
+            return mark.getIndex();
+        }
+        return text.offsetByCodePoints(0, mark.getIndex());
     }
 
     /** Returns whether the text of a node is reused elsewhere or is interpreted differently. */
