@@ -97,6 +97,7 @@ final class ApiWriteOptions {
                 Optional.ofNullable(kubeconfig),
                 Optional.ofNullable(context),
                 terminal.environment().variables(),
+                terminal.environment().directory(),
                 terminal.environment().err()));
     }
 

@@ -43,6 +43,7 @@ final class CredentialPlugin {
     private final Path kubeconfig;
     private final Cluster cluster;
     private final Map<String, String> inheritedEnvironment;
+    private final Path workingDirectory;
     private final OutputStream errors;
     private JsonNode credential = MissingNode.getInstance();
     private Instant expiry = Instant.MAX;
@@ -52,7 +53,9 @@ final class CredentialPlugin {
             Path kubeconfig,
             Cluster cluster,
             Map<String, String> inheritedEnvironment,
+            Path workingDirectory,
             OutputStream errors) {
+        this.workingDirectory = workingDirectory;
         this.inheritedEnvironment = inheritedEnvironment;
         this.errors = errors;
         this.exec = exec;
@@ -103,6 +106,7 @@ final class CredentialPlugin {
         Kubeconfig.streamOrEmpty(exec.getArgs()).forEach(argument -> command.addArgument(argument, false));
         var output = new ByteArrayOutputStream();
         var executor = DefaultExecutor.builder()
+                .setWorkingDirectory(workingDirectory.toAbsolutePath())
                 .setExecuteStreamHandler(new PumpStreamHandler(output, errors))
                 .get();
         executor.setWatchdog(ExecuteWatchdog.builder().setTimeout(TIMEOUT).get());

@@ -23,11 +23,22 @@ import org.jspecify.annotations.Nullable;
  *
  * @param file the kubeconfig file, or empty for the files in {@code KUBECONFIG} or {@code ~/.kube/config}
  * @param context the context, or empty for the current context
- * @param environment the environment of this process, which a credential plugin inherits
+ * @param environment the variables of the command, which a credential plugin inherits
+ * @param workingDirectory the directory of a credential plugin, and of relative paths in {@code KUBECONFIG}
  * @param pluginErrors receives the standard error of a credential plugin, such as a login prompt
  */
 public record Kubeconfig(
-        Optional<Path> file, Optional<String> context, Map<String, String> environment, OutputStream pluginErrors) {
+        Optional<Path> file,
+        Optional<String> context,
+        Map<String, String> environment,
+        Path workingDirectory,
+        OutputStream pluginErrors) {
+    /** Creates a selection for the working directory of this process. */
+    public Kubeconfig(
+            Optional<Path> file, Optional<String> context, Map<String, String> environment, OutputStream pluginErrors) {
+        this(file, context, environment, Path.of(""), pluginErrors);
+    }
+
     /** Returns the Kubernetes client configuration for the selected kubeconfig context. */
     Config load() throws UndeleteException {
         var candidates = file.map(List::of).orElseGet(this::listDefaultFiles);
@@ -105,7 +116,7 @@ public record Kubeconfig(
                 ? List.of(Path.of(environment.getOrDefault("HOME", System.getProperty("user.home")), ".kube", "config"))
                 : Stream.of(list.split(":", -1))
                         .filter(name -> !name.isEmpty())
-                        .map(Path::of)
+                        .map(workingDirectory::resolve)
                         .toList();
     }
 
@@ -142,7 +153,7 @@ public record Kubeconfig(
             }
         }
         if (user.getExec() != null) {
-            new CredentialPlugin(user.getExec(), kubeconfig, cluster, environment, pluginErrors)
+            new CredentialPlugin(user.getExec(), kubeconfig, cluster, environment, workingDirectory, pluginErrors)
                     .configureClientCredentials(user, config);
             user.setExec(null);
         }
