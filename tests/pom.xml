@@ -15,6 +15,8 @@
   <properties>
     <!-- A class on a cluster waits about half of the time. LongestFirstOrderer decides which classes start first. -->
     <test.classesPerCore>2</test.classesPerCore>
+    <!-- Commands run in this JVM, so it has the options of the launcher, but more memory for concurrent commands. -->
+    <test.jvm>@../src/dist/java.options -Xms384m -Xmn192m</test.jvm>
     <!-- There is no jar to install. -->
     <maven.install.skip>true</maven.install.skip>
   </properties>
