@@ -132,8 +132,9 @@ class SecretCanaryTest {
                 .content(StandardCharsets.ISO_8859_1)
                 .contains("sleep 0.2");
         assertSucceeded();
-        assertThat(run("state", "runs", "show", result.runId()).stdout()).contains("| second: ********");
-        run("state", "runs", "show", result.runId(), "--html", path("run.html")).expect(ExitCode.DONE);
+        assertThat(runOffline("state", "runs", "show", result.runId()).stdout()).contains("| second: ********");
+        runOffline("state", "runs", "show", result.runId(), "--html", path("run.html"))
+                .expect(ExitCode.DONE);
     }
 
     @Test
@@ -213,7 +214,7 @@ class SecretCanaryTest {
                         secretsFile)
                 .expect(ExitCode.DONE);
 
-        assertThat(run("other-state", "runs", "show", id).stdout()).contains("last saw ********");
+        assertThat(runOffline("other-state", "runs", "show", id).stdout()).contains("last saw ********");
         assertThat(directory.resolve("target/key")).hasContent("second: " + secret);
         assertThat(requests).containsExactly("/step Bearer SECRET SECRET");
         assertThat(result.toString()).contains("finally: Notify: omitted");
@@ -238,7 +239,7 @@ class SecretCanaryTest {
         secretsFile = writeSecrets("misspelled.yml", "tokn: " + canary);
 
         assertThat(apply().expect(ExitCode.BAD_INPUT).stderr()).contains("no input named \"tokn\"");
-        run("state", "validate", path("runbook.yml"), "-e", secretsFile, "--sarif", path("validate.sarif"))
+        runOffline("state", "validate", path("runbook.yml"), "-e", secretsFile, "--sarif", path("validate.sarif"))
                 .expect(ExitCode.BAD_INPUT);
         assertThat(directory.resolve("validate.sarif")).content().contains("tokn");
     }
@@ -292,6 +293,13 @@ class SecretCanaryTest {
                         + " \"$@\"";
         var result = new CliRunner(directory.resolve(state))
                 .runUnder(List.of("unshare", "--mount", "sh", "-c", script, directory.toString()), List.of(arguments));
+        scan.scan("the output of " + List.of(arguments), result.toString());
+        return result;
+    }
+
+    /** Runs a command that connects to no host, and therefore has neither child processes nor a diagnostic log. */
+    private CliResult runOffline(String state, String... arguments) {
+        var result = new CliRunner(directory.resolve(state)).run(arguments);
         scan.scan("the output of " + List.of(arguments), result.toString());
         return result;
     }

@@ -155,13 +155,18 @@ class UnprivilegedUserTest {
     /** The expected values are those that ansible-core 2.20 gives to a command for the same login. */
     @Test
     void startsCommandWithSettingsOfLogin() throws IOException {
-        var result = apply("""
+        var arguments = prepareApply("""
               - register: settings
                 command:
                   argv: [sh, -c, 'echo "$(umask) $PWD ${LC_ALL-unset} [$(cat)] $(grep SigIgn /proc/self/status | cut -f2)"']
                   read_only: true
               - debug: "{{ settings.stdout }}"
-            """).expect(ExitCode.DONE);
+            """);
+
+        // The command must not inherit the SIGHUP that the process ignores.
+        var result = new CliRunner(directory.resolve("state"))
+                .runUnder(List.of("env", "-u", "LC_ALL"), arguments)
+                .expect(ExitCode.DONE);
 
         // The C library reserves signals 32 and 33.
         assertThat(result.stdout()).containsPattern("0027 " + home + " unset \\[] 0000000[01][08]0000000");
@@ -185,16 +190,17 @@ class UnprivilegedUserTest {
     }
 
     private CliResult apply(String steps) throws IOException {
+        return new CliRunner(directory.resolve("state")).run(prepareApply(steps));
+    }
+
+    private List<String> prepareApply(String steps) throws IOException {
         var runbook = Files.writeString(
                 directory.resolve("runbook.yml"), "hosts: all\nsteps:\n" + steps.replace("DIR", directory.toString()));
-        return new CliRunner(directory.resolve("state"))
-                .runUnder(
-                        List.of("env", "-u", "LC_ALL"),
-                        List.of(
-                                "apply",
-                                runbook.toString(),
-                                "-y",
-                                "-i",
-                                directory.resolve("inventory.yml").toString()));
+        return List.of(
+                "apply",
+                runbook.toString(),
+                "-y",
+                "-i",
+                directory.resolve("inventory.yml").toString());
     }
 }

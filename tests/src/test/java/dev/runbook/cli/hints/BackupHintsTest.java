@@ -66,7 +66,8 @@ class BackupHintsTest {
     @Test
     void suggestsOpensslCommandForSnapshotEncryptedWithOpenssl() {
         var key = " -aes-256-cbc -pbkdf2 -pass file:key.txt";
-        shell.run("runbook backups fetch BACKUP -o plain.db; openssl enc -in plain.db -out encrypted" + key);
+        shell.run("runbook backups fetch BACKUP -o plain.db");
+        shell.run("openssl enc -in plain.db -out encrypted" + key);
         var decrypt = findCommand(shell.runFailing("runbook snapshot status encrypted"), "openssl");
         shell.run(decrypt + key + " <encrypted | cmp plain.db");
     }
@@ -74,7 +75,8 @@ class BackupHintsTest {
     @Test
     void suggestsFetchingHostFilesAgainWhenLocalCopyWasModified() throws Exception {
         store.addHostFiles(backup, "cp1", SigningKey.create(directory));
-        shell.run("runbook backups fetch BACKUP --files files; echo changed >>files/cp1.tar");
+        shell.run("runbook backups fetch BACKUP --files files");
+        shell.run("echo changed >>files/cp1.tar");
         var plan = "runbook plan restore-pki -i INVENTORY --limit cp1 --allowed-signers signing.key.pub -e from=";
         shell.define("DIR", "again");
         shell.follow(shell.runFailing(plan + "files"), "backups fetch");

@@ -64,7 +64,8 @@ class UsageHintsTest {
     @Tag("thorough")
     void replacesSavedPlanThatCannotBeApplied() throws IOException {
         shell.define("FILE", "saved.plan");
-        shell.run("runbook plan RUNBOOK -i INVENTORY -o FILE; sed -i s/cp1/cp4/ FILE");
+        shell.run("runbook plan RUNBOOK -i INVENTORY -o FILE");
+        shell.run("sed -i s/cp1/cp4/ FILE");
         var saved = shell.follow(shell.runFailing("runbook apply FILE"), "runbook plan");
         var run = shell.follow(saved, "runbook apply saved.plan").runId();
         assertThat(shell.follow(shell.runFailing("runbook apply FILE"), "runs show")
