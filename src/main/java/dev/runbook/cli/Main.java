@@ -226,8 +226,10 @@ public final class Main implements Runnable {
         addStandardOptions(program.getCommandSpec());
         CommandOverview.installInUsageHelp(program.getCommandSpec().usageMessage());
         program.registerConverter(Path.class, environment.directory()::resolve);
-        program.setOut(new PrintWriter(environment.out(), true));
-        program.setErr(new PrintWriter(environment.err(), true));
+        program.setOut(
+                new PrintWriter(environment.out(), true, environment.out().charset()));
+        program.setErr(
+                new PrintWriter(environment.err(), true, environment.err().charset()));
         // Otherwise, picocli would skip the unknown word in "backup list" and report an error of the command "list".
         program.getCommandSpec().parser().stopAtUnmatched(true);
         // In `-e @vars.yml`, the file contains YAML. picocli would expand the file into arguments and print them on

@@ -1,5 +1,5 @@
 /**
- * The interface between the process and its environment: the terminal, signals, environment variables, exit codes, and
+ * The interface between the process and its environment: the terminal, signals, exit codes, and
  * files that only the CLI writes.
  *
  * <p>This is the only package that prints, prompts the user, or reads the CI server's environment.

@@ -13,6 +13,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
@@ -50,7 +51,7 @@ final class CliThread extends RunningCommand {
                 mayProceed.join();
             }));
         }
-        var environment = CommandEnvironment.of(variables, directory, out, err, clock);
+        var environment = CommandEnvironment.of(variables, directory, out, err, clock.withZone(ZoneOffset.UTC));
         clock.prepareFor(arguments);
         task = new FutureTask<>(() -> {
             try {

@@ -1,12 +1,9 @@
 package dev.runbook.cli.testing;
 
 import java.nio.file.Path;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.time.ZoneId;
-import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.List;
@@ -18,7 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * The clock of one test's commands. The names of runs and backups are ordered only if they are from different seconds,
  * so the clock skips to the next second where necessary. It then stands still until the real time has caught up.
  */
-final class CommandClock extends Clock {
+final class CommandClock implements InstantSource {
     /** The commands that create runs or backups. */
     private static final Set<String> NAMING_COMMANDS = Set.of("apply", "plan", "revert", "create");
 
@@ -63,16 +60,5 @@ final class CommandClock extends Clock {
     @Override
     public Instant instant() {
         return Collections.max(List.of(Instant.now(), earliest));
-    }
-
-    @Override
-    public ZoneId getZone() {
-        return ZoneOffset.UTC;
-    }
-
-    @Override
-    public Clock withZone(ZoneId zone) {
-        InstantSource source = this::instant;
-        return source.withZone(zone);
     }
 }

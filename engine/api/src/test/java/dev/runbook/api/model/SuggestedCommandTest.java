@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.api.model.SuggestedCommand.Invocation;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -24,6 +26,23 @@ class SuggestedCommandTest {
     void addsOnlyPluginsToOtherCommands(String arguments) {
         assertThat(SuggestedCommand.of(arguments.split(" ")).format(INVOCATION))
                 .isEqualTo("runbook --plugin /a.jar " + arguments);
+    }
+
+    @Test
+    void usesInvocationOfItsCommandOnNewAndOnPooledThreads() {
+        var hint = SuggestedCommand.of("runs");
+        try (var pool = Executors.newSingleThreadExecutor()) {
+            // The thread of the pool starts during another command.
+            var other = Invocation.NONE.run(
+                    () -> CompletableFuture.supplyAsync(hint::toString, pool).join());
+            var pooled = INVOCATION.run(() -> CompletableFuture.supplyAsync(Invocation.propagate(hint::toString), pool)
+                    .join());
+            var started = INVOCATION.run(() -> CompletableFuture.supplyAsync(hint::toString, Thread::startVirtualThread)
+                    .join());
+
+            assertThat(List.of(pooled, started)).containsOnly("runbook --plugin /a.jar runs");
+            assertThat(List.of(other, hint.toString())).containsOnly("runbook runs");
+        }
     }
 
     @Test
