@@ -59,7 +59,7 @@ final class AgedCluster implements AutoCloseable {
     docker cp -q kubernetes $host:/etc/
     docker exec -i $host sh -s %s <'%s/start.sh'
     docker cp -q $host:/etc/kubernetes/super-admin.conf .
-    until kubectl get --raw /readyz; do sleep 1; done
+    until api /readyz; do sleep 1; done
     kubectl create clusterrolebinding kubeadm:cluster-admins --clusterrole cluster-admin --group kubeadm:cluster-admins
     """.formatted(host.containerId(), host.address(), RESOURCES));
         create(readResource("definition.yml"));
@@ -101,7 +101,7 @@ final class AgedCluster implements AutoCloseable {
         runOnHost(search);
         runOnHost(readResource("purge-log.sh"));
         runOnHost("! " + search);
-        run("until kubectl get --raw /readyz; do sleep 1; done");
+        run("until api /readyz; do sleep 1; done");
         compact();
     }
 
@@ -119,12 +119,10 @@ final class AgedCluster implements AutoCloseable {
     private String renewLease(Instant now) throws IOException {
         time = now;
         var lease = run("""
-    cd kubernetes/pki
-    curl -fsS --retry 5 --noproxy '*' --cacert ca.crt --cert super-admin.crt --key super-admin.key -X PATCH \\
-        'https://%s:6443/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/kube-scheduler?fieldManager=test' \\
+    api '/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/kube-scheduler?fieldManager=test' --retry 5 -X PATCH \\
         -H 'Content-Type: application/apply-patch+yaml' \\
         -d '{"apiVersion": "coordination.k8s.io/v1", "kind": "Lease", "metadata": {"name": "kube-scheduler"}, "spec": {"renewTime": "%s"}}'
-    """.formatted(host.address(), time.toString().replace("Z", ".000000Z")));
+    """.formatted(time.toString().replace("Z", ".000000Z")));
         return JsonMapper.shared()
                 .readTree(lease)
                 .at("/metadata/resourceVersion")
@@ -138,8 +136,17 @@ final class AgedCluster implements AutoCloseable {
         run("rm -rf state-*/cache");
     }
 
-    /** Runs a script in which kubectl and helm use this cluster, and returns its output. */
+    /**
+     * Runs a script in which kubectl and helm use this cluster, and returns its output. The function {@code api PATH
+     * [CURL_OPTION]...} sends one request, for a fraction of the CPU time that kubectl needs to start.
+     */
     String run(String script) throws IOException {
+        var api = """
+    api() {
+        path=$1 pki=kubernetes/pki; shift
+        curl -fsS --cacert $pki/ca.crt --cert $pki/super-admin.crt --key $pki/super-admin.key "$@" "https://%s:6443$path"
+    }
+    """.formatted(host.address());
         return new ClusterShell(
                         directory,
                         Map.of(
@@ -149,7 +156,7 @@ final class AgedCluster implements AutoCloseable {
                                 directory.resolve("kubectl-cache").toString(),
                                 "NO_PROXY",
                                 "*"))
-                .run(script);
+                .run(api + script);
     }
 
     void runOnHost(String script) {

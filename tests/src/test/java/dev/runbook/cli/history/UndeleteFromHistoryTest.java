@@ -125,7 +125,7 @@ class UndeleteFromHistoryTest {
     /** The objects of a deleted namespace go later, and would fall into the range of revisions of the next test. */
     @AfterEach
     void awaitDeletionOfNamespaces() throws IOException {
-        cluster.runShell("while kubectl get namespaces | grep Terminating; do sleep 1; done");
+        cluster.runShell("while api /api/v1/namespaces | grep -q Terminating; do sleep 1; done");
     }
 
     @AfterAll
@@ -138,7 +138,7 @@ class UndeleteFromHistoryTest {
         Files.writeString(directory.resolve("app.yml"), APPLICATION);
         advanceTime();
         cluster.runShell(
-                "for ns in a b c; do kubectl create namespace $ns; kubectl -n $ns apply -f app.yml; done; kubectl create secret generic writer");
+                "for ns in a b c; do kubectl create namespace $ns; kubectl -n $ns apply --validate=false -f app.yml; done; kubectl create secret generic writer");
         var original = readApplications();
         for (int accident = 0; accident < ACCIDENTS; accident++) {
             var random = new Random(accident);
@@ -217,7 +217,7 @@ class UndeleteFromHistoryTest {
     @Test
     void recreatesOnlyTheVolumeWhoseDiskWasRetained() throws Exception {
         cluster.runShell("""
-    for policy in Delete Retain; do kubectl create -f - <<END
+    for policy in Delete Retain; do kubectl create --validate=false -f - <<END
     apiVersion: v1
     kind: PersistentVolume
     metadata: {name: $(echo $policy | tr DR dr)}
@@ -284,7 +284,7 @@ class UndeleteFromHistoryTest {
                 switch (container) {
                     case "namespace" -> "kubectl create namespace shared";
                     case "definition" -> """
-                kubectl create -f - <<END
+                kubectl create --validate=false -f - <<END
                 apiVersion: apiextensions.k8s.io/v1
                 kind: CustomResourceDefinition
                 metadata: {name: notes.example.com}
@@ -304,7 +304,7 @@ class UndeleteFromHistoryTest {
                         + " rbac.authorization.k8s.io/v1, kind: ClusterRole, name: owner, uid: $(kubectl get"
                         + " clusterrole owner -o 'jsonpath={.metadata.uid}')}]}}";
         };
-        runAccident("kubectl create -f - <<END\n---\n" + later + "\nEND");
+        runAccident("kubectl create --validate=false -f - <<END\n---\n" + later + "\nEND");
 
         assertThat(undo(accident, true, false, false).results())
                 .singleElement()
@@ -321,7 +321,7 @@ class UndeleteFromHistoryTest {
                 kubectl -n mistake create deployment web --image web:1
                 kubectl -n mistake expose deployment web --port 80
                 kubectl -n mistake wait --for create serviceaccount/default --timeout 3m
-                until kubectl -n mistake get pods -o name | grep pod; do sleep 1; done
+                until api /api/v1/namespaces/mistake/pods | grep web-; do sleep 1; done
                 """);
 
         assertThat(undo(accident, true, false, false).results())
@@ -332,7 +332,7 @@ class UndeleteFromHistoryTest {
     @Test
     void keepsReclaimPolicyThatProtectsReleasedVolume() throws Exception {
         cluster.runShell("""
-                kubectl create -f - <<END
+                kubectl create --validate=false -f - <<END
                 apiVersion: v1
                 kind: PersistentVolume
                 metadata: {name: released}
@@ -363,7 +363,7 @@ class UndeleteFromHistoryTest {
     void undoesRemovalOfFieldsFromObjectsOfControllers() throws Exception {
         cluster.runShell("""
                 kubectl create configmap issuer --from-literal key=old
-                kubectl create --field-manager operator -f - <<END
+                kubectl create --field-manager operator --validate=false -f - <<END
                 apiVersion: v1
                 kind: Secret
                 metadata:
@@ -373,7 +373,7 @@ class UndeleteFromHistoryTest {
                 data: {key: b2xk}
                 END
                 echo '{"apiVersion": "v1", "kind": "Node", "metadata": {"name": "worker", "labels": {"os": "linux"}}}' |
-                    kubectl create --field-manager kubelet -f -
+                    kubectl create --field-manager kubelet --validate=false -f -
                 kubectl label node worker pool=old
                 """);
         var accident = runAccident("""
@@ -410,7 +410,7 @@ class UndeleteFromHistoryTest {
     void bindsClaimOfDeletedOwnerToItsRetainedVolume() throws Exception {
         cluster.runShell("""
                 kubectl create configmap database
-                kubectl create -f - <<END
+                kubectl create --validate=false -f - <<END
                 apiVersion: v1
                 kind: PersistentVolume
                 metadata: {name: database}
@@ -515,7 +515,8 @@ class UndeleteFromHistoryTest {
     private static void advanceTime() throws IOException {
         time = time.plusSeconds(60);
         cluster.runShell("""
-                kubectl -n kube-system apply -f - <<END
+                api '/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/kube-scheduler?fieldManager=test' \\
+                    -X PATCH -H 'Content-Type: application/apply-patch+yaml' --data-binary @- <<END
                 {"apiVersion": "coordination.k8s.io/v1", "kind": "Lease", "metadata": {"name": "kube-scheduler"}, "spec": {"renewTime": "%s"}}
                 END
                 """.formatted(time.toString().replace("Z", ".000000Z")));

@@ -25,10 +25,10 @@ class UndeleteTest {
 
     private static final String CREATE =
             """
-            kubectl create -f '%s'
+            kubectl create --validate=false -f '%s'
             until kubectl get widgets; do sleep 1; done
             uid=$(kubectl -n shop get deployment web -o 'jsonpath={.metadata.uid}')
-            kubectl create -f - <<END
+            kubectl create --validate=false -f - <<END
             apiVersion: example.org/v1
             kind: Widget
             metadata: {name: blue, namespace: shop, ownerReferences: [{apiVersion: apps/v1, kind: Deployment, name: web, uid: $uid}]}

@@ -16,6 +16,7 @@ import java.util.Map;
 public final class LocalKubernetes implements AutoCloseable {
     private final Path directory;
     private final String etcd = "http://127.0.0.1:" + freePort();
+    private final int port = freePort();
     private final List<Process> processes = new ArrayList<>();
 
     public LocalKubernetes(Path directory) throws IOException {
@@ -23,7 +24,6 @@ public final class LocalKubernetes implements AutoCloseable {
     }
 
     public void start(String... apiServerFlags) throws IOException {
-        int port = freePort();
         runShell("""
             openssl ecparam -name prime256v1 -genkey -noout -out accounts.key
             token=$(openssl rand -hex 16)
@@ -43,7 +43,7 @@ public final class LocalKubernetes implements AutoCloseable {
                 // Use loopback addresses for Services, so that calls to a webhook without a server fail immediately.
                 + " --service-cluster-ip-range 127.77.0.0/16 --endpoint-reconciler-type none"
                 + " --authorization-mode RBAC " + String.join(" ", apiServerFlags));
-        runShell("until kubectl get --raw /readyz; do sleep 1; done");
+        runShell("until api /readyz; do sleep 1; done");
         startServer("kube-controller-manager --kubeconfig kubeconfig --leader-elect=false --secure-port 0"
                 + " --pvclaimbinder-sync-period 1s --service-account-private-key-file accounts.key --root-ca-file"
                 + " apiserver.crt --kube-api-qps 500 --kube-api-burst 500 --controllers *,-node-lifecycle-controller");
@@ -60,18 +60,29 @@ public final class LocalKubernetes implements AutoCloseable {
         return directory.resolve("snapshot.db");
     }
 
-    /** Runs a shell script in which kubectl and etcdctl use this cluster, and returns its output. */
+    /**
+     * Runs a shell script in which kubectl and etcdctl use this cluster, and returns its output. The function {@code api
+     * PATH [CURL_OPTION]...} sends one request, for a fraction of the CPU time that kubectl needs to start.
+     */
     public String runShell(String script) throws IOException {
+        var api = """
+            api() {
+                path=$1; shift
+                curl -fsS --noproxy '*' --cacert apiserver.crt --oauth2-bearer "$(cut -d, -f1 tokens)" "$@" "https://127.0.0.1:%d$path"
+            }
+            """.formatted(port);
         return new ClusterShell(
                         directory,
                         Map.of(
                                 "KUBECONFIG",
                                 kubeconfig().toString(),
+                                "KUBECACHEDIR",
+                                directory.resolve("kubectl-cache").toString(),
                                 "ETCDCTL_ENDPOINTS",
                                 etcd,
                                 "ETCDCTL_COMMAND_TIMEOUT",
                                 "2m"))
-                .run(script);
+                .run(api + script);
     }
 
     private void startServer(String command) throws IOException {
