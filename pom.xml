@@ -476,6 +476,12 @@
       </dependency>
       <dependency>
         <groupId>dev.runbook</groupId>
+        <artifactId>runbook-etcd-doctor</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>dev.runbook</groupId>
         <artifactId>runbook-cli</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>

@@ -13,6 +13,10 @@
   <name>runbook: etcd doctor</name>
   <description>Finds the root causes of an unhealthy control plane, and the commands that fix them.</description>
 
+  <properties>
+    <test.jar.skip>false</test.jar.skip>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.runbook</groupId>

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -48,9 +49,10 @@ class DoctorExternalTest {
     private final Operator operator;
     private final String object;
 
-    DoctorExternalTest(@TempDir Path directory) {
+    DoctorExternalTest(@TempDir Path directory, TestInfo test) {
         this.directory = directory;
-        this.operator = new Operator(cluster, LoginAccount.OPS, directory);
+        this.operator = new Operator(
+                cluster, LoginAccount.OPS, directory, EvidenceRecorder.createIfRequested(test, cluster, directory));
         this.object = cluster.writeUniqueObject("kept");
     }
 

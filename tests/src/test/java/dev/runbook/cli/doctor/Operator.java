@@ -8,6 +8,7 @@ import dev.runbook.cli.testing.CliResult;
 import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ClusterShell;
 import dev.runbook.cli.testing.ControlPlane;
+import dev.runbook.cli.testing.OperatorShell;
 import dev.runbook.fleet.LoginAccount;
 import dev.runbook.fleet.TestClusterNode;
 import java.io.IOException;
@@ -18,12 +19,17 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Runs {@code runbook doctor} on a test cluster, and pastes the commands that it prints into a shell. */
-record Operator(ControlPlane cluster, LoginAccount login, Path directory) {
+record Operator(ControlPlane cluster, LoginAccount login, Path directory, Optional<EvidenceRecorder> recorder) {
     private static final String COMMAND_INDENT = "    ";
+
+    Operator(ControlPlane cluster, LoginAccount login, Path directory) {
+        this(cluster, login, directory, Optional.empty());
+    }
 
     /** The text output of a diagnosis. */
     record Report(String text) {
@@ -59,6 +65,11 @@ record Operator(ControlPlane cluster, LoginAccount login, Path directory) {
         }
         var result = new CliRunner(program().state()).run(all);
         System.out.println(result);
+        var causes = new Report(result.stdout()).listCauses();
+        // The recorder measures no latencies.
+        if (recorder.isPresent() && !causes.isEmpty() && all.contains("0s")) {
+            recorder.get().recordFault(all.subList(1, all.size()), causes);
+        }
         return result;
     }
 
@@ -75,7 +86,14 @@ record Operator(ControlPlane cluster, LoginAccount login, Path directory) {
 
     /** Runs the printed commands in a shell, in which {@code runbook} answers its confirmation prompt with yes. */
     String paste(String script) throws IOException {
-
+        if (script.lines().allMatch(line -> line.strip().startsWith("runbook "))) {
+            // These commands need no process of their own.
+            var shell = new OperatorShell(directory);
+            var printed = new StringBuilder();
+            script.lines()
+                    .forEach(line -> printed.append(shell.run(line.strip()).stdout()));
+            return printed.toString();
+        }
         var environment = Map.of(
                 "RUNBOOK_STATE",
                 program().state().toString(),

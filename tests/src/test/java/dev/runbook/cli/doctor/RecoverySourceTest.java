@@ -18,6 +18,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a recovery uses the newest data, writes to the right disk, and does not expose the data on the way. */
@@ -55,9 +56,10 @@ class RecoverySourceTest {
     private final Path directory;
     private final Operator operator;
 
-    RecoverySourceTest(@TempDir Path directory) {
+    RecoverySourceTest(@TempDir Path directory, TestInfo test) {
         this.directory = directory;
-        this.operator = new Operator(cluster, LoginAccount.OPS, directory);
+        this.operator = new Operator(
+                cluster, LoginAccount.OPS, directory, EvidenceRecorder.createIfRequested(test, cluster, directory));
         cluster.awaitHealthy();
     }
 
