@@ -128,8 +128,7 @@ class TestScriptTest {
         var result = run("", "--all");
 
         assertThat(result.status()).isEqualTo(1);
-        assertThat(result.output())
-                .containsSubsequence(" verify ", "[ERROR] A.java\ntest: FAILED: the format check");
+        assertThat(result.output()).containsSubsequence(" verify ", "[ERROR] A.java\ntest: FAILED: the format check");
         assertThat(run("", "--lint").status()).isEqualTo(1);
         assertThat(run("").status()).isZero();
     }
