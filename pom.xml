@@ -757,8 +757,13 @@
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
+              <!-- Only the legacy API passes -XDprocloader on. See .mvn/SharedProcessorLoader.java. -->
+              <forceLegacyJavacApi>true</forceLegacyJavacApi>
               <!-- javac runs in Maven's JVM. .mvn/jvm.config exports the packages that Error Prone and the formatter need. -->
               <compilerArgs combine.children="append">
+                <arg>-XDprocloader=SharedProcessorLoader</arg>
+                <!-- The legacy API would warn of the missing jars that the manifests of libraries name. -->
+                <arg>-Xlint:-path</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>

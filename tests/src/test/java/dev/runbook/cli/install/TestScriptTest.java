@@ -28,9 +28,9 @@ class TestScriptTest {
     @BeforeEach
     void createCheckout() throws IOException {
         write("test", Files.readString(CliRunner.home().resolve("test")));
-        write("src/dist/build-tools.sh", "require_build_tools() { :; }");
+        write("src/dist/build-tools.sh", "require_build_tools() { JAVA_HOME=$PWD; }");
         for (var installer : List.of(
-                "bin/apt-get", "fleet/setup", "fleet/etcd", "fleet/sshd", "fleet/ansible", "fleet/images/build")) {
+                "bin/apt-get", "bin/javac", "fleet/setup", "fleet/etcd", "fleet/sshd", "fleet/ansible", "fleet/images/build")) {
             writeScript(installer, ":");
         }
         writeScript("mvnw", PASSING_MAVEN);
