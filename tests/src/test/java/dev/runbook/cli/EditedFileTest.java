@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -49,14 +50,14 @@ class EditedFileTest {
 
         var refused = runner("first").run("resume", run, "--yes").expect(ExitCode.PREFLIGHT);
         var takeover = List.of("resume", run, "--yes", "--from-node", "a", "-i", inventory);
-        var refusedElsewhere = runner("second").run(takeover).expect(ExitCode.PREFLIGHT);
+        var refusedElsewhere = runOnSecondMachine(takeover).expect(ExitCode.PREFLIGHT);
 
         assertThat(refused.stdout()).contains(REFUSAL);
         assertThat(refusedElsewhere.stdout()).contains(REFUSAL);
         assertThat(file).hasContent("edited");
 
         Files.writeString(file, "original");
-        runner("second").run("resume", run, "--yes").expect(ExitCode.DONE);
+        runOnSecondMachine(List.of("resume", run, "--yes")).expect(ExitCode.DONE);
         assertThat(file).hasContent("planned");
     }
 
@@ -178,8 +179,12 @@ class EditedFileTest {
                 .toString();
     }
 
+    /** Starts a process, because the lock of a host tells two controllers of one run apart by their process IDs. */
+    private CliResult runOnSecondMachine(List<String> arguments) {
+        return runner("second").runProcess(directory, Map.of(), arguments);
+    }
+
     private CliRunner runner(String machine) {
-        // Host locks tell the two controllers apart by their process IDs.
         return new CliRunner(directory.resolve(machine));
     }
 }

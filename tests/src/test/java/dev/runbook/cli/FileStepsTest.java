@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.CliResult;
 import dev.runbook.cli.testing.CliRunner;
+import dev.runbook.cli.testing.LocalHostInventory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,8 +40,8 @@ class FileStepsTest {
     @BeforeEach
     void createFiles() throws IOException {
         host = Files.createDirectory(directory.resolve("host"));
-        Files.writeString(directory.resolve("inventory.yml"), "all: {hosts: {h1: {ansible_connection: local}}}\n");
-        Files.writeString(directory.resolve("app.conf.tpl"), "{{ inventory_hostname }}\n");
+        LocalHostInventory.create(directory);
+        Files.writeString(directory.resolve("app.conf.tpl"), "host-{{ inventory_hostname }}\n");
         Files.writeString(directory.resolve("motd"), "Welcome\nnew line\n");
         writeOnHost("motd", "Welcome\nold line\n", "rw-r--r--");
         writeOnHost("private", "confidential\n", "rw-------");
@@ -56,8 +57,8 @@ class FileStepsTest {
 
         var first = run("apply", runbook, "-y").expect(ExitCode.DONE);
 
-        assertThat(first.stdout()).contains("- old line", "+ new line").doesNotContain("confidential", "+ h1");
-        assertThat(host.resolve("new/conf.d/app.conf")).hasContent("h1").hasSize(3);
+        assertThat(first.stdout()).contains("- old line", "+ new line").doesNotContain("confidential", "+ host-a");
+        assertThat(host.resolve("new/conf.d/app.conf")).hasContent("host-a").hasSize(7);
         assertThat(host.resolve("motd")).hasSameTextualContentAs(directory.resolve("motd"));
         assertThat(host.resolve("old")).doesNotExist();
         assertThat(readMode("new/conf.d")).isEqualTo("rwxr-x---");

@@ -91,7 +91,7 @@ class OffsiteStackedTest {
             assertThat(controlPlane.objectPresence(after)).isEqualTo(controlPlane.sameForAllNodes(false));
             assertThat(controlPlane.readiness()).isEqualTo(controlPlane.sameForAllNodes("ok"));
             outputs.forEach(text -> scan.scan("output", text));
-            scan.scan(directory.resolve("state"));
+            scan.scanState(directory.resolve("state"));
             scan.scan(directory.resolve("s3/data"));
             assertThat(scan.leakLocations()).isEmpty();
         }
@@ -102,7 +102,7 @@ class OffsiteStackedTest {
     }
 
     private CliResult run(List<String> arguments) {
-        var result = new CliRunner(directory.resolve("state")).run(directory, environment, arguments);
+        var result = new CliRunner(directory.resolve("state")).runProcess(directory, environment, arguments);
         outputs.add(result.toString());
         return result.expect(ExitCode.DONE);
     }

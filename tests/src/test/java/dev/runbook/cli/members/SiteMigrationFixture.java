@@ -128,7 +128,7 @@ public final class SiteMigrationFixture implements AutoCloseable {
     }
 
     CliResult run(List<String> arguments) {
-        var result = new CliRunner(directory.resolve("state")).run(directory, environment, arguments);
+        var result = new CliRunner(directory.resolve("state")).runProcess(directory, environment, arguments);
         scan.scan("output", result.toString());
         return result;
     }
@@ -164,7 +164,7 @@ public final class SiteMigrationFixture implements AutoCloseable {
     }
 
     public void assertNoPrivateKeyLeaked() throws IOException {
-        scan.scan(directory.resolve("state"));
+        scan.scanState(directory.resolve("state"));
         assertThat(scan.leakLocations()).isEmpty();
     }
 

@@ -6,6 +6,8 @@ import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.fleet.LoginAccount;
 import dev.runbook.fleet.TestClusterNode;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
 
 /** Replaces the control plane certificates of a kubeadm host, except the CAs, with certificates that have expired. */
 public final class ExpiredCertificates {
@@ -48,12 +50,12 @@ public final class ExpiredCertificates {
                 .requireSuccess("read keys")
                 .lines()
                 .toList();
-        var renewed = program.run(members.applyArguments(
-                        CliRunner.shippedRunbook("renew-certificates.yml"), LoginAccount.OPS, "days=300", "--details"))
-                .expect(ExitCode.DONE);
+        var arguments = members.applyArguments(
+                CliRunner.shippedRunbook("renew-certificates.yml"), LoginAccount.OPS, "days=300", "--details");
+        var renewed = program.runProcess(Path.of(""), Map.of(), arguments).expect(ExitCode.DONE);
         try (var scan = new SecretScan(keys)) {
             scan.scan("output", renewed.toString());
-            scan.scan(program.state());
+            scan.scanState(program.state());
             assertThat(scan.leakLocations()).isEmpty();
         }
         assertThat(members.readiness()).isEqualTo(members.sameForAllNodes("ok"));

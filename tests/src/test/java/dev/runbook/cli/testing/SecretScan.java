@@ -1,5 +1,7 @@
 package dev.runbook.cli.testing;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.File;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -122,6 +124,12 @@ public final class SecretScan implements AutoCloseable {
                 scan(file.toString(), Files.readString(file, StandardCharsets.ISO_8859_1));
             }
         }
+    }
+
+    /** Scans a state directory, which must have a diagnostic log. Only a command with its own process writes that log. */
+    public void scanState(Path state) throws IOException {
+        assertThat(state.resolve("logs")).isNotEmptyDirectory();
+        scan(state);
     }
 
     /** Returns the locations in which secrets have been found so far. */
