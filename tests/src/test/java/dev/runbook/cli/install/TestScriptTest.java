@@ -30,7 +30,13 @@ class TestScriptTest {
         write("test", Files.readString(CliRunner.home().resolve("test")));
         write("src/dist/build-tools.sh", "require_build_tools() { JAVA_HOME=$PWD; }");
         for (var installer : List.of(
-                "bin/apt-get", "bin/javac", "fleet/setup", "fleet/etcd", "fleet/sshd", "fleet/ansible", "fleet/images/build")) {
+                "bin/apt-get",
+                "bin/javac",
+                "fleet/setup",
+                "fleet/etcd",
+                "fleet/sshd",
+                "fleet/ansible",
+                "fleet/images/build")) {
             writeScript(installer, ":");
         }
         writeScript("mvnw", PASSING_MAVEN);

@@ -148,6 +148,7 @@ class KubeadmOperationsTest {
 
             var exitStatuses = exits.stopRecording();
             assertThat(restored.expect(ExitCode.DONE).stdout())
+                    .contains("This restore deletes ", " It recreates ", " It reverts ")
                     .contains("cp1, cp2, cp3: https://<address>:6443/readyz returns HTTP 200");
             System.out.println(restored);
             assertThat(restored.listSteadyLines()).hasSizeLessThanOrEqualTo(CliResult.MAX_RESTORE_LINES);
