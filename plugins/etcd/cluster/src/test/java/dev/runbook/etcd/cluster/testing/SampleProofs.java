@@ -2,14 +2,8 @@ package dev.runbook.etcd.cluster.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.engine.runtime.plan.Plan;
-import dev.runbook.engine.runtime.simulator.SimulationContext;
-import dev.runbook.engine.runtime.simulator.prove.FailureScenario;
-import dev.runbook.engine.runtime.simulator.prove.FailureScenarioExecution;
-import dev.runbook.engine.runtime.simulator.prove.ScenarioGenerator;
 import dev.runbook.engine.runtime.simulator.prove.ScenarioResult;
 import dev.runbook.engine.runtime.simulator.prove.ScenarioRunner;
-import dev.runbook.engine.runtime.simulator.prove.SimulationInvariants;
 import dev.runbook.engine.transport.NodeSet;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.SampleFacts;
@@ -17,10 +11,8 @@ import dev.runbook.etcd.cluster.facts.gather.ClusterFactCollector;
 import dev.runbook.etcd.cluster.simulation.SimulatedClusterSpec;
 import dev.runbook.etcd.cluster.simulation.SimulatedHostSpec;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /** Runs the failure scenarios of shipped runbooks, on facts that are gathered from simulated clusters. */
 public final class SampleProofs {
@@ -34,24 +26,6 @@ public final class SampleProofs {
                 .flatMap(ScenarioResult::trace)
                 .isEmpty();
         assertThat(proof.scenarioCount()).isGreaterThanOrEqualTo(1_000);
-    }
-
-    /** Runs the scenarios of a plan until one has a violation that contains the text, and returns its trace. */
-    public static Optional<List<String>> findTraceOfViolation(Plan plan, String text) {
-        var context = SimulationContext.createForDryRun();
-        var faultFree = new FailureScenarioExecution(plan, FailureScenario.FAULT_FREE, context).run();
-        var invariants = new SimulationInvariants(faultFree.captureState());
-        var scenarios = new ArrayList<>(List.of(FailureScenario.FAULT_FREE));
-        scenarios.addAll(ScenarioGenerator.generate(plan, faultFree, context, ScenarioGenerator.MIN_SCENARIOS));
-        for (var scenario : scenarios) {
-            var trace = invariants
-                    .check(new FailureScenarioExecution(plan, scenario, context).run())
-                    .trace();
-            if (trace.stream().anyMatch(line -> line.startsWith("VIOLATION: ") && line.contains(text))) {
-                return Optional.of(trace);
-            }
-        }
-        return Optional.empty();
     }
 
     public static ClusterFacts external() {

@@ -2,12 +2,13 @@ package dev.runbook.etcd.operations.members;
 
 import static dev.runbook.etcd.cluster.testing.SampleProofs.assertInvariantsHold;
 import static dev.runbook.etcd.cluster.testing.SampleProofs.external;
-import static dev.runbook.etcd.cluster.testing.SampleProofs.findTraceOfViolation;
 import static dev.runbook.etcd.cluster.testing.SampleProofs.stacked;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.engine.runtime.simulator.SimulatedNodeSet;
 import dev.runbook.engine.runtime.simulator.SimulationContext;
+import dev.runbook.engine.runtime.simulator.prove.ScenarioResult;
+import dev.runbook.engine.runtime.simulator.prove.ScenarioRunner;
 import dev.runbook.engine.transport.ActionBatch;
 import dev.runbook.engine.transport.NodeLockRequest;
 import dev.runbook.etcd.cluster.etcdctl.EtcdctlConnection;
@@ -65,7 +66,9 @@ class MemberRunbooksTest {
 
         var plan = SamplePlans.requirePlan(plans.plan(runbook, "member=etcd3"));
 
-        assertThat(findTraceOfViolation(plan, "")).isPresent();
+        assertThat(new ScenarioRunner(2).runAllScenarios(plan, _ -> {}).failed())
+                .flatMap(ScenarioResult::trace)
+                .anyMatch(line -> line.startsWith("VIOLATION: "));
     }
 
     /** Under systemd, a replacement has the same steps. */

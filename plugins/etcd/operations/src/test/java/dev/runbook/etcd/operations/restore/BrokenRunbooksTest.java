@@ -3,11 +3,17 @@ package dev.runbook.etcd.operations.restore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.engine.runtime.plan.Plan;
+import dev.runbook.engine.runtime.simulator.SimulationContext;
+import dev.runbook.engine.runtime.simulator.prove.FailureScenario;
+import dev.runbook.engine.runtime.simulator.prove.FailureScenarioExecution;
+import dev.runbook.engine.runtime.simulator.prove.ScenarioGenerator;
+import dev.runbook.engine.runtime.simulator.prove.SimulationInvariants;
 import dev.runbook.etcd.cluster.facts.SampleFacts;
 import dev.runbook.etcd.cluster.testing.SamplePlans;
-import dev.runbook.etcd.cluster.testing.SampleProofs;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -83,7 +89,19 @@ class BrokenRunbooksTest {
     }
 
     private static void assertViolationFound(Plan plan, String violation) {
-        assertThat(SampleProofs.findTraceOfViolation(plan, violation))
-                .hasValueSatisfying(trace -> assertThat(trace).hasSizeBetween(3, 14));
+
+        var context = SimulationContext.createForDryRun();
+        var faultFree = new FailureScenarioExecution(plan, FailureScenario.FAULT_FREE, context).run();
+        var invariants = new SimulationInvariants(faultFree.captureState());
+        var line = "VIOLATION: .*" + Pattern.quote(violation) + ".*";
+        var found = Stream.concat(
+                        Stream.of(faultFree),
+                        ScenarioGenerator.generate(plan, faultFree, context, ScenarioGenerator.MIN_SCENARIOS).stream()
+                                .map(scenario -> new FailureScenarioExecution(plan, scenario, context).run()))
+                .map(run -> invariants.check(run).trace())
+                .filter(trace -> trace.stream().anyMatch(each -> each.matches(line)))
+                .findFirst();
+
+        assertThat(found).hasValueSatisfying(trace -> assertThat(trace).hasSizeBetween(3, 14));
     }
 }
