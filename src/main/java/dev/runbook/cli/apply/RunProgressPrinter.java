@@ -211,28 +211,39 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
      * how to rejoin the hosts.
      */
     public ExitCode printRollbackResult(RunResult result, boolean superseded) {
+        if (result.outcome() instanceof RunOutcome.CheckpointOutcome checkpoint && !checkpoint.paused()) {
+            return printRequestedRollback(
+                    result,
+                    terminal.style().yellow("Partly applied.") + " Run " + result.run() + " has ended, and "
+                            + FailureFormatter.describeChangesNotRolledBack(checkpoint) + ".",
+                    checkpoint.remainingChanges());
+        }
         if (!(result.outcome() instanceof RunOutcome.RolledBackOutcome outcome)) {
             return printRunResult(result);
         }
-        var run = result.run();
-        var lockedHosts = result.lockedHosts();
         if (superseded) {
-            warnAboutUnreleasedLocks(lockedHosts);
+            warnAboutUnreleasedLocks(result.lockedHosts());
             terminal.println("The old members may be running, and a majority of them would form a second cluster."
                     + " Keep clients away from their hosts, because a rejoin does not carry over their writes.");
             terminal.println("Done. To rejoin each host to the cluster, try "
                     + SuggestedCommand.apply("rejoin").withInputs("member=HOST").inBackticks() + ".");
             return ExitCode.DONE;
         }
-        var next = new FollowUpCommandSuggester(run, events());
-        terminal.emitJson(RunJsonOutputMapper.of(next, outcome, ExitCode.DONE.number(), List.of(), lockedHosts));
-        showRecap(outcome);
-        terminal.println(terminal.style().green("Done.") + " "
-                + FailureFormatter.describeRollback(outcome.remainingChanges()) + " (run " + run + ").");
-        new FailureFormatter(terminal.style())
-                .renderRemainingChanges(outcome.remainingChanges())
-                .forEach(terminal::println);
-        warnAboutUnreleasedLocks(lockedHosts);
+        return printRequestedRollback(
+                result,
+                terminal.style().green("Done.") + " " + FailureFormatter.describeRollback(outcome.remainingChanges())
+                        + " (run " + result.run() + ").",
+                outcome.remainingChanges());
+    }
+
+    private ExitCode printRequestedRollback(RunResult result, String summary, List<String> remainingChanges) {
+        var next = new FollowUpCommandSuggester(result.run(), events());
+        terminal.emitJson(RunJsonOutputMapper.of(
+                next, result.outcome(), ExitCode.DONE.number(), List.of(), result.lockedHosts()));
+        showRecap(result.outcome());
+        terminal.println(summary);
+        terminal.printLines(new FailureFormatter(terminal.style()).renderRemainingChanges(remainingChanges));
+        warnAboutUnreleasedLocks(result.lockedHosts());
         return ExitCode.DONE;
     }
 
@@ -371,24 +382,25 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
                 verification.retainedArtifacts().forEach(line -> terminal.println("  " + line));
                 yield ExitCode.ROLLED_BACK;
             }
-            case RunOutcome.StoppedAtCheckpointOutcome stopped -> {
+            case RunOutcome.CheckpointOutcome stopped -> {
                 var kept = FailureFormatter.describeChangesNotRolledBack(stopped);
-                if (stopped.atCommand()) {
-                    terminal.println(
-                            style.red("Partly applied.") + " Run " + run + " has ended, and " + kept + ". Cause:");
-                    failures.renderOutcome(outcome).forEach(terminal::println);
-                    yield ExitCode.STUCK;
-                }
                 if (!stopped.paused()) {
-                    terminal.println(style.yellow("Partly applied.") + " Run " + run + " has ended, and " + kept + ".");
-                    failures.renderRemainingChanges(stopped.remainingChanges()).forEach(terminal::println);
-                    yield ExitCode.DONE;
+                    terminal.println(
+                            style.yellow("Rolled back.") + " Run " + run + " has ended, and " + kept + ". Cause:");
+                    failures.renderOutcome(outcome).forEach(terminal::println);
+                    verification.retainedArtifacts().forEach(line -> terminal.println("  " + line));
+                    yield ExitCode.ROLLED_BACK;
                 }
                 terminal.println(style.yellow("Paused.") + " Run " + run
                         + " was rolled back to its last checkpoint and still holds the host locks. Cause:");
                 failures.renderOutcome(outcome).forEach(terminal::println);
                 terminal.println("  kept: " + kept);
                 yield ExitCode.INTERRUPTED;
+            }
+            case RunOutcome.StoppedOutcome _ -> {
+                terminal.println(style.red("Stopped.") + " Run " + run + " has failed, and nothing was undone. Cause:");
+                failures.renderOutcome(outcome).forEach(terminal::println);
+                yield ExitCode.STUCK;
             }
             case RunOutcome.InterruptedOutcome(var cause, var onlyForward) -> {
                 terminal.println(style.yellow("Interrupted.") + " Run " + run

@@ -14,8 +14,10 @@ import dev.runbook.engine.controller.reports.json.RunJsonOutputMapper;
 import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.runtime.execute.ChangedHostFinder;
 import dev.runbook.engine.runtime.execute.PendingRollbackHostFinder;
+import dev.runbook.engine.runtime.execute.RemainingChanges;
 import dev.runbook.engine.runtime.execute.RunOutcome;
 import dev.runbook.engine.runtime.execute.UnknownOutcomeAction;
+import dev.runbook.engine.runtime.journal.RollbackObstacle;
 import dev.runbook.engine.runtime.journal.RunState;
 import dev.runbook.engine.transport.NodeSet;
 import java.io.IOException;
@@ -37,7 +39,7 @@ record RunRecoveryWorkflow(
 
     ExitCode resume(PreviousRun run, List<UnknownOutcomeAction.UserDecision> decisions)
             throws UsageException, IOException {
-        if (run.hasEnded()) {
+        if (run.hasEnded() && !run.goesForward()) {
             return reportRunAlreadyFinished(
                     run, "Run " + run.runId() + " has already finished; there is nothing to do.");
         }
@@ -46,6 +48,10 @@ record RunRecoveryWorkflow(
         }
         run.requireResumable();
         run.describeStaleResults().ifPresent(terminal::printNote);
+        if (run.state().isStopped()) {
+            RemainingChanges.describeRisksOfResume(run.state())
+                    .forEach(risk -> terminal.printNote("warning: " + risk + "."));
+        }
         var hosts = String.join(", ", run.startEvent().hosts());
         var question = run.state().phase() == RunState.RunPhase.BACKWARD
                 ? "Run " + run.runId() + " was rolling back. Continue the rollback on " + hosts + "?"
@@ -58,10 +64,10 @@ record RunRecoveryWorkflow(
     }
 
     private static String describeNextStep(RunState state) {
-        return state.plan().stream()
-                .flatMap(plan -> plan.steps().stream())
-                .filter(step -> !state.finished().contains(step.index()))
-                .findFirst()
+        if (state.isStopped()) {
+            return ", and repeat the task that has failed";
+        }
+        return state.findNextStep()
                 .map(step -> ", at step " + (step.index() + 1) + ", " + step.name())
                 .orElse(
                         state.plan().isPresent()
@@ -98,17 +104,23 @@ record RunRecoveryWorkflow(
                         + " will be rolled back without waiting for any service to become ready. A running kubelet"
                         + " starts the old member and API server as soon as their manifests are back. They are not part of"
                         + " the new cluster, so keep clients away from each host until it rejoins."));
+        var obstacle = run.state().phase() == RunState.RunPhase.BACKWARD
+                ? Optional.<RollbackObstacle>empty()
+                : RollbackObstacle.find(run.state());
         return confirmAndExecute(
                 run,
-                run.state().canCommandStopRollback()
-                        ? "Roll back run " + run.runId() + " on " + hosts
-                                + ", as far as its commands without an undo allow?"
+                obstacle.isPresent()
+                        ? "Run " + run.runId() + " cannot be rolled back, because "
+                                + RemainingChanges.describeObstacle(run.state(), obstacle.get())
+                                + ". End the run without undoing anything, and release its locks?"
                         : run.state()
                                 .findLastCheckpoint()
                                 .map(step -> "End run " + run.runId()
                                         + "? The steps after the last checkpoint will be rolled back, and "
                                         + FailureFormatter.describeChangesNotRolledBack(
-                                                step, ChangedHostFinder.findChangedHosts(run.state()))
+                                                step,
+                                                ChangedHostFinder.findChangedHosts(
+                                                        run.state().keptSteps().values()))
                                         + ".")
                                 .orElse("Roll back run " + run.runId() + " on " + hosts + "?"),
                 (fleet, view) -> engine.rollBack(run, fleet, decisions, view),
@@ -147,16 +159,17 @@ record RunRecoveryWorkflow(
     private ExitCode reportRunAlreadyFinished(PreviousRun run, String message) throws UsageException {
         terminal.emitJson(RunJsonOutputMapper.of(run.runId(), run.events()));
         var state = run.state();
-        boolean hasStoppedAtCommand = state.findStoppingCommand().isPresent();
-        if (hasStoppedAtCommand) {
-            var stopped = RunOutcome.StoppedAtCheckpointOutcome.of(state.cause().orElseThrow(), state, false);
-            terminal.println("Run " + run.runId() + " has already ended, and "
-                    + FailureFormatter.describeChangesNotRolledBack(stopped) + ".");
-            terminal.printLines(new FailureFormatter(terminal.style()).renderOutcomeWithRevert(stopped, run.events()));
+        if (state.isStopped()) {
+            terminal.println("Run " + run.runId() + " has stopped, and cannot be "
+                    + (state.canResumeAfterStop()
+                            ? "rolled back."
+                            : "rolled back or resumed. Apply the runbook again if its commands are safe to repeat."));
+            terminal.printLines(new FailureFormatter(terminal.style())
+                    .renderOutcomeWithFollowUps(RunOutcome.StoppedOutcome.of(state), run.events()));
         } else {
             terminal.println(message);
         }
-        var code = hasStoppedAtCommand ? ExitCode.STUCK : ExitCode.DONE;
+        var code = state.isStopped() ? ExitCode.STUCK : ExitCode.DONE;
         return engine.releaseLocks(run, inventory, printer())
                 .map(locked -> locked.isEmpty() ? code : ExitCode.PREFLIGHT)
                 .orElse(ExitCode.BAD_INPUT);

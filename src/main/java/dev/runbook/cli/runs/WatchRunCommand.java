@@ -99,15 +99,12 @@ final class WatchRunCommand implements Callable<Integer> {
                 yield view.printRunResult(new RunResult(
                         run, RunOutcome.RolledBackOutcome.of(state.cause().get(), state), List.of(), List.of()));
             }
+            case STOPPED ->
+                view.printRunResult(new RunResult(
+                        run, RunOutcome.StoppedOutcome.of(JournalFile.replayEvents(events)), List.of(), List.of()));
             case PARTLY_APPLIED -> {
-                var state = JournalFile.replayEvents(events);
-                if (state.findStoppingCommand().isPresent()) {
-                    var stopped = RunOutcome.StoppedAtCheckpointOutcome.of(
-                            state.cause().orElseThrow(), state, false);
-                    yield view.printRunResult(new RunResult(run, stopped, List.of(), List.of()));
-                }
                 terminal.println(style.yellow("Partly applied.") + " Run " + run + " has ended at a checkpoint.");
-                yield ExitCode.DONE;
+                yield ExitCode.ROLLED_BACK;
             }
             case PAUSED -> {
                 terminal.println(style.yellow("Paused.") + " Run " + run + " was rolled back to its last checkpoint.");

@@ -53,6 +53,7 @@ public final class SignalWatcher implements AutoCloseable {
             case NEW, FORWARD, PAUSED -> "Stopping and rolling back the run.";
             case COMMITTING -> "The run is executing its commit step and will continue if that step succeeds.";
             case COMMITTED, ENDED -> "The run can no longer be rolled back and will continue until it finishes.";
+            case FAILED -> "The run has failed, and will continue until it has rolled back or stopped.";
             case BACKWARD -> "The rollback will continue until it finishes.";
         };
     }

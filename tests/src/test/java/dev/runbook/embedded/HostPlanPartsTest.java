@@ -148,7 +148,7 @@ class HostPlanPartsTest extends LocalShellsTestBase implements RecoveryListener 
                 WRITE + "{name: Pause, hosts: localhost, command: {argv: [id], irreversible: true}}," + STOP);
 
         assertThat(rollBack(agreeToOmit(RecoveryRequest.Purpose.ROLLBACK)))
-                .isInstanceOf(RunOutcome.StoppedAtCheckpointOutcome.class);
+                .isInstanceOf(RunOutcome.CheckpointOutcome.class);
         assertThat(directory.resolve("a.conf")).exists();
     }
 

@@ -164,10 +164,10 @@ class StageCrashTest extends LocalShellsTestBase implements RecoveryListener {
     List<DynamicTest> runsAlwaysOnceAfterCrashAtAnyEventOfRollback() throws Exception {
         var uninterrupted = apply(FAILING);
         assertRolledBack(uninterrupted.outcome());
-        assertLogs("work", "undo work", "uncordon");
+        assertLogs("work", "uncordon", "undo work");
 
         return createTests(
-                engine.findRun(uninterrupted.run()).events(), RunEvent.RollbackBegan.class, (crash, recovery) -> {
+                engine.findRun(uninterrupted.run()).events(), RunEvent.RunFailed.class, (crash, recovery) -> {
                     applyUntil(FAILING, crash);
                     var outcome = switch (recovery) {
                         case RESUME -> resume(findLocally());
@@ -176,9 +176,12 @@ class StageCrashTest extends LocalShellsTestBase implements RecoveryListener {
                     };
                     assertRolledBack(outcome);
                     if (recovery == Recovery.TAKE_OVER) {
-                        assertThat(outcome).asString().contains("`always` may be unfinished");
+                        assertThat(readLog("a").contains("uncordon")
+                                        || outcome.toString().contains("`always` may be unfinished"))
+                                .as("`always` has run, or the result warns: %s", outcome)
+                                .isTrue();
                     } else {
-                        assertLogs("work", "undo work", "uncordon");
+                        assertLogs("work", "uncordon", "undo work");
                     }
                 });
     }
@@ -242,7 +245,7 @@ class StageCrashTest extends LocalShellsTestBase implements RecoveryListener {
     }
 
     @Test
-    void runsAlwaysAfterFailedUndoAndDoesNotRepeatThatUndo() throws Exception {
+    void runsAlwaysBeforeUndoThatFails() throws Exception {
         var outcome = apply(FAILING.replace(
                         "undo work >>{{ home }}/log", "undo work >>{{ home }}/log; test {{ inventory_hostname }} = a"))
                 .outcome();
@@ -251,18 +254,18 @@ class StageCrashTest extends LocalShellsTestBase implements RecoveryListener {
                 .isInstanceOfSatisfying(
                         RunOutcome.ManualInterventionOutcome.class,
                         stuck -> assertThat(stuck.unreachable()).isEmpty());
-        assertLogs("work", "undo work", "uncordon");
+        assertLogs("work", "uncordon", "undo work");
         assertThat(directory.resolve("a/loaded")).hasContent("old");
         assertThat(directory.resolve("b/config")).hasContent("new");
     }
 
     @Test
     void runsAlwaysWithoutLostHostAndNamesItAfterItHasReturned() throws Exception {
-        applyUntil(FAILING, RunEvent.RollbackBegan.class::isInstance, false);
+        applyUntil(FAILING, RunEvent.RunFailed.class::isInstance, false);
         unreachableHosts.add("b");
 
         assertThat(rollBack(findLocally())).isInstanceOf(RunOutcome.ManualInterventionOutcome.class);
-        assertThat(readLog("a")).containsExactly("work", "undo work", "uncordon");
+        assertThat(readLog("a")).containsExactly("work", "uncordon", "undo work");
 
         unreachableHosts.clear();
         var outcome = rollBack(findLocally());
@@ -275,12 +278,12 @@ class StageCrashTest extends LocalShellsTestBase implements RecoveryListener {
         var outcome = apply(PLAY + """
                     - checkpoint:
                     - {command: echo 1, register: first, changed_when: false}
-                    - shell: exit {{ first.stdout }}
+                    - {shell: "exit {{ first.stdout }}", changed_when: false}
                 """).outcome();
 
         assertThat(outcome)
                 .isInstanceOfSatisfying(
-                        RunOutcome.StoppedAtCheckpointOutcome.class,
+                        RunOutcome.CheckpointOutcome.class,
                         stopped -> assertThat(stopped.paused()).isFalse());
         assertThat(directory.resolve("a/config")).hasContent("new");
     }
@@ -313,7 +316,9 @@ class StageCrashTest extends LocalShellsTestBase implements RecoveryListener {
     }
 
     private static boolean isBoundary(RunEvent event) {
-        return event instanceof RunEvent.StagePlanned || event instanceof RunEvent.RollbackBegan;
+        return event instanceof RunEvent.StagePlanned
+                || event instanceof RunEvent.RunFailed
+                || event instanceof RunEvent.RollbackBegan;
     }
 
     private void applyUntil(String playbook, Crash crash) throws Exception {

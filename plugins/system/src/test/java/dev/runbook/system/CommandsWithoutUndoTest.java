@@ -25,11 +25,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests how far a rollback goes after the commands of a playbook. */
+/** Tests which commands prevent a rollback. The cases follow the table in docs/reference/failures.md. */
 @Tag("slow")
 class CommandsWithoutUndoTest extends LocalShellsTestBase {
     private static final String WRITE = "{copy: {dest: DIR/conf, content: new}}";
-    private static final String FAIL = "{command: /bin/false}";
+    private static final String FAIL = "{command: /bin/false, changed_when: false}";
 
     @BeforeEach
     void writeConfiguration() throws Exception {
@@ -42,47 +42,85 @@ class CommandsWithoutUndoTest extends LocalShellsTestBase {
                 "{command: echo}",
                 "{command: echo yes, register: r, changed_when: r.stdout == 'yes'}",
                 "{command: /bin/false, ignore_errors: true}",
+                "{command: /bin/false, register: r, changed_when: r.rc == 0, ignore_errors: true}",
+                "{block: [{command: /bin/false}], rescue: [{debug: {msg: rescued}}]}",
+                "{uri: {url: 'http://127.0.0.1:1/', method: POST}, changed_when: true, ignore_errors: true}",
                 "{command: echo, delegate_to: b}"
             })
-    void keepsStepsUpToCommandThatChangedSomething(String command) throws Exception {
+    void undoesNothingAfterCommandThatMayHaveChangedSomething(String command) throws Exception {
         var result = apply(play(WRITE, command, "{copy: {dest: DIR/later, content: new}}", FAIL));
 
-        assertThat(result.outcome())
-                .isInstanceOfSatisfying(
-                        RunOutcome.StoppedAtCheckpointOutcome.class,
-                        stopped -> assertThat(stopped.checkpoint()).isEqualTo(1));
-        assertThat(directory.resolve("conf")).hasContent("new");
-        assertThat(directory.resolve("later")).doesNotExist();
+        assertStoppedBecauseOfStep(result.outcome(), 2);
+        assertThat(directory.resolve("later")).hasContent("new");
         assertThat(directory.resolve("host-a/lock")).doesNotExist();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{command: /bin/false}",
+                "{command: echo, register: r, failed_when: r.rc == 0}",
+                "{command: /bin/false, register: r, changed_when: r.rc == 0}"
+            })
+    void undoesNothingAfterCommandThatFailed(String command) throws Exception {
+        assertStoppedBecauseOfStep(apply(play(WRITE, command)).outcome(), 2);
     }
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             {command: echo, changed_when: false}                       | `changed_when` was false: `echo`
             {command: echo, register: r, changed_when: r.stdout != ""} | `changed_when` was false: `echo`
-            {command: echo, register: r, failed_when: r.rc == 0}       | partial changes remain: `echo`
-            {command: echo, args: {creates: /}}                        | partial changes remain: `/bin/false`
+            {command: echo, args: {creates: /}}                        | `changed_when` was false: `/bin/false`
+            {command: echo, when: false}                               | `changed_when` was false: `/bin/false`
+            {command: no-such-program, ignore_errors: true}            | `changed_when` was false: `/bin/false`
             """)
-    void passesAndNamesCommandThatFailedOrChangedNothing(String command, String mention) throws Exception {
+    void rollsBackAndNamesCommandThatIsDeclaredToChangeNothing(String command, String mention) throws Exception {
         assertThat(listRemainingChanges(apply(play(WRITE, command, FAIL))).getFirst())
                 .endsWith(mention);
         assertThat(directory.resolve("conf")).hasContent("old");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"{command: no-such-program}", "{command: echo, args: {chdir: DIR/missing}}"})
+    void rollsBackAfterCommandThatCouldNotBeStarted(String command) throws Exception {
+        assertThat(listRemainingChanges(apply(play(WRITE, command)))).isEmpty();
+        assertThat(directory.resolve("conf")).hasContent("old");
+    }
+
+    @Test
+    void rollsBackAfterCommandInAlwaysSectionThatFollowsFailure() throws Exception {
+        var result = apply(play("{block: [" + WRITE + ", " + FAIL + "], always: [{shell: cp DIR/conf DIR/seen}]}"));
+
+        assertThat(listRemainingChanges(result)).anyMatch(line -> line.endsWith("has run, and stays in place"));
+        assertThat(directory.resolve("seen")).hasContent("new");
+        assertThat(directory.resolve("conf")).hasContent("old");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'{debug: {msg: fixed}}', true", "'{copy: {dest: DIR/later, content: \"{{ r.stdout }}\"}}', false"})
+    void rollsBackToCheckpointOfTaskVariable(String next, boolean pauses) throws Exception {
+        var command = "{command: echo, register: r, vars: {runbook_checkpoint: true}}";
+
+        var result = apply(play(WRITE, command, next, "{copy: {dest: DIR/later, content: new}}", FAIL));
+
+        assertThat(result.outcome())
+                .isInstanceOfSatisfying(
+                        RunOutcome.CheckpointOutcome.class,
+                        outcome -> assertThat(outcome.paused()).isEqualTo(pauses));
+        assertThat(directory.resolve("conf")).hasContent("new");
+        assertThat(directory.resolve("later")).doesNotExist();
+    }
+
     /** A log without an exit status is what a host has after it has lost power during the third step. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void stopsAtCommandWithoutExitStatus(boolean noLog) throws Exception {
+    void asksBeforeRepeatingCommandWithoutExitStatus(boolean noLog) throws Exception {
         var leaveLog = "{shell: cd DIR/host-a/runs/* && touch program-200000.log, changed_when: false}";
 
         var result = apply(play(WRITE, leaveLog, "{command: echo, no_log: " + noLog + "}"));
 
-        assertThat(result.outcome())
-                .isInstanceOfSatisfying(
-                        RunOutcome.StoppedAtCheckpointOutcome.class,
-                        stopped ->
-                                assertThat(stopped.remainingChanges().getLast()).contains("has an unknown outcome"));
-        assertThat(directory.resolve("conf")).hasContent("new");
+        assertStoppedBecauseOfStep(result.outcome(), 3);
+        assertThat(resume(result.run())).isInstanceOf(RunOutcome.DecisionRequiredOutcome.class);
     }
 
     @Test
@@ -116,15 +154,11 @@ class CommandsWithoutUndoTest extends LocalShellsTestBase {
     }
 
     @Test
-    void endsRunIfReloadFailsBecauseOfFileThatStays() throws Exception {
+    void revertsFileAndRepeatsReloadThatHasStoppedTheRun() throws Exception {
         var result = apply(
                 play(WRITE, "{command: echo}", "{shell: grep old DIR/conf >DIR/loaded, vars: {runbook_undo: repeat}}"));
 
-        assertThat(result.outcome())
-                .isInstanceOfSatisfying(
-                        RunOutcome.StoppedAtCheckpointOutcome.class,
-                        stopped ->
-                                assertThat(stopped.remainingChanges().getLast()).contains("step 3 failed again"));
+        assertStoppedBecauseOfStep(result.outcome(), 2);
         revert(result.run(), Optional.empty());
         assertThat(directory.resolve("loaded")).hasContent("old");
     }
@@ -138,7 +172,7 @@ class CommandsWithoutUndoTest extends LocalShellsTestBase {
                 .replace("hosts: a", "hosts: 'a,b'"));
 
         assertThat(directory.resolve("finished")).exists();
-        assertThat(result.outcome()).isInstanceOf(RunOutcome.StoppedAtCheckpointOutcome.class);
+        assertThat(result.outcome()).isInstanceOf(RunOutcome.StoppedOutcome.class);
     }
 
     @Test
@@ -158,13 +192,8 @@ class CommandsWithoutUndoTest extends LocalShellsTestBase {
         };
 
         try (var plan = prepare(play("copy: {dest: DIR/conf, content: new}", "shell: touch DIR/started; sleep 100"))) {
-            assertThat(engine.apply(plan, interrupting).outcome())
-                    .isInstanceOfSatisfying(
-                            RunOutcome.StoppedAtCheckpointOutcome.class,
-                            stopped -> assertThat(stopped.remainingChanges().getLast())
-                                    .contains("has an unknown outcome"));
+            assertStoppedBecauseOfStep(engine.apply(plan, interrupting).outcome(), 2);
         }
-        assertThat(directory.resolve("conf")).hasContent("new");
     }
 
     @Test
@@ -175,7 +204,7 @@ class CommandsWithoutUndoTest extends LocalShellsTestBase {
     }
 
     @ParameterizedTest
-    @CsvSource({"false, newer, newer old", "true, newer, newer new old", "true, , new new old"})
+    @CsvSource({"false, newer, newer old", "true, newer, newer old", "true, , new old"})
     void repeatsHandlerOnceAfterRollbackAndAfterRevert(boolean changes, String later, String loaded) throws Exception {
         Files.createFile(directory.resolve("loaded"));
         var result = apply("""
@@ -187,7 +216,7 @@ class CommandsWithoutUndoTest extends LocalShellsTestBase {
                     - {command: echo %s, register: r, changed_when: r.stdout == 'true'}
                     - {copy: {dest: DIR/conf, content: %s}, when: %s}
                     - meta: flush_handlers
-                    - command: /bin/false
+                    - {command: /bin/false, changed_when: false}
                 """.formatted(changes, later, later != null));
         if (changes) {
             revert(result.run(), Optional.empty());
@@ -203,7 +232,7 @@ class CommandsWithoutUndoTest extends LocalShellsTestBase {
                 "{file: {path: DIR/unused, state: directory}}",
                 "{file: {path: DIR/new/saved, state: directory}}",
                 "{copy: {dest: DIR/new/recorded, content: new}}",
-                "{shell: mv DIR/conf DIR/new/saved; false}"));
+                "{shell: mv DIR/conf DIR/new/saved; false, changed_when: false}"));
 
         assertThat(listRemainingChanges(result).getLast()).contains(directory + "/new was left in place");
         assertThat(directory.resolve("new/saved/conf")).hasContent("old");
@@ -212,7 +241,7 @@ class CommandsWithoutUndoTest extends LocalShellsTestBase {
     }
 
     @Test
-    void endsAtCommandInSimulatedFailures() throws Exception {
+    void stopsAndResumesInSimulatedFailures() throws Exception {
         var playbook = play(
                 "{file: {path: DIR/new, state: directory}}",
                 "{command: touch DIR/new/db}",
@@ -222,8 +251,16 @@ class CommandsWithoutUndoTest extends LocalShellsTestBase {
             var results = new ScenarioRunner(1).runSystematicScenarios(plan.plan());
 
             assertThat(results.groupFailuresByCause()).isEmpty();
-            assertThat(results.finalStates()).containsKeys("applied", "unchanged", "at a command without an undo");
+            assertThat(results.finalStates()).containsKeys("applied", "unchanged", "applied after a stop and a resume");
         }
+    }
+
+    private void assertStoppedBecauseOfStep(RunOutcome outcome, int number) {
+        assertThat(outcome)
+                .isInstanceOfSatisfying(
+                        RunOutcome.StoppedOutcome.class,
+                        stopped -> assertThat(stopped.obstacle()).startsWith("step " + number + " "));
+        assertThat(directory.resolve("conf")).hasContent("new");
     }
 
     private static List<String> listRemainingChanges(RunResult result) {

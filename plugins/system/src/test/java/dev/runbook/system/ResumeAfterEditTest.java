@@ -98,7 +98,7 @@ class ResumeAfterEditTest extends LocalShellsTestBase {
                         + STOP.replace(", on_failure: stop", "") + COPY_TREE + "]")
                 .run();
         editLater("touch fixed; echo edit >>app/f");
-        assertThat(resume()).isInstanceOf(RunOutcome.StoppedAtCheckpointOutcome.class);
+        assertThat(resume()).isInstanceOf(RunOutcome.CheckpointOutcome.class);
 
         assertRefused("app/f was edited");
     }

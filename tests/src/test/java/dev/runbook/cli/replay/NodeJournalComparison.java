@@ -48,6 +48,7 @@ public final class NodeJournalComparison {
             case RunEvent.StepEnded ended -> record(RUN_KEY, "ends " + ended.step());
             case RunEvent.CommitBegan commit -> record(RUN_KEY, "commits in " + commit.step());
             case RunEvent.RunCommitted committed -> record(RUN_KEY, "is committed in " + committed.step());
+            case RunEvent.RunFailed _, RunEvent.RunResumed _ -> {}
             case RunEvent.RollbackBegan rollback -> record(RUN_KEY, "rolls back: " + describe(rollback.cause()));
             case RunEvent.StepUndoBegan undo -> {
                 // Do not compare which hosts rolled back the failed step, because that depends on timing. The rollback

@@ -133,7 +133,7 @@ class SystemStepsTest {
                 - command: 'false'
                 """;
 
-        var result = applyTasks(tasks, Ending.PARTLY_APPLIED);
+        var result = applyTasks(tasks, Ending.STOPPED);
 
         assertThat(result.details())
                 .contains("has no undo: upgrade all packages")

@@ -38,7 +38,7 @@ record SystemdHost(TestCluster fleet, TestClusterNode node, Path directory, Logi
         SUCCEEDED,
         REFUSED,
         ROLLED_BACK,
-        PARTLY_APPLIED,
+        STOPPED,
         STUCK
     }
 
@@ -179,8 +179,8 @@ record SystemdHost(TestCluster fleet, TestClusterNode node, Path directory, Logi
         if (outcome instanceof RunOutcome.RolledBackOutcome) {
             return Ending.ROLLED_BACK;
         }
-        if (outcome instanceof RunOutcome.StoppedAtCheckpointOutcome) {
-            return Ending.PARTLY_APPLIED;
+        if (outcome instanceof RunOutcome.StoppedOutcome) {
+            return Ending.STOPPED;
         }
         // Release the host, so that one failed test does not make the following tests fail.
         exec("rm -rf /var/lib/runbook/lock");

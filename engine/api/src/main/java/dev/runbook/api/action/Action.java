@@ -40,7 +40,7 @@ public sealed interface Action
 
     /**
      * Returns how a rollback undoes the action. The strategy is known before the action is executed. By default, an
-     * action that changes the host stops a rollback. An undo action is never undone, so it can keep the default.
+     * action that changes the host prevents a rollback. An undo action is never undone, so it can keep the default.
      */
     default RollbackStrategy rollbackStrategy() {
         return changesHostState()
@@ -48,9 +48,14 @@ public sealed interface Action
                 : RollbackStrategy.NONE;
     }
 
-    /** Returns whether a rollback may have to stop after this action. See {@link Effect.HasNoUndo}. */
+    /** Returns whether the action has no undo and may change something, so that a run may not roll back after it. */
     default boolean canStopRollback() {
-        return streamEffects(Effect.HasNoUndo.class).anyMatch(Effect.HasNoUndo::canStopRollback);
+        for (var effect : effects()) {
+            if (effect instanceof Effect.HasNoUndo noUndo) {
+                return noUndo.canStopRollback();
+            }
+        }
+        return hasEffectToUndo() && rollbackStrategy() instanceof RollbackStrategy.UnsupportedRollback;
     }
 
     /**

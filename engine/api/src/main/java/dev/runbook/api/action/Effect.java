@@ -111,7 +111,8 @@ public sealed interface Effect {
     record ReceivesFile(String path, Optional<String> sourceHost) implements Effect {}
 
     /**
-     * Runs a command that has no undo, such as an author's command or an irreversible upgrade of packages. If the command succeeds and changes something, or if its outcome is unknown, a rollback stops after its step on all hosts.
+     * Runs a command that has no undo, such as an author's command or an irreversible upgrade of packages. Once the
+     * command has started, a failure stops the run instead of rolling it back, until the next checkpoint.
      *
      * @param canStopRollback false if the author has declared that the command never changes anything
      */

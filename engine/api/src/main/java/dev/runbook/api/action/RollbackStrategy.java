@@ -25,7 +25,7 @@ public sealed interface RollbackStrategy {
      */
     record PermanentChange(String difference) implements RollbackStrategy {}
 
-    /** Indicates that an action cannot be undone automatically. A rollback stops and asks the user to intervene. */
+    /** Indicates that an action cannot be undone automatically. After the action, a failure stops the run. */
     record UnsupportedRollback(String reason) implements RollbackStrategy {}
 
     static RollbackStrategy ofActions(Action... actions) {

@@ -92,7 +92,7 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
 
     /**
      * Locks the hosts, checks that they still match the plan, and executes the steps. If a step fails before the run's
-     * commit step, rolls back every host. Afterwards, removes the files of the runs that have expired.
+     * commit step, rolls back every host or stops the run. Afterwards, removes the files of the runs that have expired.
      */
     public RunResult apply(PlanResult.PreparedPlan prepared, RunListener listener) throws UsageException, IOException {
         RunSecrets.of(prepared.plan(), prepared.call()).distribute(prepared.secrets(), prepared.fleet());
@@ -181,16 +181,11 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
         }
     }
 
-    /** Deletes the results of a run that this machine will never continue, because they can hold secrets. */
-    private void deleteUnusableResults(String run, List<RunEvent> events) throws IOException {
-        if (!Files.exists(store.resultsPath(run))) {
-            return;
-        }
-        var state = JournalFile.replayEvents(events);
-        if (state.phase() == RunState.RunPhase.ENDED
-                || state.plan().isEmpty()
-                || RunIdentityGenerator.isSimulatedRunId(run)) {
-            Files.deleteIfExists(store.resultsPath(run));
+    /** Deletes the results of a run unless they are still needed, because they can hold secrets. */
+    private void deleteUnusableResults(String run, List<RunEvent> events) throws IOException, UsageException {
+        if (Files.exists(store.resultsPath(run))
+                && (events.isEmpty() || !PreviousRun.of(run, events).needsResults())) {
+            Files.delete(store.resultsPath(run));
         }
     }
 
@@ -335,7 +330,7 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
     }
 
     /**
-     * Resumes an unfinished run. A run that was rolling back continues to roll back.
+     * Resumes an unfinished or stopped run. A run that was rolling back continues to roll back.
      *
      * @param decisions the user's answers for the actions whose results are unknown
      * @throws UsageException if {@link PreviousRun#requireResumable} fails, or another process is executing the run
@@ -348,12 +343,7 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
         }
         run.requireResumable();
         run.requireSecrets(false);
-        return continueRun(
-                run,
-                fleet,
-                listener,
-                run.state().phase() != RunState.RunPhase.BACKWARD,
-                executor -> executor.resume(decisions));
+        return continueRun(run, fleet, listener, run.goesForward(), executor -> executor.resume(decisions));
     }
 
     /**
@@ -405,6 +395,10 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
                 .forEach(plugin -> listener.onNotice(
                         "the run was started with the plugin " + plugin + ", but that version is not loaded"));
 
+        if (run.hasEnded() && !goesForward) {
+            run.releaseDirectoryLock();
+            throw new UsageException("run " + run.runId() + " has already finished; there is nothing to do");
+        }
         var events = new ArrayList<>(run.events());
         var source = replayStages(run, goesForward);
         RunResult result;
@@ -426,7 +420,7 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
 
     /** Restores the interpreter and the secrets of a run with stages. A failure never prevents a rollback. */
     private StageSource replayStages(PreviousRun run, boolean goesForward) throws UsageException {
-        if (run.hasEnded() || run.state().resultsLength() == 0) {
+        if ((run.hasEnded() && !goesForward) || run.state().resultsLength() == 0) {
             return StageSource.NONE;
         }
         try {
@@ -447,7 +441,7 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
         var state = JournalFile.replayEvents(events);
         var passed = new HashSet<>(state.finished());
         passed.removeAll(run.state().finished());
-        if (state.cause().isPresent()) {
+        if (state.cause().isPresent() && !state.isStopped()) {
             passed.retainAll(state.keptSteps().keySet());
         }
         for (var step : run.plan().describeOmittedSteps(each -> passed.contains(each.index()))) {
@@ -468,9 +462,7 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
         var interrupt = new RunCancellationSignal();
         try (var lock = run.lock().isPresent() ? run.lock().get() : RunLock.acquire(store, id, clock);
                 var journal = JournalFile.open(store.journalPath(id))) {
-            if (run.hasEnded()) {
-                throw new UsageException("run " + id + " has already finished; there is nothing to do");
-            }
+
             // The hosts refuse an abandoned run only while they have the journals of both runs.
             var overwriting = store.findOverwritingRun(id);
             if (overwriting.isPresent() && !(store.hasArtifacts(id) && store.hasArtifacts(overwriting.get()))) {

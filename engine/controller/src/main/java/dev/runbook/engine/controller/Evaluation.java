@@ -21,10 +21,8 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +32,8 @@ final class Evaluation implements AutoCloseable {
     private static final String OUTCOME = "outcome";
 
     /** A planned stage. {@code digest} identifies the tasks from which the stage was planned, and {@code files} has the SHA-256 of each source that it was the first to read. */
-    private record StoredStage(String digest, Map<String, String> files, int stepCount, StageLayout layout) {}
+    private record StoredStage(
+            String digest, Map<String, String> files, int firstStep, int stepCount, StageLayout layout) {}
 
     private final Interpreter interpreter;
     private final ResultsFile results;
@@ -43,9 +42,8 @@ final class Evaluation implements AutoCloseable {
     private final Set<Path> sourceFiles = new HashSet<>();
     private final Map<String, SensitiveString> secrets = new HashMap<>();
 
-    /** The index of the first step of each planned stage, by the number of the stage. */
-    private final NavigableMap<Integer, Integer> firstSteps = new TreeMap<>();
-
+    /** The results that the interpreter has received for the newest stage. */
+    private final Map<StepResult.Key, StepResult> newestResults = new HashMap<>();
     /** The earlier attempts of the task that each host is retrying. */
     private final Map<String, List<Verdict>> attempts = new HashMap<>();
 
@@ -80,9 +78,22 @@ final class Evaluation implements AutoCloseable {
         return evaluateAfter(outcome);
     }
 
-    /** Returns the outcome of the current stage that an earlier process has stored without journaling what follows. */
-    StageOutcome findStoredOutcome() {
-        return results.peek(OUTCOME, StageOutcome.class).orElse(StageOutcome.EMPTY);
+    /** Returns the results of the current stage that an earlier process has stored, whether or not the journal refers to them. */
+    Map<StepResult.Key, StepResult> findStoredResults() {
+        var stored = new HashMap<>(newestResults);
+        results.peek(OUTCOME, StageOutcome.class).ifPresent(outcome -> stored.putAll(outcome.toMap()));
+        return stored;
+    }
+
+    /** Makes the next stage begin at the given step. A resume has gone back to a failure that the steps before it follow. */
+    void skipTo(int step, RunPlan plan) {
+        earlier.addSuperseded(listPlannedSteps(plan, earlier.steps().size(), step));
+    }
+
+    private static List<PlannedStep> listPlannedSteps(RunPlan plan, int from, int to) {
+        return plan.steps().subList(from, to).stream()
+                .map(PlanJournalConverter::toPlannedStep)
+                .toList();
     }
 
     /** Stores how the current stage has been planned. */
@@ -92,7 +103,12 @@ final class Evaluation implements AutoCloseable {
         var steps = planned.plan().steps();
         results.append(
                 PLANNED,
-                new StoredStage(computeDigest(stage), RunSources.hashFiles(newFiles), steps.size(), planned.layout()));
+                new StoredStage(
+                        computeDigest(stage),
+                        RunSources.hashFiles(newFiles),
+                        earlier.steps().size(),
+                        steps.size(),
+                        planned.layout()));
         addStage(stage, steps, planned.layout());
     }
 
@@ -101,8 +117,7 @@ final class Evaluation implements AutoCloseable {
         var current = start();
         while (results.isReplaying()) {
             if (results.peek(PLANNED, StoredStage.class).isEmpty()) {
-                if (current instanceof Progress.Failure failure
-                        && failure.floor().isEmpty()) {
+                if (current instanceof Progress.Failure failure && !failure.awaitsCleanup() && !failure.isRetriable()) {
                     throw describeDifference(current);
                 }
                 current = evaluateAfter(results.take(OUTCOME, StageOutcome.class));
@@ -114,13 +129,9 @@ final class Evaluation implements AutoCloseable {
                     || !computeDigest(stage).equals(stored.digest())) {
                 throw describeDifference(current);
             }
-            int first = earlier.steps().size();
-            addStage(
-                    stage,
-                    plan.steps().subList(first, first + stored.stepCount()).stream()
-                            .map(PlanJournalConverter::toPlannedStep)
-                            .toList(),
-                    stored.layout());
+            int first = stored.firstStep();
+            skipTo(first, plan);
+            addStage(stage, listPlannedSteps(plan, first, first + stored.stepCount()), stored.layout());
         }
         newVerdicts.clear();
     }
@@ -141,7 +152,7 @@ final class Evaluation implements AutoCloseable {
     }
 
     private void addStage(Progress.Stage stage, List<PlannedStep> steps, StageLayout layout) {
-        firstSteps.put(stage.number(), earlier.steps().size());
+        newestResults.clear();
         earlier.add(stage.runbook(), steps, layout);
         sourceFiles.addAll(stage.runbook().runbook().includedFiles());
         newestPlacements = layout.placements();
@@ -149,7 +160,13 @@ final class Evaluation implements AutoCloseable {
     }
 
     private Progress evaluateAfter(StageOutcome outcome) {
-        return accept(outcome.isAborted() ? interpreter.abort(outcome.toMap()) : interpreter.next(outcome.toMap()));
+        newestResults.putAll(outcome.toMap());
+        return accept(
+                switch (outcome.kind()) {
+                    case FINISHED -> interpreter.next(outcome.toMap());
+                    case ABORTED -> interpreter.abort(outcome.toMap());
+                    case RETRY -> interpreter.retry(outcome.toMap());
+                });
     }
 
     private Progress accept(Progress next) {
@@ -198,10 +215,9 @@ final class Evaluation implements AutoCloseable {
         return taken;
     }
 
-    /** Returns the index of the first step that belongs to the given stage or a later one. */
-    int findFirstStep(int stage) {
-        var planned = firstSteps.ceilingEntry(stage);
-        return planned == null ? earlier.steps().size() : planned.getValue();
+    /** Returns the verdicts that {@link #takeVerdicts} has not returned yet. */
+    List<StepVerdict> peekVerdicts() {
+        return List.copyOf(newVerdicts);
     }
 
     List<StageLayout.Placement> newestPlacements() {

@@ -148,7 +148,7 @@ final class PlanPreparer {
         return new PlanPreparer(engine, request.with(Playbooks.ESCALATION), strict, listener).prepare(run);
     }
 
-    /** The beginning of a run that has more than one stage. */
+    /** The beginning of a run of the interpreter. */
     private record Stages(StageDriver driver, Progress.Stage first, Forecast forecast) {
         /** Returns the first stage, followed by the steps and the warnings of the forecast. */
         RunbookLoadResult.LoadedRunbook combine() {
@@ -174,16 +174,13 @@ final class PlanPreparer {
         }
 
         StageContext createContext() {
-            return StageContext.of(new EarlierStages(), first);
+            return StageContext.of(new EarlierStages(), false, first);
         }
     }
 
     private PlanResult forecastAndPlan(
             StageDriver driver, Progress.Stage first, Linter.LintResult lint, RunIdentity run) throws UsageException {
-        if (first.isLast()) {
-            return checkAndPlan(first.runbook(), Optional.empty(), lint, run);
-        }
-        var stages = new Stages(driver, first, driver.forecast());
+        var stages = new Stages(driver, first, first.isLast() ? Forecast.NONE : driver.forecast());
         if (stages.forecast().needsEscalation()) {
             return prepareWithSudo(run);
         }
@@ -294,7 +291,10 @@ final class PlanPreparer {
         }
         // A forecast cannot show that the run only reads, so a run with stages skips no host by itself.
         return switch (UnreachableHostPolicy.decideWhetherToProceed(
-                all, gathered.facts(), gathered.unreachable(), strict || stages.isPresent())) {
+                all,
+                gathered.facts(),
+                gathered.unreachable(),
+                strict || (stages.isPresent() && !stages.get().first().isLast()))) {
             case UnreachableHostPolicy.UnreachableHostDecision.AbortDecision(var problems) ->
                 new PlanResult.PreflightFailure(withInventoryWarnings(loaded, problems));
             case UnreachableHostPolicy.UnreachableHostDecision.ProceedDecision(var facts, var skippedHostWarnings) ->
@@ -319,9 +319,13 @@ final class PlanPreparer {
             var first = planner.plan(loaded, context, facts, skippedHostWarnings);
             var plan = first.plan();
             if (stages.isPresent()) {
-                var all = stages.get().combine();
-                plan = planner.addForecast(
-                        plan, all, context.withForecast(stages.get().forecast()), facts);
+                if (!stages.get().first().isLast()) {
+                    plan = planner.addForecast(
+                            plan,
+                            stages.get().combine(),
+                            context.withForecast(stages.get().forecast()),
+                            facts);
+                }
                 stages.get()
                         .driver()
                         .acceptFirstStage(

@@ -1,6 +1,7 @@
 package dev.runbook.engine.controller;
 
 import dev.runbook.api.action.Effect;
+import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.engine.controller.reports.FollowUpCommandSuggester;
@@ -16,6 +17,7 @@ import dev.runbook.engine.runtime.execute.RunOwnershipTransfer;
 import dev.runbook.engine.runtime.execute.StaleCheckFinder;
 import dev.runbook.engine.runtime.journal.HostPlanFile.StoredPlan;
 import dev.runbook.engine.runtime.journal.JournalFile;
+import dev.runbook.engine.runtime.journal.RollbackObstacle;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunPlan;
 import dev.runbook.engine.runtime.journal.RunState;
@@ -25,6 +27,7 @@ import dev.runbook.engine.transport.OnlyCopyMarker;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Clock;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -106,8 +109,16 @@ public final class PreviousRun {
         if (Files.exists(journal) && !Files.exists(earlier)) {
             Files.move(journal, earlier);
         }
-        // The rebuilt journal does not say how far the results are valid.
-        Files.deleteIfExists(store.resultsPath(id));
+        // The rebuilt journal does not say how far the results are valid, but they may have the only copy of a key.
+        var results = store.resultsPath(id);
+        if (Files.exists(results) && hasRegisteredOutput(JournalFile.replayEvents(events))) {
+            Files.move(
+                    results,
+                    results.resolveSibling(results.getFileName() + ".before-epoch-"
+                            + taken.claim().epoch()),
+                    StandardCopyOption.REPLACE_EXISTING);
+        }
+        Files.deleteIfExists(results);
         // An epoch repeats only if the last takeover has recorded nothing on the hosts.
         Files.deleteIfExists(journal);
         store.recordUntrustedPlanDigest(id, untrustedPlanDigest);
@@ -118,7 +129,7 @@ public final class PreviousRun {
     /** Returns a warning for the operator if a resume would rely on checks that it cannot repeat. */
     public Optional<String> describeStaleResults() {
         var state = state();
-        if (state.plan().isEmpty() || state.phase() == RunState.RunPhase.BACKWARD || isCommitted()) {
+        if (state.plan().isEmpty() || !goesForward() || isCommitted()) {
             return Optional.empty();
         }
         var steps = StaleCheckFinder.findStaleResults(state.plan().get(), state).stream()
@@ -130,7 +141,8 @@ public final class PreviousRun {
         return Optional.of(
                 "warning: these checks do not run again, and the remaining steps use their results from before the pause: "
                         + String.join(", ", steps)
-                        + ". If those results may be out of date, roll back the run and start a new one.");
+                        + ". If those results may be out of date, "
+                        + (hasEnded() ? "start a new run instead." : "roll back the run and start a new one."));
     }
 
     /**
@@ -231,21 +243,71 @@ public final class PreviousRun {
 
     /** Throws if the run cannot go forward without the results of its earlier stages, which are unavailable for the given reason. */
     void requireResumableWithoutResults(String reason, SuggestedCommand rollback) throws UsageException {
-        if (hasEnded() || state().phase() == RunState.RunPhase.BACKWARD) {
+        if (!goesForward()) {
             return;
         }
         if (!plan().hasLastStage() || RunSecrets.of(events).usesResultsInNewestStage()) {
             throw new UsageException("cannot resume run " + id + ": " + reason
-                    + (isCommitted() ? "" : ". To roll the run back instead, run " + rollback.inBackticks()));
+                    + (isCommitted() ? "" : describeAlternativeToResume(rollback)));
         }
+    }
+
+    private String describeAlternativeToResume(SuggestedCommand rollback) {
+        if (state().isStopped()) {
+            return ". Otherwise, apply the runbook again if its commands are safe to repeat";
+        }
+        return (RollbackObstacle.find(state()).isPresent()
+                        ? ". To end the run instead, run "
+                        : ". To roll the run back instead, run ")
+                + rollback.inBackticks();
+    }
+
+    /** Returns whether a resume would execute further tasks, as opposed to ending a run that has failed. */
+    public boolean goesForward() {
+        return switch (state().phase()) {
+            case NEW, FORWARD, COMMITTING, COMMITTED, PAUSED -> true;
+            case FAILED, BACKWARD -> false;
+            case ENDED -> state().canResumeAfterStop();
+        };
+    }
+
+    /**
+     * Returns whether the results file must stay, because a resume needs it or because it may have the only copy of what a
+     * command has printed. The file is then removed only when the operator names the run.
+     */
+    boolean needsResults() {
+        var state = state();
+        if (state.resultsLength() == 0 || RunIdentityGenerator.isSimulatedRunId(id)) {
+            return false;
+        }
+        return !hasEnded() || state.isStopped() || (state.cause().isPresent() && hasRegisteredOutput(state));
+    }
+
+    /** Ignores the reads of our own modules, which can be repeated. */
+    private static boolean hasRegisteredOutput(RunState state) {
+        for (var step : state.steps().values()) {
+            for (var host : step.actions().keySet()) {
+                if (step.hasAction(
+                        host,
+                        (action, status) -> status.hasEverBegun()
+                                && action instanceof RunCommandAction command
+                                && (!command.isObservation()
+                                        || command.description().isEmpty())
+                                && command.streamEffects(Effect.RunsCommand.class)
+                                        .anyMatch(Effect.RunsCommand::storesResult))) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     /** Throws if a secret input that is needed to resume or roll back the run is missing or has changed. */
     void requireSecrets(boolean rollingBack) throws UsageException {
-        if (hasEnded()) {
+        if (hasEnded() && (rollingBack || !goesForward())) {
             return;
         }
-        if (rollingBack || state().phase() == RunState.RunPhase.BACKWARD) {
+        if (rollingBack || !goesForward()) {
             RunSecrets.of(events).requireSecretsForRollback(id, secrets);
         } else {
             RunSecrets.of(events).requireSecretsForExecution(id, secrets);
@@ -327,7 +389,7 @@ public final class PreviousRun {
 
     boolean hasRecoveryStrategy(Catalog catalog) {
         // A strategy reverts only a committed run.
-        return state().findStoppingCommand().isEmpty()
+        return !state().isStopped()
                 && catalog.extensions(RecoveryStrategy.class).stream()
                         .anyMatch(strategy -> strategy.isResponsibleFor(this));
     }
@@ -393,7 +455,7 @@ public final class PreviousRun {
 
     /** Throws if the run cannot be resumed because its runbook or a file to upload has changed. */
     public void requireResumable() throws UsageException {
-        if (filesChecked || hasEnded() || state().phase() == RunState.RunPhase.BACKWARD) {
+        if (filesChecked || !goesForward()) {
             return;
         }
         // Ignore changes to the runbook once the run has passed its commit step, because the plan in the journal must
@@ -402,8 +464,11 @@ public final class PreviousRun {
         if (!changed.isEmpty()) {
             throw new UsageException(changed.getFirst() + " has changed since run " + id
                     + " was planned, and a run can only be resumed with the confirmed plan. Restore the"
-                    + " original file to resume, or run "
-                    + SuggestedCommand.of("rollback", id).inBackticks() + " and then apply the new runbook");
+                    + " original file to resume, or "
+                    + (hasEnded()
+                            ? ""
+                            : "run " + SuggestedCommand.of("rollback", id).inBackticks() + " and then ")
+                    + "apply the new runbook");
         }
         for (var send : LocalPathRewriter.findPendingTransfers(state())) {
             if (!Files.isReadable(send.source())
@@ -412,7 +477,7 @@ public final class PreviousRun {
                         + " bytes, SHA-256 " + send.sha256()
                         + "), but that file is missing or different on this machine; specify its location with"
                         + " --file FILE"
-                        + (isCommitted()
+                        + (isCommitted() || hasEnded()
                                 ? ""
                                 : ", or roll back the run with "
                                         + SuggestedCommand.of("rollback", id).inBackticks()));

@@ -51,8 +51,9 @@ final class RunCleanup {
             throws UsageException, IOException {
         boolean isNamed = !selection.named().isEmpty();
         var selected = new ArrayList<>(new FinishedRunFinder(store, engine.clock()).select(selection));
-        var kept = new ArrayList<>(
-                selected.stream().filter(run -> !isNamed && run.holdsOnlyCopy()).toList());
+        var kept = new ArrayList<>(selected.stream()
+                .filter(run -> !isNamed && (run.holdsOnlyCopy() || run.needsResults()))
+                .toList());
         selected.removeAll(kept);
         if (!selected.isEmpty() && !inventory.inventories().isEmpty() && !isValid(inventory)) {
             return Optional.empty();

@@ -14,6 +14,7 @@ import dev.runbook.engine.runtime.execute.RunOutcome;
 import dev.runbook.engine.runtime.execute.RunOwnershipTransfer;
 import dev.runbook.engine.runtime.journal.HostPlanFile.StoredPlan;
 import dev.runbook.engine.runtime.journal.JournalFile;
+import dev.runbook.engine.runtime.journal.RollbackObstacle;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunState;
 import dev.runbook.engine.runtime.journal.UnsupportedJournalException;
@@ -64,7 +65,7 @@ final class RunJournalLocator {
     TakeoverResult takeOver() throws UsageException, IOException {
         try {
             var run = find();
-            if (run.hasEnded()) {
+            if (run.hasEnded() && !run.needsResults()) {
                 Files.deleteIfExists(store.resultsPath(run.runId()));
             }
             run.setSecrets(resolveSecrets(run));
@@ -413,9 +414,13 @@ final class RunJournalLocator {
                             && !step.commits()
                             && !state.steps().containsKey(step.index()))
                     .forEach(step -> events.add(step.toWriteAheadEvent(clock.instant())));
-            var afterRollback = state.findLastKeptStep().isPresent()
+            var afterRollback = state.findLastCheckpoint().isPresent()
                     ? RunEvent.ExitState.PARTLY_APPLIED
                     : RunEvent.ExitState.ROLLED_BACK;
+            if (state.phase() == RunState.RunPhase.FAILED
+                    && RollbackObstacle.find(state).isPresent()) {
+                afterRollback = RunEvent.ExitState.STOPPED;
+            }
             events.add(new RunEvent.RunEnded(
                     clock.instant(), state.cause().isPresent() ? afterRollback : RunEvent.ExitState.SUCCEEDED));
         }

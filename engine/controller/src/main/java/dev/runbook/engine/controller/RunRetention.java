@@ -118,7 +118,7 @@ record RunRetention(Catalog catalog, RunStore store, Clock clock) {
                             entry.findExpiredRuns(earlier));
         });
         // The journal says where the data went, and `runs clean` needs the journal to remove the data.
-        if (records.values().stream().noneMatch(RetentionRecords::holdsMovedData)) {
+        if (records.values().stream().noneMatch(RetentionRecords::holdsMovedData) && !run.needsResults()) {
             addOnController(run, overall);
         }
     }

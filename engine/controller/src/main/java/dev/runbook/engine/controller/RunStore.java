@@ -214,7 +214,7 @@ public record RunStore(Path directory) {
             // A run with a corrupt journal can still be resumed from its hosts, and then needs the same files.
             var events = readEventsBeforeCorruption(run);
             var state = JournalFile.replayEvents(events);
-            if (state.phase() != RunState.RunPhase.ENDED) {
+            if (state.phase() != RunState.RunPhase.ENDED || state.canResumeAfterStop()) {
                 for (var source : listPossibleUploads(events, state)) {
                     for (var file : files) {
                         if (Files.exists(file) && Files.exists(source) && Files.isSameFile(file, source)) {
@@ -314,7 +314,6 @@ public record RunStore(Path directory) {
 
     void markAbandoned(String run, String overwritingRun) throws IOException {
         writeMarker(run, ABANDONED, overwritingRun);
-        Files.deleteIfExists(resultsPath(run));
     }
 
     /** Returns whether a run can never finish, because a later run has committed changes to the same paths. */

@@ -15,6 +15,8 @@ import dev.runbook.engine.language.playbooks.StepResult;
 import dev.runbook.engine.runtime.execute.RunCancellationSignal;
 import dev.runbook.engine.runtime.execute.StageResults;
 import dev.runbook.engine.runtime.execute.StageSource;
+import dev.runbook.engine.runtime.journal.FailureReport;
+import dev.runbook.engine.runtime.journal.RollbackObstacle;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunEvent.StopCause;
 import dev.runbook.engine.runtime.journal.RunState;
@@ -23,6 +25,7 @@ import dev.runbook.engine.runtime.journal.SupplementaryPlanData;
 import dev.runbook.engine.runtime.plan.Plan;
 import dev.runbook.engine.runtime.plan.Planner;
 import dev.runbook.engine.runtime.plan.StageContext;
+import dev.runbook.engine.runtime.plan.StageLayout;
 import dev.runbook.engine.transport.LocalFileReader;
 import dev.runbook.engine.transport.NodeSet;
 import java.io.IOException;
@@ -203,7 +206,7 @@ public final class StageDriver implements StageSource, AutoCloseable {
     public Answer beginCleanup(RunState state, Set<String> unavailableHosts) {
         return answer(
                 state,
-                () -> planOrRollBack(
+                () -> planOrFail(
                         evaluation.advance(StageOutcome.EMPTY),
                         state,
                         new StageResults(Map.of(), Optional.empty(), unavailableHosts)));
@@ -243,7 +246,7 @@ public final class StageDriver implements StageSource, AutoCloseable {
     }
 
     private Answer judge(RunState state, StageResults ended) {
-        var stored = evaluation.findStoredOutcome().toMap();
+        var stored = evaluation.findStoredResults();
         var entries = new ArrayList<StageOutcome.Entry>();
         var lost = new TreeMap<Integer, Set<String>>();
         boolean hasSecrets = !secrets().values().isEmpty();
@@ -275,15 +278,50 @@ public final class StageDriver implements StageSource, AutoCloseable {
         if (!lost.isEmpty() && ended.failure().isEmpty()) {
             return new LostResults(lost);
         }
+        var failed = state.isStopped() || ended.failure().isPresent() ? ended : addPlanningFailure(state, ended);
+        var kind = failed.failure().isPresent() ? StageOutcome.Kind.ABORTED : StageOutcome.Kind.FINISHED;
         try {
-            return planOrRollBack(
-                    evaluation.advance(new StageOutcome(ended.failure().isPresent(), entries)), state, ended);
+            var progress =
+                    evaluation.advance(new StageOutcome(state.isStopped() ? StageOutcome.Kind.RETRY : kind, entries));
+            var answer = planOrFail(progress, state, failed);
+            return answer instanceof Failure(var _, var report) && !failed.equals(ended)
+                    ? new Failure(failed.failure(), report)
+                    : answer;
         } catch (PlaybookHostReader.UnreadableHostException e) {
+            if (state.isStopped()) {
+                throw e;
+            }
             // The exception has ended the interpreter, but the other hosts still need their `always` sections.
             rewindTo(state);
-            return toRollBack(
-                    (Progress.Failure) evaluation.advance(new StageOutcome(true, entries)), e.problems, state, ended);
+            var progress = evaluation.advance(new StageOutcome(StageOutcome.Kind.ABORTED, entries));
+            return toFailure((Progress.Failure) progress, e.problems, state, ended);
         }
+    }
+
+    /** Returns the results with the failure of the task that could not be planned, if the stage has ended with one. */
+    private StageResults addPlanningFailure(RunState state, StageResults ended) {
+        var unplanned = findUnplannedStep((Progress.Stage) evaluation.progress());
+        if (unplanned.isEmpty()) {
+            return ended;
+        }
+        var cause = new StopCause.ActionFailed(
+                unplanned.get().step(),
+                state.plan().orElseThrow().steps().get(unplanned.get().step()).name(),
+                unplanned.get().executingHost(),
+                "plan the step",
+                OperationFailure.of(secrets().mask(unplanned.get().failure().orElseThrow())));
+        return new StageResults(ended.actions(), Optional.of(cause), ended.unavailableHosts());
+    }
+
+    /** Returns a step of the newest stage that could not be planned, and whose failure the interpreter does not judge. */
+    private Optional<StageLayout.Placement> findUnplannedStep(Progress.Stage stage) {
+        for (var placement : evaluation.newestPlacements()) {
+            if (placement.failure().isPresent()
+                    && !stage.judgedSteps().contains(placement.source().step())) {
+                return Optional.of(placement);
+            }
+        }
+        return Optional.empty();
     }
 
     /** A cleanup stage goes on without the hosts that are lost. Its tasks count as failed for those hosts. */
@@ -302,14 +340,18 @@ public final class StageDriver implements StageSource, AutoCloseable {
         }
     }
 
-    private Answer planOrRollBack(Progress progress, RunState state, StageResults ended) {
+    private Answer planOrFail(Progress progress, RunState state, StageResults ended) {
         if (progress instanceof Progress.Failure failure) {
-            return toRollBack(failure, failure.problems(), state, ended);
+            return toFailure(failure, failure.problems(), state, ended);
         }
         var stage = (Progress.Stage) progress;
         List<Problem> problems;
         try {
-            var planned = planStage(stage, ended.unavailableHosts());
+            var plan = state.plan().orElseThrow();
+            evaluation.skipTo(plan.steps().size(), plan);
+            boolean hasObstacle = !stage.isCleanup()
+                    && RollbackObstacle.find(state, evaluation.peekVerdicts()).isPresent();
+            var planned = planStage(stage, hasObstacle, ended.unavailableHosts());
             evaluation.recordPlan(stage, planned);
             reportNewWarnings(planned.plan().warnings());
             return toNextStage(stage, planned.plan());
@@ -318,22 +360,21 @@ public final class StageDriver implements StageSource, AutoCloseable {
         } catch (UsageException e) {
             problems = List.of(Problem.onCommandLine("usage-error", String.valueOf(e.getMessage()), ""));
         }
-        return toRollBack((Progress.Failure) evaluation.advance(StageOutcome.NOT_PLANNED), problems, state, ended);
+        return toFailure((Progress.Failure) evaluation.advance(StageOutcome.NOT_PLANNED), problems, state, ended);
     }
 
-    private StagePlanner.PlannedStage planStage(Progress.Stage stage, Set<String> unavailable)
+    private StagePlanner.PlannedStage planStage(Progress.Stage stage, boolean hasObstacle, Set<String> unavailable)
             throws StagePlanner.RejectedStageException, UsageException {
         var steps = stage.runbook();
         requireHostsOfRun(steps);
         // An earlier stage may have written files on the controller, so nothing that was read from them is reused.
         var files = new LocalFileReader(
-                request.environment().remote(),
-                engine.connector().localEnvironment().directory());
+                request.environment().remote(), request.environment().workingDirectory());
         var resolver = new SecretResolver(loaded.inventory(), secrets());
         var planned = new StagePlanner(engine, fleet, run, files, resolver, Planner.ProgressListener.NONE)
                 .plan(
                         steps,
-                        StageContext.of(evaluation.earlierStages(), stage),
+                        StageContext.of(evaluation.earlierStages(), hasObstacle, stage),
                         gatherFacts(steps, unavailable),
                         List.of());
         var names = new ArrayList<>(
@@ -409,10 +450,15 @@ public final class StageDriver implements StageSource, AutoCloseable {
             }
         }
         return new NextStage(
-                plan, stage.isLast(), judged, stage.floor().isPresent(), evaluation.takeVerdicts(), results.sync());
+                plan,
+                stage.isLast() && findUnplannedStep(stage).isEmpty(),
+                judged,
+                stage.awaitsCleanup(),
+                evaluation.takeVerdicts(),
+                results.sync());
     }
 
-    private RollBack toRollBack(Progress.Failure failure, List<Problem> problems, RunState state, StageResults ended) {
+    private Failure toFailure(Progress.Failure failure, List<Problem> problems, RunState state, StageResults ended) {
         reportNewWarnings(problems);
         var verdicts = evaluation.takeVerdicts();
         Optional<StopCause> cause = Optional.empty();
@@ -424,10 +470,13 @@ public final class StageDriver implements StageSource, AutoCloseable {
                                     found.host().or(failure::host),
                                     secrets().mask(found.reason()))));
         }
-        Optional<Integer> floor = failure.floor().isPresent()
-                ? Optional.of(evaluation.findFirstStep(failure.floor().getAsInt()))
-                : Optional.empty();
-        return new RollBack(cause, floor, verdicts, results.sync());
+        var dueHandlers = new LinkedHashMap<String, List<String>>();
+        failure.dueHandlers()
+                .forEach((handler, hosts) -> dueHandlers.put(secrets().mask(handler), hosts));
+        return new Failure(
+                cause,
+                new FailureReport(
+                        verdicts, results.sync(), failure.awaitsCleanup(), failure.isRetriable(), dueHandlers));
     }
 
     /** Returns the failed action behind a verdict, which has more details than the problem of the interpreter. */
@@ -455,12 +504,7 @@ public final class StageDriver implements StageSource, AutoCloseable {
     private OperationFailure addExhaustedRetries(OperationFailure failure, List<Problem> problems) {
         for (var problem : problems) {
             if (failure.exitCode().isPresent() && problem.summary().endsWith(" attempts: " + failure.summary())) {
-                return new OperationFailure(
-                        secrets().mask(problem.summary()),
-                        failure.command(),
-                        failure.exitCode(),
-                        failure.stderr(),
-                        failure.mismatches());
+                return failure.withSummary(secrets().mask(problem.summary()));
             }
         }
         return failure;

@@ -18,12 +18,18 @@ import java.util.regex.Pattern;
 
 /**
  * The results of a stage in the terms of the interpreter, as the results file stores them.
- *
- * @param isAborted whether the stage could not be planned or finished
  */
-record StageOutcome(boolean isAborted, List<Entry> entries) {
-    static final StageOutcome EMPTY = new StageOutcome(false, List.of());
-    static final StageOutcome NOT_PLANNED = new StageOutcome(true, List.of());
+record StageOutcome(Kind kind, List<Entry> entries) {
+    enum Kind {
+        FINISHED,
+        /** The stage could not be planned or finished. */
+        ABORTED,
+        /** The operator has resumed the run after its failure. */
+        RETRY
+    }
+
+    static final StageOutcome EMPTY = new StageOutcome(Kind.FINISHED, List.of());
+    static final StageOutcome NOT_PLANNED = new StageOutcome(Kind.ABORTED, List.of());
 
     /** One mask, or two adjacent ones. A longer row of asterisks is part of a banner. */
     private static final Pattern MASK = Pattern.compile("(?<!\\*)(\\*{8}){1,2}(?!\\*)");

@@ -102,12 +102,7 @@ record StagePlanner(
     Plan addForecast(Plan first, RunbookLoadResult.LoadedRunbook all, StageContext context, Facts facts)
             throws RejectedStageException {
         var planner = new Planner(engine.catalog(), all, addRequestedFacts(all, facts), run, files, context);
-        // The warning about tasks without an undo is replaced by one for the whole run.
-        var expected = requirePlan(planner.planStage(
-                first.warnings().stream()
-                        .filter(warning -> !warning.code().equals("no-undo"))
-                        .toList(),
-                progress));
+        var expected = requirePlan(planner.planStage(first.warnings(), progress));
         // A later stage can make a file private, which also hides the diffs of the first stage.
         var steps = first.steps().stream().map(planner::concealPrivateFiles).toList();
         return new Plan(

@@ -70,6 +70,25 @@ public record Step(
         return selected.isEmpty() || tags.contains(RunOptions.ALWAYS) || !Collections.disjoint(tags, selected);
     }
 
+    public Step withCondition(StepWhenCondition condition) {
+        return new Step(
+                index,
+                name,
+                id,
+                hosts,
+                delegate,
+                Optional.of(condition),
+                timeout,
+                runOnce,
+                ifPresent,
+                tags,
+                onFailure,
+                suppressions,
+                call,
+                blocks,
+                position);
+    }
+
     /** Returns the block with a {@code serial} key that encloses this step, if any. */
     public Optional<StepBlock> findEnclosingRollingUpdateBlock() {
         return blocks.stream().filter(block -> block.serial().isPresent()).findFirst();

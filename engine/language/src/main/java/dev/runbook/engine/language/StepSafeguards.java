@@ -42,6 +42,26 @@ public final class StepSafeguards {
                                         .equals(new RawStepParameter.ListValue(List.of()))));
     }
 
+    /** Returns whether the step is one of those that a plugin provides for its cluster, such as the etcd steps. */
+    public static boolean worksOnCluster(Step step) {
+        return step.call().type().ansibleModules().isEmpty()
+                && !limitsRollback(step)
+                && !step.call().type().name().equals("command")
+                && mustSucceed(step);
+    }
+
+    /** Reports a step that begins an outage in a block with {@code always}. */
+    public static void checkBlockWithAlways(Step step, Consumer<Problem> problems) {
+        if (isClusterWide(step) && !limitsRollback(step)) {
+            problems.accept(Problem.at(
+                    step.call().position(),
+                    "not-supported",
+                    "this " + step.call().type().name()
+                            + " step cannot be in a block with `always`, because a rollback must end its outage first",
+                    "move the step out of the block. For work that must follow any outcome, use `finally`"));
+        }
+    }
+
     /** Reports the keywords that judge the result of a step that must succeed. */
     public static void checkKeywords(
             Step step, Function<String, Optional<YamlValue>> keywords, Consumer<Problem> problems) {

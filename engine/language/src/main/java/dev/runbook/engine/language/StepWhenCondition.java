@@ -101,6 +101,10 @@ public sealed interface StepWhenCondition {
              * @param task names the task and its position
              */
             public record Cause(int step, String host, String task) {}
+
+            public HostTask withTriggers(List<Cause> others) {
+                return new HostTask(List.copyOf(others), uncertainty, concealment, needsOutput, plannedConditions);
+            }
         }
 
         @Override

@@ -49,8 +49,9 @@ public record FailureFormatter(OutputStyle style) {
             case RunOutcome.InterruptedOutcome interrupted ->
                 "Interrupted: " + FollowUpCommandSuggester.describeInterruptedRun(interrupted, events);
             case RunOutcome.LockLostOutcome _ -> "Taken over: another controller now owns the run";
-            case RunOutcome.StoppedAtCheckpointOutcome stopped ->
+            case RunOutcome.CheckpointOutcome stopped ->
                 (stopped.paused() ? "Paused" : "Partly applied") + ": " + describeChangesNotRolledBack(stopped);
+            case RunOutcome.StoppedOutcome _ -> "Stopped: nothing was undone";
             case RunOutcome.ManualInterventionOutcome _ -> "Manual intervention required";
             case RunOutcome.DecisionRequiredOutcome _ ->
                 "Decision required: check on the hosts whether the commands with an unknown result were executed";
@@ -65,20 +66,14 @@ public record FailureFormatter(OutputStyle style) {
                 : "Every step with an undo was undone";
     }
 
-    /** Warns that a second apply does not make up for the handlers of a run that has ended at a command. */
-    public static String describeLostNotifications() {
-        return "A change that is already in place notifies no handler in the next run. If a handler was still due,"
-                + " such as a restart, perform it yourself.";
+    /** Describes a stop in a sentence without a final period. */
+    public static String describeStop(RunOutcome.StoppedOutcome stopped) {
+        return "Nothing was undone, because " + stopped.obstacle();
     }
 
     /** Describes where a rollback has stopped, and which hosts keep changes. */
-    public static String describeChangesNotRolledBack(RunOutcome.StoppedAtCheckpointOutcome stopped) {
-        if (!stopped.atCommand()) {
-            return describeChangesNotRolledBack(stopped.checkpoint(), stopped.changedHosts());
-        }
-        return "the changes up to step " + (stopped.checkpoint() + 1) + " remain"
-                + (stopped.changedHosts().isEmpty() ? "" : " on " + String.join(", ", stopped.changedHosts()))
-                + ", because the command of that step has no undo";
+    public static String describeChangesNotRolledBack(RunOutcome.CheckpointOutcome stopped) {
+        return describeChangesNotRolledBack(stopped.checkpoint(), stopped.changedHosts());
     }
 
     /** Describes which hosts keep the changes that a run made before a checkpoint. */
@@ -94,12 +89,15 @@ public record FailureFormatter(OutputStyle style) {
             case RunOutcome.RolledBackOutcome(var cause, var remains) ->
                 Stream.concat(renderStopCause(cause).stream(), renderRemainingChanges(remains).stream())
                         .toList();
-            case RunOutcome.StoppedAtCheckpointOutcome stopped -> {
+            case RunOutcome.CheckpointOutcome stopped -> {
                 var lines = new ArrayList<>(renderStopCause(stopped.cause()));
                 lines.addAll(renderRemainingChanges(stopped.remainingChanges()));
-                if (stopped.atCommand()) {
-                    lines.add(style.yellow("note") + ": " + describeLostNotifications());
-                }
+                yield lines;
+            }
+            case RunOutcome.StoppedOutcome stopped -> {
+                var lines = new ArrayList<>(renderStopCause(stopped.cause()));
+                lines.add(style.yellow("no rollback") + ": " + stopped.obstacle());
+                stopped.unfinishedWork().forEach(work -> lines.add(style.yellow("note") + ": " + work));
                 yield lines;
             }
             case RunOutcome.InterruptedOutcome(var cause, var _) -> renderStopCause(cause);
@@ -113,12 +111,15 @@ public record FailureFormatter(OutputStyle style) {
         };
     }
 
-    /** Renders an outcome for a report. If a rollback has stopped at a command, adds how to take back the earlier steps. */
-    public List<String> renderOutcomeWithRevert(RunOutcome outcome, List<RunEvent> events) {
+    /** Renders an outcome for a report. For a stopped run, adds the commands that continue it and take it back. */
+    public List<String> renderOutcomeWithFollowUps(RunOutcome outcome, List<RunEvent> events) {
         var lines = new ArrayList<>(renderOutcome(outcome));
-        RunHistory.findFirst(events, RunEvent.RunBegan.class)
-                .flatMap(began -> new FollowUpCommandSuggester(began.run(), events).suggestRevertOfKeptSteps())
-                .ifPresent(revert -> lines.add("next: " + revert.command() + "   " + revert.purpose()));
+        var began = RunHistory.findFirst(events, RunEvent.RunBegan.class);
+        if (began.isPresent() && outcome instanceof RunOutcome.StoppedOutcome) {
+            for (var next : new FollowUpCommandSuggester(began.get().run(), events).suggestCommandsFor(outcome)) {
+                lines.add("next: " + next.command() + "   " + next.purpose());
+            }
+        }
         return lines;
     }
 

@@ -6,6 +6,7 @@ import dev.runbook.engine.runtime.execute.PendingRollbackHostFinder;
 import dev.runbook.engine.runtime.execute.RevertScheduler;
 import dev.runbook.engine.runtime.execute.RunOutcome;
 import dev.runbook.engine.runtime.journal.JournalFile;
+import dev.runbook.engine.runtime.journal.RollbackObstacle;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunPlan;
 import dev.runbook.engine.runtime.journal.RunState;
@@ -102,13 +103,13 @@ public record FollowUpCommandSuggester(String run, List<RunEvent> events) {
                     steps.addAll(suggestRollback());
                 }
             }
-            case RunOutcome.StoppedAtCheckpointOutcome stopped -> {
-                suggestRevertOfKeptSteps().ifPresent(steps::add);
+            case RunOutcome.CheckpointOutcome stopped -> {
                 if (stopped.paused()) {
                     steps.add(new FollowUp("fix the cause, then", resume, "to retry from the checkpoint"));
                     steps.addAll(suggestRollback());
                 }
             }
+            case RunOutcome.StoppedOutcome _ -> steps.addAll(suggestCommandsAfterStop());
             case RunOutcome.LockLostOutcome _ ->
                 steps.add(new FollowUp(
                         "wait for the other runbook controller to finish. Use this command only if that controller has"
@@ -140,19 +141,21 @@ public record FollowUpCommandSuggester(String run, List<RunEvent> events) {
         return run.endsWith("-sim") ? List.of() : steps;
     }
 
-    /** Suggests a revert if the run has ended at a command without an undo, and earlier steps can be taken back. */
-    public Optional<FollowUp> suggestRevertOfKeptSteps() {
+    /** Returns those of the commands {@code resume} and {@code revert} that apply to a stopped run. */
+    public List<FollowUp> suggestCommandsAfterStop() {
         var state = JournalFile.replayEvents(events);
-        if (run.endsWith("-sim")
-                || state.phase() != RunState.RunPhase.ENDED
-                || state.findStoppingCommand().isEmpty()
-                || RevertScheduler.findObstacle(run, state).isPresent()) {
-            return Optional.empty();
+        var commands = new ArrayList<FollowUp>();
+        if (state.canResumeAfterStop()) {
+            commands.add(new FollowUp(
+                    "fix the cause, then",
+                    SuggestedCommand.of("resume", run),
+                    "to repeat the failed task and continue"));
         }
-        return Optional.of(new FollowUp(
-                "",
-                SuggestedCommand.of("revert", run),
-                "to take back the earlier steps, but not the commands without an undo"));
+        if (RevertScheduler.findObstacle(run, state).isEmpty()) {
+            commands.add(
+                    new FollowUp("", SuggestedCommand.of("revert", run), "to take back the steps that have an undo"));
+        }
+        return commands;
     }
 
     /** Returns a one-line description of an interrupted run, for use in summaries. */
@@ -168,7 +171,9 @@ public record FollowUpCommandSuggester(String run, List<RunEvent> events) {
     }
 
     private List<FollowUp> suggestRollback() {
-        return isRunCommitted() || isRollingBack()
+        return isRunCommitted()
+                        || isRollingBack()
+                        || JournalFile.replayEvents(events).isStopped()
                 ? List.of()
                 : List.of(new FollowUp("", SuggestedCommand.of("rollback", run), describeEffectOfRollbackCommand()));
     }
@@ -176,8 +181,8 @@ public record FollowUpCommandSuggester(String run, List<RunEvent> events) {
     /** Describes the effect of {@code runbook rollback} on a run, such as "to roll back all hosts". */
     public String describeEffectOfRollbackCommand() {
         var state = JournalFile.replayEvents(events);
-        if (state.canCommandStopRollback()) {
-            return "to roll back as far as the commands without an undo allow";
+        if (RollbackObstacle.find(state).isPresent()) {
+            return "to end the run. Nothing is undone, because a step has no undo";
         }
         return state.findLastCheckpoint()
                 .map(step -> "to end the run at the checkpoint at step " + (step + 1))

@@ -122,19 +122,19 @@ public final class PlanOverview {
         var extent = undoable.stream().anyMatch(PlannedStep::isCheckpoint)
                 ? "back to the last checkpoint."
                 : "every host back.";
-        var lines = new ArrayList<>(List.of("A failure or Ctrl-C" + limit + " rolls " + extent));
-        listSteps(undoable, PlannedStep::canStopRollback)
-                .ifPresent(found ->
-                        lines.add("Exception: a rollback stops at a command without an undo (" + found + ")."));
+        var lines = new ArrayList<>(
+                undoable.stream().anyMatch(PlannedStep::canStopRollback)
+                        ? describeStops(undoable)
+                        : List.of("A failure or Ctrl-C" + limit + " rolls " + extent));
         listSteps(undoable, step -> step.streamForwardActions().anyMatch(PlanOverview::isIrreversible))
                 .ifPresent(found -> lines.add("Exception: a rollback cannot undo everything in " + found + "."));
         listSteps(
                         undoable,
                         step -> !step.rollsBack() || step.roles().contains(StepExecutionRole.CONTINUES_AFTER_FAILURE))
                 .ifPresent(found -> lines.add("Exception: a failure in " + found + " starts no rollback."));
-        if (plan.forecast().isPresent()) {
+        if (plan.forecast().isPresent() && undoable.stream().noneMatch(PlannedStep::canStopRollback)) {
             // A task whose arguments the forecast does not know has no actions yet, so the lists above lack it.
-            lines.add("A later stage may add a command without an undo, at which a rollback stops.");
+            lines.add("A later stage may add a command without an undo. From there on, a failure stops the run.");
         }
         if (undoable.size() + 1 < steps.size()) {
             lines.add("After a later failure, fix the cause and resume the run.");
@@ -142,13 +142,59 @@ public final class PlanOverview {
         return lines;
     }
 
-    private static boolean isIrreversible(Action action) {
-        if (action.hasEffect(Effect.HasNoUndo.class)) {
-            return false;
+    /** Describes up to which step a failure rolls back, for the start of the run and for its first checkpoint. */
+    private static List<String> describeStops(List<PlannedStep> undoable) {
+        var parts = new ArrayList<List<PlannedStep>>();
+        for (var step : undoable) {
+            if (parts.isEmpty() || step.isCheckpoint()) {
+                parts.add(new ArrayList<>());
+            }
+            parts.getLast().add(step);
         }
-        var strategy = action.rollbackStrategy();
-        return strategy instanceof RollbackStrategy.PermanentChange
-                || strategy instanceof RollbackStrategy.UnsupportedRollback;
+        var lines = new ArrayList<String>();
+        for (var part : parts.subList(0, Math.min(2, parts.size()))) {
+            lines.add(describeStop(part));
+        }
+        if (parts.size() > 2) {
+            lines.add("After each later checkpoint, a failure rolls back to that checkpoint until a step has no undo.");
+        }
+        boolean hasTasks = undoable.stream()
+                .flatMap(PlannedStep::streamForwardActions)
+                .anyMatch(action -> action instanceof RunCommandAction command
+                        && command.effect() instanceof RunCommandAction.CommandSideEffect.PermanentSideEffect);
+        lines.add(
+                hasTasks
+                        ? "To roll back after a command, set the task variable `runbook_undo` or `runbook_checkpoint`."
+                        : "To roll back after a command, give it an `undo`, or add a `checkpoint` step.");
+        return lines;
+    }
+
+    /** Describes the steps from the start of the run or from a checkpoint, up to the next checkpoint. */
+    private static String describeStop(List<PlannedStep> part) {
+        var first = part.getFirst();
+        var subject = first.isCheckpoint() ? "After step " + (first.index() + 1) + ", a failure" : "A failure";
+        var extent = first.isCheckpoint() ? " rolls back to that checkpoint." : " rolls back.";
+        int position = 0;
+        while (position < part.size() && !part.get(position).canStopRollback()) {
+            position++;
+        }
+        if (position == part.size()) {
+            return subject + extent;
+        }
+        var reason = "stops the run and undoes nothing, because " + nameTask(part.get(position)) + " has no undo.";
+        if (position == 0 || part.get(position - 1).isCheckpoint()) {
+            return subject + " " + reason;
+        }
+        return subject + " up to " + nameTask(part.get(position - 1)) + extent + " From there on, it " + reason;
+    }
+
+    private static String nameTask(PlannedStep step) {
+        return "task \"" + step.name() + "\" (step " + (step.index() + 1) + ")";
+    }
+
+    private static boolean isIrreversible(Action action) {
+        return !action.hasEffect(Effect.HasNoUndo.class)
+                && action.rollbackStrategy() instanceof RollbackStrategy.PermanentChange;
     }
 
     private static Optional<String> listSteps(List<PlannedStep> steps, Predicate<PlannedStep> isSelected) {

@@ -3,7 +3,6 @@ package dev.runbook.engine.controller.reports;
 import dev.runbook.api.action.WaitForProbeAction;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.engine.controller.reports.HostTimelineInterval.IntervalKind;
-import dev.runbook.engine.runtime.journal.RollbackPass;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunPlan;
 import dev.runbook.engine.runtime.journal.StepVerdict;
@@ -88,13 +87,21 @@ public final class RunHistory {
                 .isPresent();
     }
 
+    /** Returns the reason for ending the run that an event records. */
+    public static Optional<RunEvent.StopCause> findCause(RunEvent event) {
+        return switch (event) {
+            case RunEvent.RunFailed failed -> Optional.of(failed.cause());
+            case RunEvent.RollbackBegan began -> Optional.of(began.cause());
+            case RunEvent _ -> Optional.empty();
+        };
+    }
+
     /** Returns the verdicts that an event records. */
     public static List<StepVerdict> listVerdicts(RunEvent event) {
         return switch (event) {
             case RunEvent.RunPlanned planned -> listVerdicts(planned.plan());
             case RunEvent.StagePlanned staged -> listVerdicts(staged.plan());
-            case RunEvent.RollbackBegan began ->
-                began.pass().map(RollbackPass::verdicts).orElse(List.of());
+            case RunEvent.RunFailed failed -> failed.report().verdicts();
             case RunEvent _ -> List.of();
         };
     }
@@ -169,7 +176,7 @@ public final class RunHistory {
                     addTimelineInterval(ended.step(), ended.host(), IntervalKind.UNDO, ended.at(), ended.result());
                 }
             }
-            case RunEvent.StepsReleased _, RunEvent.StepsWithdrawn _ -> {}
+            case RunEvent.StepsReleased _, RunEvent.StepsWithdrawn _, RunEvent.RunFailed _, RunEvent.RunResumed _ -> {}
             case RunEvent.InDoubtResolved _, RunEvent.RollbackBegan _, RunEvent.RunEnded _ -> {}
             case RunEvent.RetryBegan _ -> resetStepsAfterCheckpoint();
         }

@@ -7,6 +7,7 @@ import dev.runbook.engine.runtime.journal.JournalFile;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunState;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -42,7 +43,11 @@ public record RunHistoryFormatter(OutputStyle style) {
 
     /** Returns the last exit state in a run's journal, or empty if none was recorded. */
     public static Optional<RunEvent.ExitState> findFinalRunState(List<RunEvent> events) {
-        return RunHistory.findFirst(events.reversed(), RunEvent.RunEnded.class).map(RunEvent.RunEnded::ending);
+        var ending =
+                RunHistory.findFirst(events.reversed(), RunEvent.RunEnded.class).map(RunEvent.RunEnded::ending);
+        boolean isResumed = ending.equals(Optional.of(RunEvent.ExitState.STOPPED))
+                && !JournalFile.replayEvents(events).isStopped();
+        return isResumed ? Optional.empty() : ending;
     }
 
     /** Formats the full history of a run, grouped by step and host. */
@@ -75,9 +80,11 @@ public record RunHistoryFormatter(OutputStyle style) {
         });
         var failures = new FailureFormatter(style);
         var failedUndos = new ArrayList<RunOutcome.UnresolvedAction>();
+        var causes = new HashSet<RunEvent.StopCause>();
         for (var event : events) {
-            if (event instanceof RunEvent.RollbackBegan began) {
-                lines.addAll(failures.renderStopCause(began.cause()));
+            var cause = RunHistory.findCause(event);
+            if (cause.isPresent() && causes.add(cause.get())) {
+                lines.addAll(failures.renderStopCause(cause.get()));
             } else if (event instanceof RunEvent.UndoEnded ended) {
                 findFailedUndo(ended, state).ifPresent(failedUndos::add);
             }

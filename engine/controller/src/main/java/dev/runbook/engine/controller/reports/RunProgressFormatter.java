@@ -1,10 +1,9 @@
 package dev.runbook.engine.controller.reports;
 
+import dev.runbook.api.action.Effect;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.engine.formats.text.OutputStyle;
-import dev.runbook.engine.runtime.journal.RollbackPass;
-import dev.runbook.engine.runtime.journal.RollbackScope;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunPlan;
 import dev.runbook.engine.runtime.journal.StepVerdict;
@@ -37,7 +36,10 @@ public final class RunProgressFormatter {
     /** The steps for which the interpreter decides whether an exit status is a failure. */
     private final Set<Integer> judged = new HashSet<>();
 
-    private boolean hasShownCause;
+    private Optional<RunEvent.StopCause> shownCause = Optional.empty();
+
+    /** Whether a step has started that a rollback passes without undoing it. */
+    private boolean mayLeaveChanges;
 
     private final List<StepCondenser> condensers = ReportExtension.listInstalledCondensers();
 
@@ -149,17 +151,18 @@ public final class RunProgressFormatter {
                         + (names.containsKey(began.step()) ? ": " + names.get(began.step()) : ""));
             case RunEvent.UndoEnded ended ->
                 renderUndoResult(ended).map(List::of).orElseGet(() -> renderNote(ended.host(), ended.result()));
-            case RunEvent.RollbackBegan began -> {
-                var lines = renderHandledFailures(began);
-                if (!hasShownCause || began.pass().isEmpty()) {
-                    lines.addAll(new FailureFormatter(style).renderStopCause(began.cause()));
+            case RunEvent.RunFailed failed -> {
+                var lines = renderHandledFailures(failed);
+                lines.addAll(renderNewCause(failed.cause()));
+                if (failed.report().awaitsCleanup()) {
+                    lines.add(style.yellow("Running the tasks of `always`."));
                 }
-                hasShownCause = true;
-                boolean hasFloor = began.pass().flatMap(RollbackPass::floor).isPresent();
-                lines.add(style.yellow(
-                        hasFloor
-                                ? "Rolling back the failed block as far as possible, and then running its `always` section."
-                                : describeRollback(began.scope(), began.pass().isPresent())));
+                yield lines;
+            }
+            case RunEvent.RunResumed _ -> List.of();
+            case RunEvent.RollbackBegan began -> {
+                var lines = new ArrayList<>(renderNewCause(began.cause()));
+                lines.add(style.yellow(describeRollback()));
                 yield lines;
             }
         };
@@ -200,15 +203,17 @@ public final class RunProgressFormatter {
                 : style.red("failed");
     }
 
-    private String describeRollback(Optional<RollbackScope> scope, boolean hasStages) {
-        var stop = scope.flatMap(RollbackScope::stopStep);
-        if (stop.isPresent()) {
-            return "Rolling back only the steps after step " + (stop.get() + 1) + ", whose command has no undo.";
-        }
+    private List<String> renderNewCause(RunEvent.StopCause cause) {
+        boolean isNew = !shownCause.equals(Optional.of(cause));
+        shownCause = Optional.of(cause);
+        return isNew ? new FailureFormatter(style).renderStopCause(cause) : List.of();
+    }
+
+    private String describeRollback() {
         if (checkpoint.isPresent()) {
             return "Rolling back to the checkpoint at step " + (checkpoint.get() + 1) + ".";
         }
-        return scope.isPresent() || hasStages
+        return mayLeaveChanges
                 ? "Rolling back every step that has an undo."
                 : "Rolling back all hosts to their original state.";
     }
@@ -221,6 +226,10 @@ public final class RunProgressFormatter {
 
     private List<String> renderStepStart(RunEvent.StepIntended intended) {
         resetHosts();
+        mayLeaveChanges |= intended.roles().contains(RunPlan.CLEANUP)
+                || intended.actions().values().stream()
+                        .flatMap(List::stream)
+                        .anyMatch(action -> action.hasEffect(Effect.HasNoUndo.class));
         names.put(intended.step(), intended.name());
         intended.actions()
                 .forEach((host, actions) -> hosts.put(host, new HostProgress(0, actions.size(), Duration.ZERO)));

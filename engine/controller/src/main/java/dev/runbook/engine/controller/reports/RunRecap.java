@@ -6,6 +6,7 @@ import dev.runbook.api.model.ActionResult;
 import dev.runbook.engine.runtime.execute.RunOutcome;
 import dev.runbook.engine.runtime.journal.JournalFile;
 import dev.runbook.engine.runtime.journal.RunEvent;
+import dev.runbook.engine.runtime.journal.RunPlan;
 import dev.runbook.engine.runtime.journal.RunState;
 import dev.runbook.engine.runtime.journal.StepVerdict;
 import java.util.HashSet;
@@ -27,10 +28,10 @@ public record RunRecap(List<String> changed, List<String> unchanged, List<String
             return Optional.empty();
         }
         var state = JournalFile.replayEvents(events);
-        var undoneSteps = outcome instanceof RunOutcome.RolledBackOutcome
-                        || outcome instanceof RunOutcome.StoppedAtCheckpointOutcome
-                ? state.undoableSteps().keySet()
-                : Set.<Integer>of();
+        var undoneSteps =
+                outcome instanceof RunOutcome.RolledBackOutcome || outcome instanceof RunOutcome.CheckpointOutcome
+                        ? state.undoableSteps().keySet()
+                        : Set.<Integer>of();
         var history = RunHistory.of(events);
         var changed = new HashSet<String>();
         var rolledBack = new HashSet<String>();
@@ -81,9 +82,16 @@ public record RunRecap(List<String> changed, List<String> unchanged, List<String
         if (state.cause().orElse(null) instanceof RunEvent.StopCause.TaskFailed task) {
             task.host().ifPresent(failed::add);
         }
+        if (state.cause().orElse(null) instanceof RunEvent.StopCause.ActionFailed action) {
+            failed.add(action.host());
+        }
+        int resumedAt = state.plan().map(RunRecap::findFirstStepSinceResume).orElse(0);
         state.steps()
                 .forEach((number, step) -> history.getActionRecordsByHost(number)
                         .forEach((host, records) -> {
+                            if (number < resumedAt) {
+                                return;
+                            }
                             boolean isAccepted = history.isAccepted(number, host);
                             if (!isAccepted && history.findVerdict(number, host).isPresent()) {
                                 failed.add(host);
@@ -114,6 +122,15 @@ public record RunRecap(List<String> changed, List<String> unchanged, List<String
                             }
                         }));
         return failed;
+    }
+
+    /** The failures before a resume no longer count, because their tasks were repeated. */
+    private static int findFirstStepSinceResume(RunPlan plan) {
+        int first = 0;
+        for (var stage : plan.stages()) {
+            first = stage.retriesFrom().isPresent() ? stage.firstStep() : first;
+        }
+        return first;
     }
 
     public String format() {

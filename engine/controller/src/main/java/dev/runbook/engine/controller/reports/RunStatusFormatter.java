@@ -24,6 +24,7 @@ public final class RunStatusFormatter {
             case NEW -> "starting";
             case ENDED -> "releasing the host locks at the end of the run";
             case PAUSED -> "paused at a checkpoint";
+            case FAILED -> "finishing after a failure";
             case BACKWARD -> "rolling back" + describeRollbackStep(events);
             case FORWARD, COMMITTING, COMMITTED ->
                 activeStep
@@ -54,10 +55,7 @@ public final class RunStatusFormatter {
     }
 
     private static String describeNextStep(RunState state) {
-        return state.plan().stream()
-                .flatMap(plan -> plan.steps().stream())
-                .filter(step -> !state.finished().contains(step.index()))
-                .findFirst()
+        return state.findNextStep()
                 .map(step -> "before step " + (step.index() + 1) + ", " + step.name()
                         + (step.question().isPresent() ? ", waiting for confirmation" : ""))
                 .orElse("before the first step of the run");

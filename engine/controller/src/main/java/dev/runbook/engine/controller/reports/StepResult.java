@@ -120,13 +120,13 @@ public record StepResult(int index, String name, String type, SequencedMap<Strin
     }
 
     private static Optional<FailedAction> findConnectionLoss(String host, int step, List<RunEvent> run) {
-        return run.stream()
-                .filter(event ->
-                        event instanceof RunEvent.RollbackBegan(var _, RunEvent.StopCause.HostLost lost, var _, var _)
-                                && lost.host().equals(host)
-                                && lost.step() == step)
-                .map(event -> ((RunEvent.StopCause.HostLost) ((RunEvent.RollbackBegan) event).cause()).reason())
-                .map(reason -> new FailedAction("reach the host", OperationFailure.of(reason)))
-                .findFirst();
+        for (var event : run) {
+            if (RunHistory.findCause(event).orElse(null) instanceof RunEvent.StopCause.HostLost lost
+                    && lost.host().equals(host)
+                    && lost.step() == step) {
+                return Optional.of(new FailedAction("reach the host", OperationFailure.of(lost.reason())));
+            }
+        }
+        return Optional.empty();
     }
 }

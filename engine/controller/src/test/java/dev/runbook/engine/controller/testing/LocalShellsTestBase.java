@@ -20,6 +20,7 @@ import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.language.inventory.InventoryHost;
 import dev.runbook.engine.language.inventory.source.InvocationEnvironment;
 import dev.runbook.engine.runtime.execute.RunOutcome;
+import dev.runbook.engine.runtime.execute.UnknownOutcomeAction;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.transport.Node;
 import dev.runbook.engine.transport.NodeSet;
@@ -145,6 +146,14 @@ public abstract class LocalShellsTestBase {
             throw new AssertionError("the runbook was rejected: " + problems);
         }
         return plan;
+    }
+
+    protected RunOutcome resume(String run, UnknownOutcomeAction.UserDecision... decisions) throws Exception {
+        var earlier = engine.findRun(run);
+        try (var fleet =
+                engine.connect(earlier, createRequest(), problems::addAll).orElseThrow()) {
+            return engine.resume(earlier, fleet, List.of(decisions), listener).outcome();
+        }
     }
 
     protected PlanResult planRevert(String run, Optional<String> limit) throws UsageException {

@@ -25,6 +25,8 @@ public record Forecast(
         List<Problem> problems,
         List<Path> sources,
         boolean needsEscalation) {
+    /** The forecast of a run that has only one stage. */
+    public static final Forecast NONE = new Forecast(List.of(), Map.of(), List.of(), List.of(), List.of(), false);
 
     /** Returns whether a step stands for a task that may change its hosts, but whose arguments are unknown. */
     public static boolean isUnknownChange(Step step) {

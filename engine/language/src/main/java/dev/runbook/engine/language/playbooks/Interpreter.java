@@ -8,7 +8,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -84,19 +83,24 @@ public final class Interpreter implements AutoCloseable {
         }
     }
 
-    /** Continues with the results of a finished stage, or without results after a failure that has a floor. */
+    /** Continues with the results of a finished stage, or without results after a failure that awaits its cleanup. */
     public Progress next(Map<StepResult.Key, StepResult> results) {
         if (!isWaiting) {
             throw new IllegalStateException("the interpreter has ended");
         }
-        return resume(new Stages.Reply(results, false));
+        return resume(new Stages.Reply(Stages.Reply.Kind.FINISHED, results));
     }
 
     /** Continues after a stage that could not be planned or finished, with the results that exist. */
     public Progress.Failure abort(Map<StepResult.Key, StepResult> results) {
         return isWaiting
-                ? (Progress.Failure) resume(new Stages.Reply(results, true))
-                : new Progress.Failure(List.of(), List.of(), OptionalInt.empty(), Optional.empty());
+                ? (Progress.Failure) resume(new Stages.Reply(Stages.Reply.Kind.ABORTED, results))
+                : new Progress.Failure(List.of(), List.of(), false, false, Map.of(), Optional.empty());
+    }
+
+    /** Repeats the task after a failure that is retriable, with all results that the stage before that failure has by now. */
+    public Progress retry(Map<StepResult.Key, StepResult> results) {
+        return resume(new Stages.Reply(Stages.Reply.Kind.RETRY, results));
     }
 
     @Override
@@ -126,7 +130,7 @@ public final class Interpreter implements AutoCloseable {
             new Playbooks(expansion).run(request, loaded);
             return expansion.stages.finish();
         } catch (Stages.RunFailedException e) {
-            return expansion.stages.createFailure(OptionalInt.empty());
+            return expansion.stages.createFinalFailure();
         } catch (TaskUser.EscalationNeededException e) {
             return new Progress.EscalationNeeded();
         }

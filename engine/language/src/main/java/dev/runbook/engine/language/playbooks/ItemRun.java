@@ -357,7 +357,10 @@ final class ItemRun {
                 || task.find("failed_when").isPresent()
                 || TaskLoop.findControl(task, "break_when").isPresent()
                 || (task.find("changed_when").isPresent()
-                        && task.findConstantCondition("changed_when").isEmpty());
+                        && task.findConstantCondition("changed_when").isEmpty())
+                // Only a verdict can tell the engine that a request has changed something.
+                || (task.getModule().equals("uri")
+                        && task.findConstantCondition("changed_when").orElse(false));
     }
 
     private void attempt(TaskEvaluator.Evaluation evaluated) {
@@ -763,8 +766,8 @@ final class ItemRun {
         hasFailed = true;
         failure = isIgnored ? Optional.empty() : Optional.of(describe(cause));
         if (!isHandled) {
-            endsLoop |= !owner.isInAlways;
             if (expansion.failRun(describe(cause), owner.state.name())) {
+                endsLoop |= !owner.isInAlways;
                 suppressFollowOnErrors();
             }
         } else if (step.isEmpty()) {

@@ -9,6 +9,7 @@ import dev.runbook.engine.jinja.JinjaException;
 import dev.runbook.engine.language.Concealment;
 import dev.runbook.engine.language.RunbookPlay;
 import dev.runbook.engine.language.StepSafeguards;
+import dev.runbook.engine.language.StepWhenCondition.TaskCondition.HostTask;
 import dev.runbook.engine.language.TaskSyntax;
 import dev.runbook.engine.language.inventory.InventoryHost;
 import dev.runbook.engine.language.inventory.pattern.HostPattern;
@@ -52,6 +53,9 @@ final class PlayRun {
             "force_handlers",
             "max_fail_percentage");
 
+    /** The task variable that adds a checkpoint after its task. Ansible ignores it like any other unused variable. */
+    private static final String CHECKPOINT = "runbook_checkpoint";
+
     private final Expansion expansion;
     private final Stages stages;
     private final Play play;
@@ -60,9 +64,6 @@ final class PlayRun {
 
     /** The dynamic includes around the current task. */
     private final Deque<SourcePosition> openIncludes = new ArrayDeque<>();
-
-    /** The floor of the block whose {@code always} section is running. */
-    private OptionalInt alwaysFloor = OptionalInt.empty();
 
     /** The hosts of the current batch. In a runbook, {@link Play#batch} has only those of the current step. */
     private List<HostState> wholeBatch = List.of();
@@ -364,7 +365,7 @@ final class PlayRun {
         try {
             expansion.reportFailures(task.own(), () -> runTask(task, hosts, Map.of()));
         } catch (Stages.RunFailedException e) {
-            if (alwaysFloor.isEmpty() || !stages.hasStarted() || stages.isCleanup()) {
+            if (!stages.isInAlways() || !stages.hasStarted() || stages.isCleanup()) {
                 throw e;
             }
             // The run was stopped within an `always` section, whose remaining tasks become the cleanup.
@@ -375,7 +376,7 @@ final class PlayRun {
                             "check whether that task has done its work on every host")
                     .asWarning());
             stages.discardPendingSteps();
-            stages.beginCleanup(alwaysFloor.getAsInt());
+            stages.beginCleanup();
         }
     }
 
@@ -403,29 +404,29 @@ final class PlayRun {
         }
     }
 
-    /** A block with {@code always} has its own stages, so that a rollback can pause at the start of the block. */
+    /** A block with {@code always} has its own stages, so that a failure is known to be inside or outside the block. */
     private void runBlock(PlayNode.Block block, List<HostState> hosts) {
-        if (block.always().isEmpty() || alwaysFloor.isPresent()) {
+        if (block.always().isEmpty() || stages.isInAlways()) {
             runWithRescue(block, hosts);
             runAlways(block, hosts);
             return;
         }
         var end = new Progress.Boundary(block.position(), "a block with `always` ends");
-        int floor = stages.enterBlock(new Progress.Boundary(block.position(), "a block with `always` begins"));
+        stages.enterBlock(new Progress.Boundary(block.position(), "a block with `always` begins"));
         try {
             runWithRescue(block, hosts);
             stages.end(end);
         } catch (Stages.RunFailedException e) {
             stages.discardPendingSteps();
-            stages.beginCleanup(floor);
+            stages.beginCleanup();
         } finally {
             stages.leaveBlock();
         }
-        alwaysFloor = OptionalInt.of(floor);
+        stages.setInAlways(true);
         try {
             runAlways(block, hosts);
         } finally {
-            alwaysFloor = OptionalInt.empty();
+            stages.setInAlways(false);
         }
         if (stages.isCleanup()) {
             stages.end(end);
@@ -497,19 +498,33 @@ final class PlayRun {
                 host.failures.clear();
             }
         }
-        stopAfterFailure(position);
+        if (hasUnhandledFailure(position)) {
+            endPlay();
+        }
     }
 
-    /** Ends the play after a failure that nothing handles. In an {@code always} section, the other hosts continue. */
-    private void stopAfterFailure(SourcePosition position) {
+    /** Returns whether a task has failed, and nothing handles that. The pending steps run first, as they would in Ansible. */
+    private boolean hasUnhandledFailure(SourcePosition position) {
+        stopAfterRefusal();
+        if (!stages.hasFailures() || stages.isCleanup()) {
+            return false;
+        }
+        stages.end(new Progress.Boundary(position, "the next task fails"));
+        return true;
+    }
+
+    private void stopAfterRefusal() {
         if (stages.hasStarted() && stages.hasNewErrors()) {
             throw new Stages.RunFailedException();
         }
-        if (!stages.hasFailures() || stages.isCleanup()) {
-            return;
+    }
+
+    /** Ends the play after a failure that nothing handles. In an {@code always} section, the other hosts continue. */
+    private void endPlay() {
+        if (!stages.isInAlways()) {
+            throw new Stages.RunFailedException();
         }
-        stages.end(new Progress.Boundary(position, "the next task fails"));
-        stages.beginCleanup(alwaysFloor.orElseThrow(Stages.RunFailedException::new));
+        stages.beginCleanup();
     }
 
     private boolean isSelectedByTags(Task task, TaskScope scope) {
@@ -545,7 +560,7 @@ final class PlayRun {
         boolean runsOnce = !task.getModule().equals("meta") && scope.mayHaveFlag("run_once", true);
         if (typed.isPresent()) {
             expansion.typedSteps.checkFailureHandling(
-                    task, typed.get(), hosts.getFirst().rescueDepth > 0, alwaysFloor.isPresent());
+                    task, typed.get(), hosts.getFirst().rescueDepth > 0, stages.isInAlways());
             // A handler that failed after such a step could not get the old files back.
             if (StepSafeguards.limitsRollback(typed.get()) && hosts.stream().anyMatch(host -> mayRun(task, host))) {
                 flushHandlers(wholeBatch);
@@ -568,14 +583,12 @@ final class PlayRun {
                     task,
                     host,
                     notifications.getOrDefault(host, Trigger.ALWAYS),
-                    alwaysFloor.isPresent()));
+                    stages.isInAlways()));
         }
         int limit = findThrottle(scope, runs.size(), typed.isPresent());
         runs.forEach(TaskRun::start);
         try {
-            for (int from = 0; from < runs.size(); from += limit) {
-                runItems(task, runs.subList(from, Math.min(runs.size(), from + limit)));
-            }
+            runUntilDoneOrFailed(task, runs, limit);
         } finally {
             // An `always` section can read the result of the task that has failed the run.
             for (var run : runs) {
@@ -586,12 +599,67 @@ final class PlayRun {
         expansion.taskListener.accept(runs.size());
         recordFailures(task, runs, runsOnce);
         for (var run : runs) {
+            if (isInHandler && run.findFailure().isEmpty()) {
+                stages.dueHandlers.recordRun(task, run.state.name());
+            }
             run.listNotifications().forEach((topic, trigger) -> notifyHandlers(topic, trigger, run.state, task));
         }
         expansion.dynamicInventory.apply(runs);
         runSetup(task, runs, runsOnce);
         runMetaActions(runs);
         runInclusions(task, runs);
+        if (hasCheckpoint(task, scope)) {
+            writeCheckpoint(task, runs);
+        }
+    }
+
+    /** Runs a task on all hosts, even if it fails on some. A resume comes back here to repeat the items that have failed. */
+    private void runUntilDoneOrFailed(Task task, List<TaskRun> runs, int throttle) {
+        while (true) {
+            for (int from = 0; from < runs.size(); from += throttle) {
+                runItems(task, runs.subList(from, Math.min(runs.size(), from + throttle)));
+            }
+            if (!hasUnhandledFailure(task.own().position())) {
+                return;
+            }
+            if (!stages.offerRetry()) {
+                endPlay();
+                return;
+            }
+            runs.forEach(TaskRun::reopenFailedItems);
+        }
+    }
+
+    private boolean hasCheckpoint(Task task, TaskScope scope) {
+        var written = task.find("vars").flatMap(variables -> Task.find(Task.asMapping(variables, "vars"), CHECKPOINT));
+        if (written.isEmpty()) {
+            return false;
+        }
+        if (stages.evaluate(task, () -> scope.evaluateNow(written.get())).orElse(false) instanceof Boolean isSet) {
+            return isSet;
+        }
+        throw Refusals.invalid(written.get(), CHECKPOINT + " must be true or false");
+    }
+
+    /** Adds a checkpoint after a task that has run somewhere. Unlike the step, it leaves the handlers where Ansible runs them. */
+    private void writeCheckpoint(Task task, List<TaskRun> runs) {
+        if (runs.stream().flatMap(run -> run.items.stream()).allMatch(ItemRun::isSkipped)
+                || runs.stream().anyMatch(run -> run.findFailure().isPresent())) {
+            return;
+        }
+        var name = "Checkpoint after \"" + task.describe() + "\"";
+        expansion.writer.beginTask(task, Optional.empty(), false);
+        for (var run : runs) {
+            expansion.writer.add(new StepWriter.Entry(
+                    new HostStep(run.state.name(), name),
+                    new StepWriter.Kind(ActionStep.CHECKPOINT, Optional.empty(), false, Optional.empty()),
+                    name,
+                    task.getCall().key(),
+                    new ActionStep.Parameters(List.of()),
+                    new HostTask(List.of(), Optional.empty(), Concealment.NONE, false, List.of()),
+                    StepWriter.Effects.NONE));
+        }
+        expansion.writer.flush();
     }
 
     /** Returns how many of the hosts of a task may run it at once. */
@@ -629,7 +697,7 @@ final class PlayRun {
     private void runItems(Task task, List<TaskRun> runs) {
         while (true) {
             runs.forEach(TaskRun::advance);
-            stopAfterFailure(task.own().position());
+            stopAfterRefusal();
             expansion.writer.flush();
             var waiting = runs.stream()
                     .filter(TaskRun::isWaiting)
@@ -817,13 +885,15 @@ final class PlayRun {
     /** As in Ansible, a task notifies the handlers that exist at the next flush, and a handler those that exist now. */
     private void notifyHandlers(String topic, Trigger trigger, HostState host, Task notifier) {
         // A role that the forecast could not read may define the handler.
-        if (findHandlers(topic, host).isEmpty() && !expansion.mayUseAnyHost) {
+        var handlers = findHandlers(topic, host);
+        if (handlers.isEmpty() && !expansion.mayUseAnyHost) {
             throw Refusals.create(
                             "unknown-handler",
                             "no handler has the name or the topic \"" + topic + "\"",
                             "define the handler, or correct the name")
                     .at(notifier.findInherited("notify").orElseThrow().position());
         }
+        handlers.forEach(handler -> stages.dueHandlers.recordNotification(handler, host.name(), trigger));
         host.topics.merge(topic, trigger, Trigger::or);
         if (isInHandler) {
             resolveTopics(host);

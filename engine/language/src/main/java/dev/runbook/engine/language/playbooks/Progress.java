@@ -6,7 +6,6 @@ import dev.runbook.engine.language.RunbookLoadResult;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
 
 /** The point at which the interpreter has stopped to wait for the engine. */
@@ -18,8 +17,8 @@ public sealed interface Progress {
      * @param number counts the stages of the run from 1
      * @param runbook the loaded runbook with only the steps and the new warnings of this stage
      * @param boundary the reason why another stage follows, or empty for the last stage
-     * @param isCleanup whether the stage belongs to an {@code always} section that runs during a rollback
-     * @param floor the {@link Failure#floor} that applies if a step that is not judged fails
+     * @param isCleanup whether the stage belongs to an {@code always} section that runs after a failure
+     * @param awaitsCleanup whether a failure in this stage leaves tasks of {@code always} to run
      * @param judgedSteps the indexes of the steps that get a verdict. Their failure must not stop the stage.
      * @param verdicts the verdicts for the previous stage
      * @param secrets the values of the secrets that the interpreter has named since the previous stage
@@ -29,7 +28,7 @@ public sealed interface Progress {
             RunbookLoadResult.LoadedRunbook runbook,
             Optional<Boundary> boundary,
             boolean isCleanup,
-            OptionalInt floor,
+            boolean awaitsCleanup,
             Set<Integer> judgedSteps,
             List<Verdict> verdicts,
             Map<String, String> secrets)
@@ -57,12 +56,18 @@ public sealed interface Progress {
      *
      * @param problems the problems that no earlier progress has reported. Empty if the engine has reported the failure.
      * @param verdicts the verdicts for the previous stage
-     * @param floor the number of the first stage of the enclosing block with {@code always}. That stage may not exist
-     *     yet. The engine rolls back the stages from that number on, and then asks for cleanup stages until it gets the
-     *     next failure. Without a floor, the interpreter has ended, and the engine rolls back the rest.
+     * @param awaitsCleanup whether {@link Interpreter#next} continues with tasks of {@code always}, until the next failure
+     * @param isRetriable whether {@link Interpreter#retry} repeats the failed task
+     * @param dueHandlers the hosts on which a handler has been notified and has not run, by the name of the handler
      * @param host the host of the first problem, if a task has failed there
      */
-    record Failure(List<Problem> problems, List<Verdict> verdicts, OptionalInt floor, Optional<String> host)
+    record Failure(
+            List<Problem> problems,
+            List<Verdict> verdicts,
+            boolean awaitsCleanup,
+            boolean isRetriable,
+            Map<String, List<String>> dueHandlers,
+            Optional<String> host)
             implements Progress {}
 
     /** The request must be loaded again with {@link Playbooks#ESCALATION}. This replaces only the first stage. */

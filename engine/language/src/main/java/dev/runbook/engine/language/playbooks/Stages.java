@@ -3,29 +3,34 @@ package dev.runbook.engine.language.playbooks;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SecretText;
 import dev.runbook.engine.language.Step;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /** Hands the written steps to the engine, one stage at a time. A forecast has no engine, and only collects the steps. */
 final class Stages {
-    /** Executes a stage or rolls back to a floor, and blocks until that is done. */
+    /** Executes a stage or records a failure, and blocks until the interpreter has to continue. */
     interface Engine {
         Reply await(Progress progress);
     }
 
-    /** The results of a stage. An aborted stage has only those of the steps that have run. */
-    record Reply(Map<StepResult.Key, StepResult> results, boolean isAborted) {}
-
+    /** The engine's answer. Unless a stage has finished, there are results only for the steps that have run. */
+    record Reply(Kind kind, Map<StepResult.Key, StepResult> results) {
+        enum Kind {
+            /** The stage has finished, or the tasks of {@code always} must run after a failure. */
+            FINISHED,
+            /** The stage could not be planned or finished. */
+            ABORTED,
+            /** The operator has resumed the run after a failure. */
+            RETRY
+        }
+    }
     /** Unwinds the interpreter after a failure that nothing handles. Only {@code always} sections still run. */
     static final class RunFailedException extends RuntimeException {
         private static final long serialVersionUID = 1L;
@@ -33,6 +38,8 @@ final class Stages {
 
     /** A read that belongs after the given number of pending steps. It is needed only if another stage follows. */
     private record PostponedRead(int position, Progress.Boundary boundary, Runnable read) {}
+
+    final DueHandlers dueHandlers;
 
     private final Expansion expansion;
     private final StepWriter writer;
@@ -47,8 +54,13 @@ final class Stages {
     private final List<Step> forecastSteps = new ArrayList<>();
     private final Map<Integer, Progress.Boundary> boundaries = new TreeMap<>();
 
-    /** The first stage of each enclosing block that has {@code always}, innermost first. */
-    private final Deque<Integer> floors = new ArrayDeque<>();
+    /** The number of enclosing blocks whose {@code always} section has not begun. */
+    private int openBlocks;
+
+    private boolean isInAlways;
+
+    /** Whether the engine knows of a failure, and waits for the first cleanup stage. */
+    private boolean isUnwinding;
 
     private int endedStages;
     private boolean isCleanup;
@@ -57,6 +69,7 @@ final class Stages {
         this.expansion = expansion;
         this.writer = writer;
         this.engine = engine;
+        dueHandlers = new DueHandlers(writer);
     }
 
     boolean isForecast() {
@@ -139,12 +152,57 @@ final class Stages {
             endedStages++;
             return;
         }
-        var reply = engine.get().await(createStage(steps, Optional.of(boundary)));
-        endedStages++;
-        deliver(steps, reply.results());
-        if (reply.isAborted()) {
-            throw new RunFailedException();
+        handOver(steps, Optional.of(boundary));
+    }
+
+    /** Has the engine execute steps. If they fail and the operator resumes the run, those that remain become a new stage. */
+    private void handOver(List<StepWriter.Written> all, Optional<Progress.Boundary> boundary) {
+        var steps = all;
+        do {
+            var reply = engine.orElseThrow().await(createStage(steps, boundary));
+            endedStages++;
+            deliver(steps, reply.results());
+            if (reply.kind() != Reply.Kind.ABORTED) {
+                return;
+            }
+            var unfinished = UnfinishedSteps.list(steps, reply.results());
+            var results = offerRetry(List.of(), unfinished);
+            if (results.isEmpty()) {
+                // The engine has its own cause, which came before that of any task.
+                failures.clear();
+                failedHosts.clear();
+                dueHandlers.discardEventsAfter(unfinished);
+                throw new RunFailedException();
+            }
+            deliver(steps, results.get());
+            steps = UnfinishedSteps.list(steps, results.get());
+        } while (!steps.isEmpty() || boundary.isEmpty());
+    }
+
+    /** Reports the failures of the current task. Returns whether the operator has resumed the run, so that they are retried. */
+    boolean offerRetry() {
+        return hasStarted() && offerRetry(drain(failures), List.of()).isPresent();
+    }
+
+    /** Waits at a failure. Returns the results of the failed stage if the operator resumes the run from here. */
+    private Optional<Map<StepResult.Key, StepResult>> offerRetry(
+            List<Problem> causes, List<StepWriter.Written> unfinished) {
+        if (isCleanup) {
+            return Optional.empty();
         }
+        var reply =
+                engine.orElseThrow().await(createFailure(causes, awaitsCleanup(), /* isRetriable= */ true, unfinished));
+        isUnwinding = reply.kind() == Reply.Kind.FINISHED;
+        if (reply.kind() != Reply.Kind.RETRY) {
+            return Optional.empty();
+        }
+        // The operator may have fixed a file on the controller, so it must be read again.
+        expansion.files.recordStage(List.of());
+        return Optional.of(reply.results());
+    }
+
+    private boolean awaitsCleanup() {
+        return openBlocks > 0 || isInAlways;
     }
 
     private static void deliver(List<StepWriter.Written> steps, Map<StepResult.Key, StepResult> results) {
@@ -175,23 +233,24 @@ final class Stages {
         }
         var secrets = Map.copyOf(newSecrets);
         newSecrets.clear();
-        var floor = floors.isEmpty() ? OptionalInt.empty() : OptionalInt.of(floors.getFirst());
+
         return new Progress.Stage(
                 endedStages + 1,
                 expansion.createRunbook(steps, takeNewProblems()),
                 boundary,
                 isCleanup,
-                floor,
+                awaitsCleanup(),
                 judged,
                 drain(verdicts),
                 secrets);
     }
 
-    /** Returns the last stage, or the failure that prevents it. */
-    Progress finish() {
-        return hasNewErrors()
-                ? createFailure(OptionalInt.empty())
-                : createStage(writer.take(writer.countSteps()), Optional.empty());
+    /** Hands over the last stage. Returns only with a failure, because a run that succeeds closes its interpreter. */
+    Progress.Failure finish() {
+        if (!hasNewErrors()) {
+            handOver(writer.take(writer.countSteps()), Optional.empty());
+        }
+        return createFinalFailure();
     }
 
     Forecast finishForecast() {
@@ -220,19 +279,26 @@ final class Stages {
         return new SecretText(List.of(new SecretText.SecretTextPart(name, true)));
     }
 
-    /** Begins the part of a block that its {@code always} section follows. Returns the floor. */
-    int enterBlock(Progress.Boundary boundary) {
+    /** Begins the part of a block that its {@code always} section follows. */
+    void enterBlock(Progress.Boundary boundary) {
         end(boundary);
-        floors.push(endedStages + 1);
-        return endedStages + 1;
+        openBlocks++;
     }
 
     void leaveBlock() {
-        floors.pop();
+        openBlocks--;
     }
 
     boolean isInBlockWithAlways() {
-        return !floors.isEmpty();
+        return openBlocks > 0;
+    }
+
+    boolean isInAlways() {
+        return isInAlways;
+    }
+
+    void setInAlways(boolean value) {
+        isInAlways = value;
     }
 
     /** Records the failure of a task that nothing handles. Unlike a refusal, it lets the earlier tasks run. */
@@ -253,26 +319,45 @@ final class Stages {
     /** Drops the steps that a failure has overtaken. */
     void discardPendingSteps() {
         writer.discardEntries();
+        dueHandlers.discardEventsAfter(writer.listSteps());
         deliver(writer.take(writer.countSteps()), Map.of());
         postponedReads.clear();
     }
 
-    /** Lets the engine roll back to a floor. All later stages are cleanup stages. */
-    void beginCleanup(int floor) {
+    /** Tells the engine that tasks of {@code always} follow a failure. All later stages are cleanup stages. */
+    void beginCleanup() {
         if (!hasStarted()) {
             throw new RunFailedException();
         }
         isCleanup = true;
-        if (engine.orElseThrow().await(createFailure(OptionalInt.of(floor))).isAborted()) {
+        if (isUnwinding) {
+            isUnwinding = false;
+            return;
+        }
+        var failure = createFailure(drain(failures), /* awaitsCleanup= */ true, /* isRetriable= */ false, List.of());
+        if (engine.orElseThrow().await(failure).kind() == Reply.Kind.ABORTED) {
             throw new RunFailedException();
         }
     }
 
-    Progress.Failure createFailure(OptionalInt floor) {
-        var problems = new ArrayList<>(drain(failures));
+    /** Returns the failure with which the interpreter ends. */
+    Progress.Failure createFinalFailure() {
+        return createFailure(drain(failures), /* awaitsCleanup= */ false, /* isRetriable= */ false, List.of());
+    }
+
+    private Progress.Failure createFailure(
+            List<Problem> causes, boolean awaitsCleanup, boolean isRetriable, List<StepWriter.Written> unfinished) {
+        var problems = new ArrayList<>(causes);
         problems.addAll(takeNewProblems());
+        var notRun = new ArrayList<>(unfinished);
+        notRun.addAll(writer.listSteps());
         return new Progress.Failure(
-                problems, drain(verdicts), floor, drain(failedHosts).stream().findFirst());
+                problems,
+                drain(verdicts),
+                awaitsCleanup,
+                isRetriable,
+                dueHandlers.list(notRun),
+                drain(failedHosts).stream().findFirst());
     }
 
     private List<Problem> takeNewProblems() {

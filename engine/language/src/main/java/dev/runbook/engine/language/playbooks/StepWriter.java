@@ -139,6 +139,15 @@ final class StepWriter {
         entries.clear();
     }
 
+    /** Returns an index that is higher than that of every step so far. */
+    int nextIndex() {
+        return nextIndex;
+    }
+
+    List<Written> listSteps() {
+        return List.copyOf(steps);
+    }
+
     int countSteps() {
         return steps.size();
     }

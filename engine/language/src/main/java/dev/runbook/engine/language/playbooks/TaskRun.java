@@ -35,6 +35,9 @@ final class TaskRun {
 
     private final Play play;
     private final Deque<Map<String, Object>> iterations = new ArrayDeque<>();
+    /** The items from before a resume, in the order of {@link #iterations}. */
+    private final Deque<ItemRun> earlierAttempts = new ArrayDeque<>();
+
     private boolean isLoop;
     private boolean hasPrivateItems;
     private boolean hasMaskedItems;
@@ -88,6 +91,12 @@ final class TaskRun {
     /** Starts items until one has to wait for the end of the stage. */
     void advance() {
         while (!isWaiting() && !iterations.isEmpty()) {
+            var earlier = earlierAttempts.pollFirst();
+            if (earlier != null && earlier.findFailure().isEmpty()) {
+                iterations.removeFirst();
+                items.add(earlier);
+                continue;
+            }
             // As in Ansible, an item sees the facts of the earlier items and the result of the previous item.
             var visible = new HashMap<String, Object>();
             var doubt = state.findDoubt().or(() -> unknownItems);
@@ -103,6 +112,21 @@ final class TaskRun {
             var item = new ItemRun(this, iterations.removeFirst(), visible, doubt, hasPrivateItems);
             items.add(item);
             item.startAfter(items.size() == 1 ? Duration.ZERO : itemPause);
+        }
+    }
+
+    /** Makes {@link #advance} evaluate the items that have failed again. The other items keep their results. */
+    void reopenFailedItems() {
+        if (findFailure().isEmpty()) {
+            return;
+        }
+        if (isLoop) {
+            earlierAttempts.addAll(items);
+            items.reversed().forEach(item -> iterations.addFirst(item.loopVariables));
+            items.clear();
+        } else {
+            items.clear();
+            start();
         }
     }
 

@@ -68,6 +68,9 @@ final class TypedSteps {
     void checkFailureHandling(Task task, Step step, boolean isRescued, boolean isInAlways) {
         StepSafeguards.checkKeywords(step, task::findInherited, expansion::report);
         StepSafeguards.checkSection(step, isRescued, isInAlways, expansion::report);
+        if (expansion.stages.isInBlockWithAlways()) {
+            StepSafeguards.checkBlockWithAlways(step, expansion::report);
+        }
     }
 
     /** Records what the hosts have done for the task that the writer has begun. */

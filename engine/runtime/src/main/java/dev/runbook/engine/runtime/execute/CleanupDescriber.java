@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Describes what the tasks of {@code always} have changed or left unfinished during a rollback. */
+/** Describes what the tasks of {@code always} have changed or left unfinished after a failure. */
 final class CleanupDescriber {
     private CleanupDescriber() {}
 
@@ -37,7 +37,7 @@ final class CleanupDescriber {
             hostsByResult.forEach((result, hosts) -> lines.add("step " + (step.index() + 1) + " (" + step.name()
                     + ") of `always` on " + String.join(", ", hosts) + " " + result));
         }
-        state.pass().ifPresent(pass -> lines.addAll(pass.problems()));
+        lines.addAll(state.failures().listCleanupProblems());
         return lines;
     }
 

@@ -345,6 +345,7 @@ record EditedFileGuard(NodeSet fleet, NodeLockRequest claim, RunEventRecorder lo
                         + " and run "
                         + SuggestedCommand.of("resume", claim.run()).inBackticks() + ". To keep the edit, "
                         + (log.state().phase() == RunState.RunPhase.COMMITTED
+                                        || log.state().isStopped()
                                 ? ""
                                 : "end the run with "
                                         + SuggestedCommand.of("rollback", claim.run())

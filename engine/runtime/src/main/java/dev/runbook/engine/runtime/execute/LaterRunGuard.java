@@ -114,6 +114,52 @@ public record LaterRunGuard(NodeSet fleet, String run, RunState state) {
                 : Optional.empty();
     }
 
+    /** Returns a reason for each host that a later run has changed in any way. A stopped run cannot continue there. */
+    List<RunOutcome.UnresolvedAction> findLaterChanges(Collection<String> hosts) {
+        return NodeSet.runInParallel(hosts, this::findLaterChange).values().stream()
+                .flatMap(Optional::stream)
+                .toList();
+    }
+
+    private Optional<RunOutcome.UnresolvedAction> findLaterChange(String host) {
+        try {
+            if (RunOwnershipTransfer.readStoredPlanDigest(fleet, host, run).isEmpty()) {
+                return Optional.of(describeFailure(
+                        host,
+                        "the files of run " + run + " are no longer on this host. Apply the runbook again instead"));
+            }
+            for (var later : listLaterRuns(host).reversed()) {
+                if (hasChangedHost(later, host)) {
+                    return Optional.of(describeFailure(
+                            host,
+                            "the later run " + later + " has changed this host, so the earlier results of run " + run
+                                    + " may no longer hold. Apply the runbook again instead"));
+                }
+            }
+            return Optional.empty();
+        } catch (NodeUnreachableException e) {
+            return Optional.of(describeFailure(host, e.formatMessageWithoutHost(host)));
+        } catch (IOException e) {
+            return Optional.of(describeFailure(host, "cannot read the plan of a later run: " + e.getMessage()));
+        }
+    }
+
+    /** Ignores the steps that only prepare something, such as a backup. */
+    private boolean hasChangedHost(String later, String host) throws NodeUnreachableException, IOException {
+        var stored = RunOwnershipTransfer.readStoredPlan(fleet.node(host), later);
+        if (stored.isEmpty()) {
+            return false;
+        }
+        var journal = fleet.node(host).readJournal(later);
+        for (var step : stored.get().planned().plan().steps()) {
+            if (!step.roles().contains(StepExecutionRole.PREPARATION_ONLY)
+                    && NodeJournalReconciler.hasChangeInEffect(step, host, journal)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     private Optional<RunOutcome.UnresolvedAction> findConflict(String host, boolean isRollback) {
         var ownPaths = listOwnPaths(host, isRollback);
         if (ownPaths.isEmpty()) {
@@ -159,7 +205,7 @@ public record LaterRunGuard(NodeSet fleet, String run, RunState state) {
     }
 
     private boolean needsUndo(RunPlan.Step step, String host, int index) {
-        var started = state.withoutFloor().undoableSteps().get(step.index());
+        var started = state.undoableSteps().get(step.index());
         return started != null && started.status(host, index).hasBegun();
     }
 

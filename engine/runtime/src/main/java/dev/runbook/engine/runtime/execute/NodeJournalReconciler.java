@@ -58,7 +58,7 @@ final class NodeJournalReconciler {
                 .filter(step -> !state.steps().containsKey(step.index()))
                 .toList();
         return journals.entrySet().stream()
-                .filter(each -> (!isRollback && ReconstructedJournal.containsRollbackStart(each.getValue()))
+                .filter(each -> (!isRollback && ReconstructedJournal.containsFailure(each.getValue()))
                         || hasExecutedUnknownStage(state, each.getValue())
                         || unknownSteps.stream()
                                 .anyMatch(step -> hasActionToUndo(step, each.getKey(), each.getValue())
@@ -86,7 +86,7 @@ final class NodeJournalReconciler {
         return state.plan().isPresent()
                 && !state.plan().get().hasLastStage()
                 && ReconstructedJournal.hasActionBeyond(state.plan().get(), journal)
-                && !ReconstructedJournal.containsRollbackStart(journal);
+                && !ReconstructedJournal.containsFailure(journal);
     }
 
     /** Returns an event for each action with an unknown outcome that the host's journal can resolve. */
@@ -215,6 +215,24 @@ final class NodeJournalReconciler {
         return findExecutionStatus(journal, number).equals(Optional.of(ActionStatus.DONE))
                 && detectCompletedUndo(actions, index, step.index(), step.roles(), journal)
                         .isEmpty();
+    }
+
+    /** Returns whether a host's journal shows that a step has begun a change, with or without an undo, that may remain. */
+    static boolean hasChangeInEffect(RunPlan.Step step, String host, NodeJournal journal) {
+        var actions = step.actionsOn(host);
+        for (int index = 0; index < actions.size(); index++) {
+            long number = ActionSequenceNumbers.computeActionSequenceNumber(step.index(), actions, index);
+            if (actions.get(index).countsAsChange()
+                    && !actions.get(index).isDeclaredUnchanged()
+                    && findExecutionStatus(journal, number)
+                            .orElse(ActionStatus.IN_DOUBT)
+                            .hasBegun()
+                    && detectCompletedUndo(actions, index, step.index(), step.roles(), journal)
+                            .isEmpty()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns whether a file may have been partially uploaded. A host only records completed uploads. */
@@ -350,6 +368,14 @@ final class NodeJournalReconciler {
                 ? Optional.empty()
                 : Optional.of(journal.running().getAsLong())
                         .filter(live -> ActionSequenceNumbers.toBaseSequenceNumber(live) == number);
+    }
+
+    /** Returns the hosts on which a command of the run is still running. */
+    List<String> listHostsWithRunningCommand() {
+        var hosts = new ArrayList<>(journals.keySet());
+        hosts.removeIf(
+                host -> Objects.requireNonNull(journals.get(host)).running().isEmpty());
+        return hosts;
     }
 
     /** Returns the number under which a host has last executed an action. A repetition has a higher number. */

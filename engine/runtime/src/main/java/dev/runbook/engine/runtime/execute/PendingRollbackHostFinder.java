@@ -27,7 +27,7 @@ public final class PendingRollbackHostFinder {
 
     private static Set<String> findHosts(RunState state, Predicate<StepRollbackActions> isPending) {
         var hosts = new TreeSet<String>();
-        DeferredRestartSelector.listUndos(state.withoutFloor())
+        DeferredRestartSelector.listUndos(state)
                 .forEach(undo -> undo.hosts().stream()
                         .filter(host -> isPending.test(StepRollbackActions.of(undo.step(), host)))
                         .forEach(hosts::add));

@@ -6,6 +6,7 @@ import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.engine.formats.text.ProblemFormatter;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunPlan;
+import dev.runbook.engine.runtime.journal.RunState;
 import dev.runbook.engine.runtime.plan.HandlerTrigger;
 import dev.runbook.engine.runtime.plan.HostPlan;
 import dev.runbook.engine.runtime.plan.Plan;
@@ -28,12 +29,13 @@ public final class PlanJournalConverter {
     private PlanJournalConverter() {}
 
     public static RunEvent.RunPlanned toJournalRecord(Plan plan, Instant at) {
-        return toJournalRecord(StageSource.NextStage.only(plan), 0, /* isCleanup= */ false, at);
+        return toJournalRecord(StageSource.NextStage.only(plan), RunState.initial(), at);
     }
 
-    /** Converts one stage, which follows the given number of steps. */
-    static RunEvent.RunPlanned toJournalRecord(
-            StageSource.NextStage next, int firstStep, boolean isCleanup, Instant at) {
+    /** Converts the next stage of a run that is in the given state. */
+    static RunEvent.RunPlanned toJournalRecord(StageSource.NextStage next, RunState state, Instant at) {
+        int firstStep = state.plan().map(earlier -> earlier.steps().size()).orElse(0);
+        boolean isCleanup = state.phase() == RunState.RunPhase.FAILED;
         var plan = next.plan();
         var steps = new ArrayList<RunPlan.Step>();
         // Hosts that run steps independently all stop at the first failure, which these steps must outlive.
@@ -56,7 +58,8 @@ public final class PlanJournalConverter {
                 isCleanup ? RunPlan.StageKind.CLEANUP : forwardKind,
                 next.insideAlways(),
                 next.verdicts(),
-                next.resultsLength());
+                next.resultsLength(),
+                state.isStopped() ? Optional.of(findFirstSupersededStep(state)) : Optional.empty());
         return new RunEvent.RunPlanned(
                 at,
                 new RunPlan(steps, List.of(stage)),
@@ -65,6 +68,11 @@ public final class PlanJournalConverter {
                         ProblemFormatter.mergeHosts(plan.warnings()).stream()
                                 .map(PlanJournalConverter::formatWarning)
                                 .toList())));
+    }
+
+    private static int findFirstSupersededStep(RunState stopped) {
+        int firstCleanupStep = stopped.plan().orElseThrow().countForwardSteps();
+        return Math.min(stopped.findNextStep().map(RunPlan.Step::index).orElse(firstCleanupStep), firstCleanupStep);
     }
 
     private static RunPlan.Step toJournalStep(

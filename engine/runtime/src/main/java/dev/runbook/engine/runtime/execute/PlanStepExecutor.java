@@ -15,6 +15,7 @@ import dev.runbook.engine.runtime.journal.RunPlan;
 import dev.runbook.engine.runtime.journal.RunState;
 import dev.runbook.engine.runtime.journal.RunState.ActionStatus;
 import dev.runbook.engine.runtime.journal.StepState;
+import dev.runbook.engine.runtime.plan.RollbackLimits;
 import dev.runbook.engine.transport.LockLostException;
 import dev.runbook.engine.transport.Node;
 import dev.runbook.engine.transport.NodeJournal;
@@ -24,7 +25,9 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -61,6 +64,9 @@ final class PlanStepExecutor {
     private final List<RunOutcome.UnresolvedAction> unresolvedActions = new ArrayList<>();
     private Optional<StopCause> firstFailure = Optional.empty();
 
+    /** The hosts on which the task that ends the run has failed, by step index. */
+    private final Map<Integer, Set<String>> failedHosts = new HashMap<>();
+
     PlanStepExecutor(
             NodeSet fleet,
             RunEventRecorder log,
@@ -87,12 +93,12 @@ final class PlanStepExecutor {
     }
 
     /**
-     * The result of executing the steps of a plan, which is either the run's final outcome or a request to roll back.
+     * The result of executing the steps of a plan, which is either the run's final outcome or a failure that ends it.
      */
     sealed interface ExecutionResult {
         record FinishedResult(RunOutcome outcome) implements ExecutionResult {}
 
-        record RollbackRequiredResult(StopCause cause) implements ExecutionResult {}
+        record FailedResult(StopCause cause) implements ExecutionResult {}
     }
 
     /** Executes the remaining steps when a process starts, after the checks that a pause has made stale. */
@@ -111,7 +117,8 @@ final class PlanStepExecutor {
             var steps = findNextStepGroup(plan, at);
             at += steps.size();
             var step = steps.getFirst();
-            if (log.state().finished().contains(step.index()) && !stepsToRepeat.contains(step)) {
+            if (plan.isSuperseded(step.index())
+                    || (log.state().finished().contains(step.index()) && !stepsToRepeat.contains(step))) {
                 continue;
             }
             var earlyResult = runStepGroup(plan, steps);
@@ -156,7 +163,7 @@ final class PlanStepExecutor {
     }
 
     private boolean isCleanup() {
-        return log.state().phase() == RunState.RunPhase.BACKWARD;
+        return log.state().phase() == RunState.RunPhase.FAILED;
     }
 
     private Optional<ExecutionResult> runStepGroup(RunPlan plan, List<RunPlan.Step> steps) {
@@ -168,7 +175,7 @@ final class PlanStepExecutor {
                     new RunOutcome.InterruptedOutcome(new StopCause.StopRequested(before))));
         }
         if (interrupt.requestedMode() == RunCancellationSignal.CancellationMode.ROLL_BACK && !forwardOnly) {
-            return Optional.of(new ExecutionResult.RollbackRequiredResult(new StopCause.StopRequested(before)));
+            return Optional.of(new ExecutionResult.FailedResult(new StopCause.StopRequested(before)));
         }
         var unconfirmed = step.question().flatMap(question -> confirmStep(plan, step, question));
         if (unconfirmed.isPresent()) {
@@ -183,6 +190,9 @@ final class PlanStepExecutor {
             return Optional.empty();
         }
         if (!forwardOnly) {
+            if (step.rollsBack()) {
+                finishFailedTask(plan, failures);
+            }
             var cause = interrupt.requestedMode() == RunCancellationSignal.CancellationMode.NONE
                     ? failures.values().iterator().next()
                     : new StopCause.StopRequested("interrupted during " + describeStep(step));
@@ -198,6 +208,38 @@ final class PlanStepExecutor {
         failures.forEach((host, cause) -> unresolvedActions.add(toUnresolvedAction(host, step, cause)));
         droppedHosts.addAll(failures.keySet());
         return Optional.empty();
+    }
+
+    /**
+     * Runs the remaining steps of a task that has failed, as Ansible runs the other hosts and the later items of a loop.
+     * A run that stops then leaves the hosts as Ansible would. Nothing more is started after an interrupt or a lost host.
+     */
+    private void finishFailedTask(RunPlan plan, Map<String, StopCause> failures) {
+        if (!recordFailedHosts(failures)) {
+            return;
+        }
+        for (var step : plan.steps()
+                .subList(Collections.min(failedHosts.keySet()) + 1, plan.steps().size())) {
+            if (!step.roles().contains(RollbackLimits.CONTINUES_TASK)
+                    || step.question().isPresent()
+                    || interrupt.requestedMode() != RunCancellationSignal.CancellationMode.NONE
+                    || (!log.state().finished().contains(step.index()) && !recordFailedHosts(executeStep(step)))) {
+                return;
+            }
+        }
+    }
+
+    /** Returns false if one of the failures has left a result unknown. */
+    private boolean recordFailedHosts(Map<String, StopCause> failures) {
+        for (var cause : failures.values()) {
+            if (!(cause instanceof StopCause.ActionFailed failed)
+                    || !collector.hasKnownOutcome(
+                            log.state().plan().orElseThrow().steps().get(failed.step()), failed.host())) {
+                return false;
+            }
+            failedHosts.computeIfAbsent(failed.step(), _ -> new HashSet<>()).add(failed.host());
+        }
+        return true;
     }
 
     /** Prompts the user, and repeats the checks that went stale meanwhile. Returns empty if the run may continue. */
@@ -272,7 +314,7 @@ final class PlanStepExecutor {
                 || !step.rollsBack();
         return stop
                 ? new ExecutionResult.FinishedResult(new RunOutcome.InterruptedOutcome(cause))
-                : new ExecutionResult.RollbackRequiredResult(cause);
+                : new ExecutionResult.FailedResult(cause);
     }
 
     /** Returns the hosts that do not run a step, with the result that their actions get. */
@@ -305,17 +347,30 @@ final class PlanStepExecutor {
             }
         });
         boolean isJudged = step.roles().contains(RunPlan.JUDGED);
-        var scope = isForwardOnly() || isJudged ? StepRunner.FailureScope.PER_HOST : StepRunner.FailureScope.ALL_HOSTS;
+        var scope = isForwardOnly() || isJudged ? StepRunner.FailureScope.PER_HOST : chooseFailureScope(List.of(step));
         var failures = runner.execute(pending, scope, log::write);
         if (isJudged && !mayHaveCancelledActions()) {
             failures.keySet().removeIf(host -> collector.hasKnownOutcome(step, host));
         }
         files.recordVersionsAfter(List.of(step), listActiveHosts());
         if (failures.isEmpty()
+                && !failedHosts.containsKey(step.index())
                 && droppedHosts.stream().allMatch(host -> step.actionsOn(host).isEmpty())) {
             log.write(new RunEvent.StepEnded(clock.instant(), step.index()));
         }
         return failures;
+    }
+
+    /** Lets the other hosts finish a task if no rollback may follow that would take their half-done work back. */
+    private static StepRunner.FailureScope chooseFailureScope(List<RunPlan.Step> steps) {
+        for (var step : steps.subList(1, steps.size())) {
+            if (!step.roles().contains(RollbackLimits.CONTINUES_TASK)) {
+                return StepRunner.FailureScope.ALL_HOSTS;
+            }
+        }
+        return steps.getFirst().roles().contains(RollbackLimits.MAY_STOP_RUN)
+                ? StepRunner.FailureScope.PER_HOST
+                : StepRunner.FailureScope.ALL_HOSTS;
     }
 
     private boolean mayHaveCancelledActions() {
@@ -371,7 +426,7 @@ final class PlanStepExecutor {
                 .allMatch(Action::isDeclaredUnchanged);
     }
 
-    /** Executes the steps on each host without waiting for the other hosts. A failure on one host stops all hosts. */
+    /** Executes the steps on each host without waiting for the other hosts. */
     private Map<String, StopCause> executeStepsIndependentlyPerHost(List<RunPlan.Step> steps) {
         log.write(new RunEvent.StepsReleased(
                 clock.instant(), steps.getFirst().index(), steps.getLast().index()));
@@ -397,7 +452,7 @@ final class PlanStepExecutor {
                     .keySet()
                     .forEach(host -> markRollbackOnlyActionsDone(step.index(), getStepState(step.index()), host));
         });
-        var failures = runner.execute(pending, StepRunner.FailureScope.ALL_HOSTS, results);
+        var failures = runner.execute(pending, chooseFailureScope(steps), results);
         if (!failures.isEmpty()) {
             results.flushAfterFailure();
         }
@@ -417,7 +472,8 @@ final class PlanStepExecutor {
         var indexes = new TreeMap<String, List<Integer>>();
         for (var host : step.actions().keySet()) {
             markRollbackOnlyActionsDone(step.index(), state, host);
-            if (collector.hasFailureToJudge(step.index(), state, host)) {
+            if (failedHosts.getOrDefault(step.index(), Set.of()).contains(host)
+                    || collector.hasFailureToJudge(step.index(), state, host)) {
                 continue;
             }
             var hostActions = repeated

@@ -3,10 +3,13 @@ package dev.runbook.engine.runtime.execute;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.step.StepExecutionRole;
-import dev.runbook.engine.runtime.journal.RollbackScope;
+import dev.runbook.engine.runtime.journal.FailureReport;
+import dev.runbook.engine.runtime.journal.RollbackObstacle;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunEvent.StopCause;
 import dev.runbook.engine.runtime.journal.RunPlan;
+import dev.runbook.engine.runtime.journal.RunState;
+import dev.runbook.engine.runtime.plan.RollbackLimits;
 import dev.runbook.engine.transport.NodeJournal;
 import dev.runbook.engine.transport.NodeJournalEntry;
 import java.time.Duration;
@@ -116,7 +119,7 @@ final class ReconstructedJournal {
         int confirmed = Math.max(lastOnHost, findLastCheckpointSeenBy(host));
         return plan.steps().stream()
                 .filter(step -> step.index() > confirmed && step.index() < completed)
-                .filter(step -> !step.toleratesFailure())
+                .filter(step -> !step.toleratesFailure() && !plan.isSuperseded(step.index()))
                 .filter(step -> step.triggersOn(host).isEmpty())
                 .filter(step -> step.actionsOn(host).stream().anyMatch(ReconstructedJournal::isAlwaysRecorded))
                 .findFirst()
@@ -152,7 +155,7 @@ final class ReconstructedJournal {
 
     private int findLastCheckpointUpTo(int lastStep) {
         return plan.steps().stream()
-                .filter(step -> step.isCheckpoint() && step.index() <= lastStep)
+                .filter(step -> step.isCheckpoint() && step.index() <= lastStep && !plan.isSuperseded(step.index()))
                 .mapToInt(RunPlan.Step::index)
                 .max()
                 .orElse(-1);
@@ -227,7 +230,8 @@ final class ReconstructedJournal {
         // Leave out a checkpoint that a rollback has crossed, so that the steps on both sides of it are undone.
         int crossed = findFirstCheckpointCrossedByRollback(journals.values());
         var startedSteps = plan.steps().stream()
-                .filter(step -> step.index() <= reached && !(step.isCheckpoint() && step.index() >= crossed))
+                .filter(step -> step.index() <= reached)
+                .filter(step -> !step.isCheckpoint() || (step.index() < crossed && !plan.isSuperseded(step.index())))
                 .toList();
         for (var step : startedSteps) {
             if (step.commits()) {
@@ -239,44 +243,59 @@ final class ReconstructedJournal {
             }
             events.add(step.toWriteAheadEvent(resolveStepStartTime(step)));
             boolean barrier = step.index() < findLastBarrier(reached)
+                    && !plan.isSuperseded(step.index())
                     && (commit != CommitStatus.YES || step.index() < findCommitStep());
             if (barrier && journals.keySet().stream().noneMatch(host -> hasStoppedInStep(host, step))) {
                 addCompletionEvents(step, events);
             }
         }
-        if (hasRollbackStarted()) {
-            var stop = findRollbackStop(startedSteps);
-            events.add(new RunEvent.RollbackBegan(
-                    at,
-                    new StopCause.StopRequested(
-                            "an earlier controller started the rollback, according to the journals on the hosts"),
-                    stop.map(_ -> new RollbackScope(stop, List.of(), List.of())),
-                    Optional.empty()));
+        boolean hasCleanupStage = plan.stages().getLast().kind() == RunPlan.StageKind.CLEANUP;
+        if (hasCleanupStage || hasCurrentNote(RunProgressJournalEntries.FAILED)) {
+            events.add(createFailureEvent(/* awaitsCleanup= */ true));
             for (var cleanup :
                     plan.steps().subList(plan.countForwardSteps(), plan.steps().size())) {
                 events.add(cleanup.toWriteAheadEvent(at));
             }
+        }
+        if (hasRollbackStarted()) {
+            events.add(new RunEvent.RollbackBegan(
+                    at,
+                    new StopCause.StopRequested(
+                            "an earlier controller started the rollback, according to the journals on the hosts")));
             startedSteps.reversed().stream()
                     .filter(step -> !step.commits())
-                    .takeWhile(step -> !step.isCheckpoint() && step.index() > stop.orElse(-1))
+                    .takeWhile(step -> !step.isCheckpoint())
                     .forEach(step -> events.add(new RunEvent.StepUndoBegan(
                             at, step.index(), List.copyOf(step.actions().keySet()))));
         }
         return events;
     }
 
-    /** Returns the step at which an earlier controller has decided to stop the rollback, if the plan allows a stop there. */
-    private Optional<Integer> findRollbackStop(List<RunPlan.Step> startedSteps) {
-        for (var step : startedSteps.reversed()) {
-            if (step.isCheckpoint()) {
-                break;
-            }
-            if (step.canStopRollback()
-                    && hasEntryWithText(RunProgressJournalEntries.formatRollbackStopEntry(step.index()))) {
-                return Optional.of(step.index());
-            }
+    private RunEvent.RunFailed createFailureEvent(boolean awaitsCleanup) {
+        var report =
+                new FailureReport(List.of(), plan.stages().getLast().resultsLength(), awaitsCleanup, false, Map.of());
+        var cause = new StopCause.StopRequested(
+                "the run failed under an earlier controller, according to the journals on the hosts");
+        return new RunEvent.RunFailed(at, cause, plan.stages().size(), report, List.of());
+    }
+
+    private boolean hasCurrentNote(String note) {
+        return journals.values().stream().anyMatch(journal -> RunProgressJournalEntries.hasCurrentNote(journal, note));
+    }
+
+    /**
+     * Returns the events that end a stopped run. The note of a host counts only if the records confirm that the run could
+     * not roll back.
+     */
+    List<RunEvent> reconstructStop(RunState state) {
+        if (!hasCurrentNote(RunProgressJournalEntries.STOPPED)
+                || hasRollbackStarted()
+                || state.phase() == RunState.RunPhase.COMMITTED
+                || RollbackObstacle.find(state).isEmpty()) {
+            return List.of();
         }
-        return Optional.empty();
+        return List.of(
+                createFailureEvent(/* awaitsCleanup= */ false), new RunEvent.RunEnded(at, RunEvent.ExitState.STOPPED));
     }
 
     /** Returns whether a host's own journal ends with an incomplete step, whatever the other hosts claim. */
@@ -313,11 +332,18 @@ final class ReconstructedJournal {
         return journals.values().stream().anyMatch(journal -> journal.hasEntryWithText(text));
     }
 
-    /** A host gets a stage only after every host has finished the earlier stages. */
+    /**
+     * Returns the first step that a host may not have finished although the given step has started. A host gets a stage
+     * only after every host has finished the earlier stages. The later steps of a task may start after a failure.
+     */
     private int findLastBarrier(int step) {
-        int barrier = step < 0 || step >= plan.steps().size()
-                ? step
-                : plan.steps().get(step).barrier().orElse(step);
+        int barrier = step;
+        if (step >= 0 && step < plan.steps().size()) {
+            barrier = plan.steps().get(step).barrier().orElse(step);
+            if (plan.steps().get(barrier).roles().contains(RollbackLimits.CONTINUES_TASK)) {
+                return findLastBarrier(barrier - 1);
+            }
+        }
         return Math.max(barrier, plan.findNewestForwardStage().firstStep());
     }
 
@@ -344,8 +370,7 @@ final class ReconstructedJournal {
     }
 
     private boolean hasRollbackStarted() {
-        return journals.values().stream().anyMatch(ReconstructedJournal::containsRollbackStart)
-                || plan.stages().getLast().kind() == RunPlan.StageKind.CLEANUP;
+        return journals.values().stream().anyMatch(ReconstructedJournal::containsRollbackStart);
     }
 
     /** Returns whether a host's journal has a commit record that has not been revoked. */
@@ -357,9 +382,15 @@ final class ReconstructedJournal {
         return notes.lastIndexOf(COMMIT_NOTE) > notes.lastIndexOf(COMMIT_REVOKED_NOTE);
     }
 
+    /** Returns whether a host's journal shows that the run no longer goes forward. */
+    static boolean containsFailure(NodeJournal journal) {
+        return containsRollbackStart(journal)
+                || RunProgressJournalEntries.hasCurrentNote(journal, RunProgressJournalEntries.FAILED)
+                || RunProgressJournalEntries.hasCurrentNote(journal, RunProgressJournalEntries.STOPPED);
+    }
+
     static boolean containsRollbackStart(NodeJournal journal) {
         return journal.hasEntryWithText(ROLLBACK_NOTE)
-                || RunProgressJournalEntries.hasRollbackStopEntry(journal)
                 || journal.hasEntryWithText(RunProgressJournalEntries.PAUSED)
                 || journal.records().stream()
                         .anyMatch(record -> isActionRecord(record) && ActionSequenceNumbers.isUndo(record.number()));

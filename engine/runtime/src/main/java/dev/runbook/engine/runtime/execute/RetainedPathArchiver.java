@@ -1,11 +1,17 @@
 package dev.runbook.engine.runtime.execute;
 
+import dev.runbook.api.action.FileAction;
+import dev.runbook.api.action.PathAction;
 import dev.runbook.api.model.OperationFailure;
 import dev.runbook.api.model.SuggestedCommand;
+import dev.runbook.engine.runtime.journal.RevertPathAction;
 import dev.runbook.engine.runtime.journal.RunPlan;
+import dev.runbook.engine.runtime.journal.RunState;
+import dev.runbook.engine.runtime.journal.RunState.ActionStatus;
 import dev.runbook.engine.transport.ActionBatch;
 import dev.runbook.engine.transport.NodeLockRequest;
 import dev.runbook.engine.transport.NodeSet;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -17,23 +23,56 @@ final class RetainedPathArchiver {
      * Archives the paths that the given steps retained, and reports any that remain. The caller must hold the host
      * locks.
      *
-     * @param steps consecutive steps of the plan, which have finished and can no longer be rolled back
+     * @param steps consecutive steps of the plan, which can no longer be rolled back
      */
-    static void archive(List<RunPlan.Step> steps, NodeSet fleet, NodeLockRequest claim, RunObserver observer) {
+    static void archive(List<RunPlan.Step> steps, NodeSet fleet, NodeLockRequest claim, RunEventRecorder log) {
+        var state = log.state();
         var hosts = fleet.nodes().keySet().stream()
-                .filter(host ->
-                        StepRollbackActions.findArchiveAction(steps, host).isPresent())
+                .filter(host -> !listRecords(steps, host).isEmpty() && !hasUnfinishedWrite(state, host))
                 .toList();
         // The run is over, so it cannot be resumed after a brief failure here. The action is therefore tried twice.
         NodeSet.runInParallel(
                         hosts,
                         host -> archiveOnHost(steps, fleet, claim, host)
                                 .flatMap(_ -> archiveOnHost(steps, fleet, claim, host)))
-                .forEach((host, failure) -> failure.ifPresent(cause -> observer.onNotice(
-                        "The files that this run replaced or removed on " + host + " could not be tidied up: "
+                .forEach((host, failure) -> failure.ifPresent(cause -> log.observer()
+                        .onNotice("The files that this run replaced or removed on " + host + " could not be tidied up: "
                                 + cause.summary() + ". To delete them after the run has ended, run "
                                 + SuggestedCommand.of("runs", "clean", claim.run())
                                         .inBackticks() + ".")));
+    }
+
+    private static List<String> listRecords(List<RunPlan.Step> steps, String host) {
+        var records = new ArrayList<String>();
+        for (var step : steps) {
+            var actions = step.actionsOn(host);
+            for (int index = 0; index < actions.size(); index++) {
+                if (actions.get(index) instanceof PathAction || actions.get(index) instanceof RevertPathAction) {
+                    records.add(ActionSequenceNumbers.nameRecord(step.index(), index));
+                }
+            }
+        }
+        return records;
+    }
+
+    /** The resume of a stopped run continues such a write from its upload and its record, which must stay in place. */
+    private static boolean hasUnfinishedWrite(RunState state, String host) {
+        if (state.phase() != RunState.RunPhase.FAILED
+                || !state.plan().orElseThrow().hasLastStage()) {
+            return false;
+        }
+        for (var entry : state.steps().entrySet()) {
+            var step = entry.getValue();
+            if (!state.finished().contains(entry.getKey())
+                    && step.hasAction(host, (_, status) -> status.isUnresolved() || status == ActionStatus.NOT_STARTED)
+                    && step.hasAction(
+                            host,
+                            (action, status) ->
+                                    status.hasBegun() && (action.isTransfer() || action.changesOnlyPaths()))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static Optional<OperationFailure> archiveOnHost(
@@ -43,7 +82,7 @@ final class RetainedPathArchiver {
         var lastActions = steps.getLast().actionsOn(host);
         long number = ActionSequenceNumbers.computeActionSequenceNumber(
                 steps.getLast().index(), lastActions, lastActions.size());
-        var archive = StepRollbackActions.findArchiveAction(steps, host).orElseThrow();
+        var archive = new FileAction.ArchiveRetainedPaths(listRecords(steps, host));
         return fleet
                 .node(host)
                 .execute(new ActionBatch(claim.run(), claim.epoch(), number, List.of(archive)), (_, _) -> {})

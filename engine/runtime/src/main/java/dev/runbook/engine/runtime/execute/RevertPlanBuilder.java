@@ -9,6 +9,7 @@ import dev.runbook.api.step.RunIdentity;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.engine.runtime.execute.RevertScheduler.Position;
 import dev.runbook.engine.runtime.journal.MarkRevertedAction;
+import dev.runbook.engine.runtime.journal.RollbackObstacle;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunState;
 import dev.runbook.engine.runtime.plan.HostPlan;
@@ -70,7 +71,7 @@ public record RevertPlanBuilder(NodeSet fleet, String run, RunState state) {
             return new Planner.PlanningResult.RejectedPlan(problems);
         }
         boolean isPartial =
-                fleet.nodes().keySet().stream().anyMatch(host -> RollbackScopeFinder.hasChangeWithoutUndo(state, host));
+                fleet.nodes().keySet().stream().anyMatch(host -> RollbackObstacle.hasChangeWithoutUndo(state, host));
         if (isPartial && marks.isEmpty()) {
             problems.add(Problem.onCommandLine(
                     "not-reverted",

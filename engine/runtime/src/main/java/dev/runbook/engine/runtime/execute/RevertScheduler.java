@@ -21,6 +21,7 @@ import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.engine.runtime.execute.DeferredRestartSelector.StepUndo;
 import dev.runbook.engine.runtime.execute.StepRollbackActions.UndoAction;
+import dev.runbook.engine.runtime.journal.FailureLog;
 import dev.runbook.engine.runtime.journal.RestartDuty;
 import dev.runbook.engine.runtime.journal.RevertPathAction;
 import dev.runbook.engine.runtime.journal.RunState;
@@ -73,20 +74,15 @@ public final class RevertScheduler {
         this.run = run;
         this.state = state;
         this.host = host;
-        int lastKept = state.cause().isPresent() ? state.findLastKeptStep().orElse(-1) : Integer.MAX_VALUE;
+        int lastKept = state.cause().isPresent() && !state.isStopped()
+                ? state.findLastCheckpoint().orElse(-1)
+                : Integer.MAX_VALUE;
         // A restart that was rolled back still counts, because the service has read the files of the steps that stayed.
         var steps = new TreeMap<>(state.steps());
         steps.values().removeIf(step -> step.roles().contains(StepExecutionRole.CHECKPOINT));
         steps.replaceAll(RevertScheduler::reopenDuties);
         DeferredRestartSelector.listUndos(new RunState(
-                        state.phase(),
-                        steps,
-                        Set.of(),
-                        state.plan(),
-                        Optional.empty(),
-                        1,
-                        Optional.empty(),
-                        Optional.empty()))
+                        state.phase(), steps, Set.of(), state.plan(), Optional.empty(), 1, FailureLog.EMPTY))
                 .reversed()
                 .stream()
                 .filter(undo -> undo.position() <= lastKept)
@@ -272,7 +268,7 @@ public final class RevertScheduler {
         boolean isRunning = isRunning(node, unit);
         // A unit is also down because of this run if its step failed and the rollback kept the unit's files.
         boolean isStoppedByRun = original.state() == DesiredState.STOPPED
-                || (state.findStoppingCommand().isPresent() && !state.finished().contains(position.source()));
+                || (state.isStopped() && !state.finished().contains(position.source()));
         if (wasStopped(record)) {
             wanted = isRunning ? DesiredState.STOPPED : null;
         } else if (record.contains("busy") || (isRunning ? wanted == DesiredState.STARTED : !isStoppedByRun)) {

@@ -3,6 +3,7 @@ package dev.runbook.engine.runtime.execute;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.action.Probe;
 import dev.runbook.api.action.ProbeResult;
+import dev.runbook.engine.runtime.journal.RollbackObstacle;
 import dev.runbook.engine.runtime.journal.RunState;
 import dev.runbook.engine.runtime.journal.StepState;
 import dev.runbook.engine.transport.NodeSet;
@@ -17,7 +18,8 @@ record RollbackPrecheck(NodeSet fleet) {
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(20);
 
     boolean canRollBack(RunState state) {
-        return findRollbackBlocker(state).isEmpty();
+        return RollbackObstacle.find(state).isEmpty()
+                && findRollbackBlocker(state).isEmpty();
     }
 
     /** Returns why a rollback is permanently impossible, or empty if no reachable host reports such a reason. */

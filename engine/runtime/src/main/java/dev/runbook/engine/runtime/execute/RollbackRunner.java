@@ -7,7 +7,6 @@ import dev.runbook.api.action.ProbeResult;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.OperationFailure;
 import dev.runbook.engine.runtime.execute.DeferredRestartSelector.StepUndo;
-import dev.runbook.engine.runtime.journal.RestartDuty;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunState;
 import dev.runbook.engine.runtime.journal.RunState.ActionStatus;
@@ -325,12 +324,8 @@ final class RollbackRunner {
             var activity = new HostProgressReporter(log.observer(), host, items, (index, result) -> {
                 log.throwIfLockLost(host, result);
                 var item = remaining.get(index);
-                var reconciled = tolerateRepeatedFailure(
-                        number,
-                        step,
-                        host,
-                        item,
-                        reconcileUndoResult(step, host, item.index(), StepRunner.shortenOutput(item.action(), result)));
+                var reconciled =
+                        reconcileUndoResult(step, host, item.index(), StepRunner.shortenOutput(item.action(), result));
                 results.add(reconciled);
                 log.write(new RunEvent.UndoEnded(clock.instant(), number, host, item.index(), reconciled));
             });
@@ -435,39 +430,6 @@ final class RollbackRunner {
                                 .anyMatch(move -> isProbeSatisfied(host, new Probe.PathExistsProbe(move.path())))
                 ? new ActionResult.UnchangedResult(result.took())
                 : result;
-    }
-
-    /**
-     * Reports a restart that fails for the second time, instead of blocking the rollback, if the rollback stops at a command. The cause may be in a step that stays, and only a run that has ended can be reverted or applied again.
-     */
-    private ActionResult tolerateRepeatedFailure(
-            int number, StepState step, String host, StepRollbackActions.UndoAction undo, ActionResult result) {
-        var state = log.state();
-        if (!(result instanceof ActionResult.FailedResult(var failure, var took, var _))
-                || !undo.activatesService()
-                || isStopRequested()) {
-            return result;
-        }
-        var position = RestartDuty.findPosition(step.actionsOn(host).get(undo.index()));
-        if (position.isPresent() && RestartDuty.isRepeatedByLaterPass(state, position.get())) {
-            // The cause may be a file that only the later pass restores.
-            return new ActionResult.SuccessResult(
-                    took,
-                    Optional.of("the rollback repeats step " + (number + 1)
-                            + " after `always`, because this attempt failed: " + failure.summary()));
-        }
-        int restart = step.actionsOn(host)
-                .get(undo.index())
-                .streamEffects(Effect.RepeatsRestart.class)
-                .map(Effect.RepeatsRestart::step)
-                .findFirst()
-                .orElse(number);
-        return state.findStoppingCommand().isEmpty() || state.finished().contains(restart)
-                ? result
-                : new ActionResult.SuccessResult(
-                        took,
-                        Optional.of("a service may be down, because step " + (restart + 1)
-                                + " failed again with the changes that stay: " + failure.summary()));
     }
 
     private boolean isProbeSatisfied(String host, Probe probe) {

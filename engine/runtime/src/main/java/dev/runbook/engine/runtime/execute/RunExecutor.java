@@ -2,7 +2,7 @@ package dev.runbook.engine.runtime.execute;
 
 import dev.runbook.api.model.OperationFailure;
 import dev.runbook.api.model.SuggestedCommand;
-import dev.runbook.engine.runtime.journal.RollbackPass;
+import dev.runbook.engine.runtime.journal.RollbackObstacle;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunEvent.ExitState;
 import dev.runbook.engine.runtime.journal.RunEvent.StopCause;
@@ -15,6 +15,8 @@ import dev.runbook.engine.runtime.plan.PlannedStep;
 import dev.runbook.engine.transport.NodeLockRequest;
 import dev.runbook.engine.transport.NodeSet;
 import java.time.Clock;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -26,7 +28,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** Executes a plan, resumes an unfinished run, and rolls back a run if an action fails. */
+/** Executes a plan, resumes a run, and rolls a run back or stops it if an action fails. */
 public final class RunExecutor {
     private final NodeSet fleet;
     private final RunEventRecorder log;
@@ -35,9 +37,6 @@ public final class RunExecutor {
     private final NodeLockRequest claim;
     private final RunLockManager locks;
     private final StageRunner stages;
-
-    /** The undo that has failed on a host in an earlier pass. A later pass must not repeat that undo. */
-    private final Map<String, RunOutcome.UnresolvedAction> failedUndos = new TreeMap<>();
 
     private boolean superseded;
 
@@ -181,7 +180,7 @@ public final class RunExecutor {
                 call,
                 Optional.of(claim.owner()));
         log.write(began);
-        var planned = PlanJournalConverter.toJournalRecord(first, 0, /* isCleanup= */ false, clock.instant());
+        var planned = PlanJournalConverter.toJournalRecord(first, log.state(), clock.instant());
         if (!first.last() && plan.steps().stream().anyMatch(PlannedStep::commits)) {
             throw new IllegalArgumentException("only the last stage can commit");
         }
@@ -208,10 +207,10 @@ public final class RunExecutor {
 
     /**
      * Resumes an unfinished run from its journal. Executes the remaining actions, continues a rollback that had
-     * started, or retries the steps after the checkpoint of a paused run. An action with an unknown outcome is executed
+     * started, retries the steps after the checkpoint of a paused run, or repeats the failed task of a stopped run. An action with an unknown outcome is executed
      * only if its host reports that it was not done. If the host has no record, the user decides.
      *
-     * @throws IllegalStateException if the run has already ended
+     * @throws IllegalStateException if the run has ended, unless {@link RunState#canResumeAfterStop} holds
      */
     public RunOutcome resume(List<UnknownOutcomeAction.UserDecision> decisions) {
         return runUnlessLockIsLost(() -> resumeFromJournal(decisions));
@@ -219,8 +218,17 @@ public final class RunExecutor {
 
     private RunOutcome resumeFromJournal(List<UnknownOutcomeAction.UserDecision> decisions) {
         return switch (log.state().phase()) {
-            case ENDED -> throw new IllegalStateException("run " + claim.run() + " has already ended");
-            case BACKWARD -> lockAndRollBack(log.state().cause().orElseThrow(), decisions);
+            case ENDED -> {
+                if (!log.state().canResumeAfterStop()) {
+                    throw new IllegalStateException("run " + claim.run() + " has already ended");
+                }
+                yield runWithLocks(
+                        HostReachabilityPolicy.EVERY_HOST,
+                        decisions,
+                        _ -> stages.findUndecidedCommands(),
+                        _ -> continueUnlessFileWasEdited(this::continueAfterStop));
+            }
+            case FAILED, BACKWARD -> lockAndRollBack(log.state().cause().orElseThrow(), decisions);
             case PAUSED ->
                 runWithLocks(
                         HostReachabilityPolicy.EVERY_HOST,
@@ -256,12 +264,24 @@ public final class RunExecutor {
     }
 
     private RunOutcome refuseToContinue(String reason) {
-        return new RunOutcome.NotStartedOutcome(List.of(new RunOutcome.UnresolvedAction(
-                "this machine",
-                "resume",
-                "plan the remaining tasks",
-                OperationFailure.of(reason + ". To end the run, use "
-                        + SuggestedCommand.of("rollback", claim.run()).inBackticks()))));
+        return RunOutcome.NotStartedOutcome.ofResume(reason + ". To end the run, use "
+                + SuggestedCommand.of("rollback", claim.run()).inBackticks());
+    }
+
+    private RunOutcome continueAfterStop() {
+        // The user may have rebooted a host to repair it, and nothing that the run keeps in memory is needed any more.
+        var failures = locks.acknowledgeReboots();
+        if (failures.isEmpty()) {
+            failures = locks.appendNoteOnAllHosts(RunProgressJournalEntries.RESUMED);
+        }
+        if (failures.isEmpty() && log.state().plan().orElseThrow().hasLastStage()) {
+            log.write(new RunEvent.RunResumed(clock.instant()));
+        }
+        var outcome = failures.isEmpty() ? executeRemainingSteps() : new RunOutcome.NotStartedOutcome(failures);
+        if (log.state().isStopped()) {
+            var _ = locks.appendNoteOnAllHosts(RunProgressJournalEntries.STOPPED);
+        }
+        return outcome;
     }
 
     private RunOutcome continueUnlessFileWasEdited(Supplier<RunOutcome> work) {
@@ -270,7 +290,12 @@ public final class RunExecutor {
     }
 
     private EditedFileGuard createEditedFileGuard() {
-        return new EditedFileGuard(fleet, claim, log, log.state().plan().orElseThrow());
+        var plan = log.state().plan().orElseThrow();
+        // The versions of files are recorded for one stage, and the steps after `always` are planned from fresh facts.
+        boolean isAfterCleanup = plan.stages().getLast().kind() == RunPlan.StageKind.CLEANUP;
+        var steps = new ArrayList<>(plan.steps());
+        steps.removeIf(step -> isAfterCleanup || plan.isSuperseded(step.index()));
+        return new EditedFileGuard(fleet, claim, log, new RunPlan(steps));
     }
 
     private Set<String> listAvailableHosts() {
@@ -284,7 +309,13 @@ public final class RunExecutor {
         if (!endRequested && log.state().findLastCheckpoint().isPresent()) {
             createEditedFileGuard().rememberEdits(listAvailableHosts());
         }
-        return finishStages(stages.prepareRollback(cause));
+        return switch (log.state().phase()) {
+            case PAUSED ->
+                endAtCheckpoint(cause, log.state().findLastCheckpoint().orElseThrow());
+            case BACKWARD -> runRollback(cause);
+            case FAILED -> rollBackOrStop();
+            case NEW, FORWARD, COMMITTING, COMMITTED, ENDED -> finishStages(stages.fail(cause));
+        };
     }
 
     /**
@@ -302,7 +333,7 @@ public final class RunExecutor {
         var plan = log.state().plan().orElseThrow();
         if (!failures.isEmpty()) {
             var failure = failures.getFirst();
-            return stopAtCheckpoint(
+            return endAtCheckpoint(
                     new StopCause.HostLost(
                             checkpoint,
                             plan.steps().get(checkpoint).name(),
@@ -315,17 +346,15 @@ public final class RunExecutor {
         return executeRemainingSteps();
     }
 
-    private RunOutcome stopAtCheckpoint(StopCause cause, int checkpoint) {
-        boolean pauses = !endRequested
-                && log.state().findStoppingCommand().isEmpty()
-                && log.state().canRetryFromCheckpoint();
+    private RunOutcome endAtCheckpoint(StopCause cause, int checkpoint) {
+        boolean pauses = !endRequested && log.state().canRetryFromCheckpoint();
         var keptSteps = log.state().plan().orElseThrow().steps().subList(0, checkpoint + 1);
-        RetainedPathArchiver.archive(keptSteps, fleet, claim, log.observer());
+        RetainedPathArchiver.archive(keptSteps, fleet, claim, log);
         // Ignore failures to write the journal note. If no host has the note, a later controller only repeats the
         // rollback.
         var _ = locks.appendNoteOnAllHosts(
                 pauses ? RunProgressJournalEntries.PAUSED : RunProgressJournalEntries.PARTLY_APPLIED);
-        return RunOutcome.StoppedAtCheckpointOutcome.of(cause, log.state(), pauses);
+        return RunOutcome.CheckpointOutcome.of(cause, log.state(), pauses);
     }
 
     /**
@@ -350,7 +379,7 @@ public final class RunExecutor {
 
     /**
      * Rolls back an unfinished run from its journal. A run that has reached a checkpoint is rolled back only to that
-     * checkpoint, and ends as partly applied.
+     * checkpoint, and ends as partly applied. A run that has a {@link RollbackObstacle} is stopped instead.
      *
      * @throws IllegalStateException if the run is committed
      */
@@ -398,6 +427,7 @@ public final class RunExecutor {
                         && lockResult.unavailable().size() < fleet.nodes().size());
         if (!lockResult.rejected().isEmpty() || !hasEnoughHosts) {
             boolean canRollBack = lockResult.rejected().isEmpty()
+                    && RollbackObstacle.find(log.state()).isEmpty()
                     && lockResult.unavailable().size() < fleet.nodes().size();
             return leaveRunUnfinished(new RunOutcome.NotStartedOutcome(
                     canRollBack
@@ -412,8 +442,9 @@ public final class RunExecutor {
             newer = findConflictsWithLaterRuns(journals.keySet());
         }
         if (!newer.isEmpty()) {
+            var refusal = leaveRunUnfinished(new RunOutcome.NotStartedOutcome(newer));
             locks.release();
-            return new RunOutcome.NotStartedOutcome(newer);
+            return refusal;
         }
         var nodeJournals = new NodeJournalReconciler(journals, log.state().attempt());
         var ahead = findHostsAheadOfJournal(nodeJournals);
@@ -445,7 +476,7 @@ public final class RunExecutor {
     private List<String> findHostsAheadOfJournal(NodeJournalReconciler nodeJournals) {
         return switch (log.state().phase()) {
             case FORWARD, COMMITTING -> nodeJournals.findHostsAheadOf(log.state(), endRequested);
-            case BACKWARD, PAUSED -> nodeJournals.findHostsAheadOf(log.state(), true);
+            case FAILED, BACKWARD, PAUSED -> nodeJournals.findHostsAheadOf(log.state(), true);
             // A committed run goes only forward, and a host does not repeat an action that it has recorded.
             case NEW, COMMITTED, ENDED -> List.of();
         };
@@ -453,6 +484,9 @@ public final class RunExecutor {
 
     /** A committed run is exempt, because it releases its locks on purpose and has no other way to finish. */
     private List<RunOutcome.UnresolvedAction> findConflictsWithLaterRuns(Set<String> hosts) {
+        if (log.state().isStopped()) {
+            return new LaterRunGuard(fleet, claim.run(), log.state()).findLaterChanges(hosts);
+        }
         var phase = log.state().phase();
         var checked = new LinkedHashSet<>(hosts);
         if (superseded) {
@@ -462,11 +496,18 @@ public final class RunExecutor {
         return phase == RunState.RunPhase.COMMITTED
                 ? List.of()
                 : new LaterRunGuard(fleet, claim.run(), log.state())
-                        .findConflicts(checked, endRequested || phase == RunState.RunPhase.BACKWARD);
+                        .findConflicts(
+                                checked,
+                                endRequested
+                                        || phase == RunState.RunPhase.FAILED
+                                        || phase == RunState.RunPhase.BACKWARD);
     }
 
     /** Ends a process that refuses to continue a run. The run stays in the state in which the process found it. */
     private RunOutcome leaveRunUnfinished(RunOutcome.NotStartedOutcome refusal) {
+        if (log.state().isStopped()) {
+            return finishRun(refusal);
+        }
         if (log.state().phase() == RunState.RunPhase.COMMITTED) {
             locks.release();
         }
@@ -493,87 +534,78 @@ public final class RunExecutor {
         return finishStages(stages.runForward());
     }
 
-    /** Alternates between passes of the rollback and cleanup stages until the run has an outcome. */
     private RunOutcome finishStages(StageRunner.Ending ending) {
         return switch (ending) {
             case StageRunner.Ending.Finished(var outcome) -> outcome;
-            case StageRunner.Ending.RollBack(var cause, var pass) -> {
-                boolean isPassOver = pass.isPresent()
-                        && pass.get().stageCount()
-                                < log.state().plan().orElseThrow().stages().size();
-                var outcome = isPassOver ? Optional.<RunOutcome>empty() : runRollbackPass(cause, pass);
-                yield outcome.orElseGet(() -> finishStages(stages.runCleanup(cause)));
-            }
+            case StageRunner.Ending.Failed(var event) -> handleFailure(event);
         };
     }
 
-    /** Returns the outcome of the run, or empty if cleanup stages follow the pass. */
-    private Optional<RunOutcome> runRollbackPass(StopCause cause, Optional<RollbackPass> pass) {
-        if (log.state().phase() == RunState.RunPhase.PAUSED) {
-            return Optional.of(
-                    stopAtCheckpoint(cause, log.state().findLastCheckpoint().orElseThrow()));
-        }
-        boolean wasCancelled = interrupt.requestedMode() != RunCancellationSignal.CancellationMode.NONE;
-        var at = clock.instant();
-        var judged = log.state()
-                .applyEvent(new RunEvent.RollbackBegan(at, cause, log.state().rollbackScope(), pass));
-        var began = new RunEvent.RollbackBegan(
-                at, cause, new RollbackScopeFinder(judged, cause, wasCancelled).findScope(), pass);
-        var denied = log.state().phase() == RunState.RunPhase.BACKWARD
-                ? Optional.<String>empty()
-                : new RollbackPrecheck(fleet)
-                        .findRollbackBlocker(log.state().applyEvent(began).withoutFloor());
-        if (denied.isPresent()) {
-            return Optional.of(new RunOutcome.InterruptedOutcome(cause, denied));
-        }
-        announceRollback(began);
-        var result = undoSteps();
-        boolean isStopped = interrupt.requestedMode() == RunCancellationSignal.CancellationMode.STOP_NOW;
-        boolean isFinalPass = pass.flatMap(RollbackPass::floor).isEmpty();
-        if (isFinalPass && result.isComplete()) {
-            return Optional.of(finishRollback(cause));
-        }
-        if (isStopped) {
-            return Optional.of(new RunOutcome.InterruptedOutcome(cause));
-        }
-        if (isFinalPass) {
-            return Optional.of(new RunOutcome.ManualInterventionOutcome(
-                    cause, false, result.unresolvedActions(), result.unreachable()));
-        }
-        for (var action : result.unresolvedActions()) {
-            if (result.unreachable().contains(action.host())) {
-                stages.excludeFromCleanup(action);
-            } else {
-                failedUndos.put(action.host(), action);
+    private RunOutcome handleFailure(RunEvent.RunFailed event) {
+        var failed = log.state().applyEvent(event);
+        if (RollbackObstacle.find(failed).isEmpty()) {
+            var blocker = new RollbackPrecheck(fleet).findRollbackBlocker(failed);
+            if (blocker.isPresent()) {
+                // The failure stays out of the journal, because only going forward can end this run.
+                return new RunOutcome.InterruptedOutcome(event.cause(), blocker);
+            }
+            if (event.report().resultsLength() == 0) {
+                // Without an interpreter, the start of the rollback says everything that the event would say.
+                return runRollback(event.cause());
             }
         }
-        return Optional.empty();
+        log.write(event);
+        return rollBackOrStop();
+    }
+
+    /** Runs {@code always}, and then makes the one decision of a failed run. */
+    private RunOutcome rollBackOrStop() {
+        var cause = log.state().cause().orElseThrow();
+        if (!stages.runCleanup()) {
+            return new RunOutcome.InterruptedOutcome(cause);
+        }
+        if (RollbackObstacle.find(log.state()).isEmpty()) {
+            return runRollback(cause);
+        }
+        int lastStarted = Collections.max(log.state().steps().keySet());
+        var steps = log.state().plan().orElseThrow().steps().subList(0, lastStarted + 1);
+        RetainedPathArchiver.archive(steps, fleet, claim, log);
+        // A takeover that finds this note on no host comes to the same decision.
+        var _ = locks.appendNoteOnAllHosts(RunProgressJournalEntries.STOPPED);
+        return RunOutcome.StoppedOutcome.of(log.state());
+    }
+
+    private RunOutcome runRollback(StopCause cause) {
+        announceRollback(cause);
+        var result = undoSteps();
+        if (result.isComplete()) {
+            return finishRollback(cause);
+        }
+        return interrupt.requestedMode() == RunCancellationSignal.CancellationMode.STOP_NOW
+                ? new RunOutcome.InterruptedOutcome(cause)
+                : new RunOutcome.ManualInterventionOutcome(
+                        cause, false, result.unresolvedActions(), result.unreachable());
     }
 
     private RunOutcome finishRollback(StopCause cause) {
         var plan = log.state().plan().orElse(new RunPlan(List.of()));
         if (plan.countForwardSteps() < plan.steps().size()) {
             RetainedPathArchiver.archive(
-                    plan.steps().subList(plan.countForwardSteps(), plan.steps().size()), fleet, claim, log.observer());
+                    plan.steps().subList(plan.countForwardSteps(), plan.steps().size()), fleet, claim, log);
         }
-        var checkpoint = log.state().findLastKeptStep();
+        var checkpoint = log.state().findLastCheckpoint();
         return checkpoint.isPresent()
-                ? stopAtCheckpoint(cause, checkpoint.get())
+                ? endAtCheckpoint(cause, checkpoint.get())
                 : RunOutcome.RolledBackOutcome.of(cause, log.state());
     }
 
-    private void announceRollback(RunEvent.RollbackBegan began) {
+    private void announceRollback(StopCause cause) {
         // A host that was lost during the commit may have stored its commit record, which must no longer count.
-        boolean wasCommitting = log.state().phase() == RunState.RunPhase.COMMITTING;
-        log.write(began);
-        var stop = log.state().findStoppingCommand();
-        if (stop.isPresent()) {
-            // A takeover that finds this note on no host judges the commands again.
-            var _ = locks.appendNoteOnAllHosts(RunProgressJournalEntries.formatRollbackStopEntry(stop.get()));
-        }
+        boolean mayHaveCommitRecord = log.state().phase() == RunState.RunPhase.COMMITTING
+                || log.state().phase() == RunState.RunPhase.FAILED;
+        log.write(new RunEvent.RollbackBegan(clock.instant(), cause));
         // A host that returns later must learn of the rollback, even if the other hosts had nothing to undo.
-        if (wasCommitting
-                || began.pass().isPresent()
+        if (mayHaveCommitRecord
                 || !locks.lockFailuresByHost().isEmpty()
                 || log.state().undoableSteps().values().stream()
                         .anyMatch(step -> RunProgressJournalEntries.shouldRecordStepStartOnAllHosts(step.roles()))) {
@@ -582,14 +614,11 @@ public final class RunExecutor {
         }
     }
 
-    /** Undoes the steps of the current pass, with a second try on the hosts that were lost and have returned. */
+    /** Undoes the steps since the last checkpoint, with a second try on the hosts that were lost and have returned. */
     private RollbackRunner.RollbackResult undoSteps() {
         var rollback = new RollbackRunner(fleet, log, clock, interrupt, claim, superseded);
-        var skipped = new TreeMap<>(failedUndos);
-        skipped.putAll(locks.lockFailuresByHost());
-        var result = rollback.run(log.state(), skipped);
-        var lost = new HashSet<>(result.unreachable());
-        lost.removeAll(failedUndos.keySet());
+        var result = rollback.run(log.state(), new TreeMap<>(locks.lockFailuresByHost()));
+        var lost = result.unreachable();
         var reconnectedHosts = interrupt.requestedMode() == RunCancellationSignal.CancellationMode.STOP_NOW
                 ? Set.<String>of()
                 : locks.retryAcquire(lost);
@@ -615,16 +644,15 @@ public final class RunExecutor {
         var ending = switch (outcome) {
             case RunOutcome.SuccessOutcome _ -> ExitState.SUCCEEDED;
             case RunOutcome.RolledBackOutcome _, RunOutcome.NotStartedOutcome _ -> ExitState.ROLLED_BACK;
-            case RunOutcome.StoppedAtCheckpointOutcome stopped ->
-                stopped.paused() ? ExitState.PAUSED : ExitState.PARTLY_APPLIED;
+            case RunOutcome.CheckpointOutcome stopped -> stopped.paused() ? ExitState.PAUSED : ExitState.PARTLY_APPLIED;
+            case RunOutcome.StoppedOutcome _ -> ExitState.STOPPED;
             case RunOutcome.ManualInterventionOutcome _, RunOutcome.DecisionRequiredOutcome _ -> ExitState.STUCK;
             case RunOutcome.InterruptedOutcome _, RunOutcome.LockLostOutcome _ -> ExitState.INTERRUPTED;
         };
-        log.write(new RunEvent.RunEnded(clock.instant(), ending));
+        // A stopped run that could not be resumed stays stopped.
+        log.write(new RunEvent.RunEnded(clock.instant(), log.state().isStopped() ? ExitState.STOPPED : ending));
         if (ending == ExitState.SUCCEEDED) {
-            log.state()
-                    .plan()
-                    .ifPresent(plan -> RetainedPathArchiver.archive(plan.steps(), fleet, claim, log.observer()));
+            log.state().plan().ifPresent(plan -> RetainedPathArchiver.archive(plan.steps(), fleet, claim, log));
         }
         // An unfinished run keeps its host locks so that no other run can start. A committed run always releases them,
         // because the hosts would otherwise stay locked permanently and block a new restore.

@@ -1,11 +1,14 @@
 package dev.runbook.engine.runtime.execute;
 
 import dev.runbook.api.model.OperationFailure;
+import dev.runbook.engine.runtime.journal.RollbackObstacle;
 import dev.runbook.engine.runtime.journal.RunEvent.StopCause;
 import dev.runbook.engine.runtime.journal.RunState;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 
 /** The outcome of a run. */
 public sealed interface RunOutcome {
@@ -14,7 +17,7 @@ public sealed interface RunOutcome {
 
     /**
      * An action failed before the run's commit step, and every step with an undo was undone.
-     * {@code remainingChanges} lists the commands without an undo, and the other changes that were not undone.
+     * {@code remainingChanges} lists the changes that were not undone, and what the rollback has retained.
      */
     record RolledBackOutcome(StopCause cause, List<String> remainingChanges) implements RunOutcome {
         public RolledBackOutcome {
@@ -23,41 +26,67 @@ public sealed interface RunOutcome {
 
         /** Returns the outcome of a run whose rollback is complete in the given state. */
         public static RolledBackOutcome of(StopCause cause, RunState state) {
-            return new RolledBackOutcome(cause, StepRollbackActions.findRemainingChanges(state));
+            return new RolledBackOutcome(cause, RemainingChanges.describeAfterRollback(state));
         }
     }
 
     /**
-     * The steps after the last checkpoint were rolled back, and the changes before the checkpoint remain. A command without an undo acts as a checkpoint at which the run ends.
+     * The steps after the last checkpoint were rolled back, and the changes before the checkpoint remain.
      *
      * @param checkpoint the index of the checkpoint's step
      * @param changedHosts the hosts that keep changes, in the order in which they were changed
-     * @param remainingChanges the changes after the checkpoint that the rollback did not undo. After a stop at a command, the list includes the steps that stay.
+     * @param remainingChanges see {@link RolledBackOutcome}
      * @param paused whether the run keeps its locks and can be resumed. Otherwise, the run has ended as partly applied.
-     * @param atCommand whether the step is a command without an undo
      */
-    record StoppedAtCheckpointOutcome(
-            StopCause cause,
-            int checkpoint,
-            List<String> changedHosts,
-            List<String> remainingChanges,
-            boolean paused,
-            boolean atCommand)
+    record CheckpointOutcome(
+            StopCause cause, int checkpoint, List<String> changedHosts, List<String> remainingChanges, boolean paused)
             implements RunOutcome {
-        public StoppedAtCheckpointOutcome {
+        public CheckpointOutcome {
             changedHosts = List.copyOf(changedHosts);
             remainingChanges = List.copyOf(remainingChanges);
         }
 
-        /** Returns the outcome of a run whose rollback has reached the last step that it keeps. */
-        public static StoppedAtCheckpointOutcome of(StopCause cause, RunState state, boolean paused) {
-            return new StoppedAtCheckpointOutcome(
+        /** Returns the outcome of a run whose rollback has reached its last checkpoint. */
+        public static CheckpointOutcome of(StopCause cause, RunState state, boolean paused) {
+            var remaining = new ArrayList<>(RemainingChanges.describeAfterRollback(state));
+            if (!paused) {
+                // A new run finds the changes before the checkpoint in place, and notifies no handler for them.
+                for (var handler : RemainingChanges.describeDueHandlers(state)) {
+                    remaining.add(
+                            handler + ". If a change before the checkpoint needs the handler, do its work by hand");
+                }
+            }
+            return new CheckpointOutcome(
                     cause,
-                    state.findLastKeptStep().orElseThrow(),
-                    ChangedHostFinder.findChangedHosts(state),
-                    StepRollbackActions.findRemainingChanges(state),
-                    paused,
-                    state.findStoppingCommand().isPresent());
+                    state.findLastCheckpoint().orElseThrow(),
+                    ChangedHostFinder.findChangedHosts(state.keptSteps().values()),
+                    remaining,
+                    paused);
+        }
+    }
+
+    /**
+     * The run has failed after a change without an undo. Nothing was undone, and the locks are released.
+     *
+     * @param obstacle a sentence without a final period that names the first such change
+     * @param changedHosts the hosts that the run has changed, in the order in which they were changed
+     * @param unfinishedWork the services that remain stopped, the handlers that are due, and what {@code always} has done
+     */
+    record StoppedOutcome(StopCause cause, String obstacle, List<String> changedHosts, List<String> unfinishedWork)
+            implements RunOutcome {
+        public StoppedOutcome {
+            changedHosts = List.copyOf(changedHosts);
+            unfinishedWork = List.copyOf(unfinishedWork);
+        }
+
+        /** Returns the outcome of a failed run that has a {@link RollbackObstacle}. */
+        public static StoppedOutcome of(RunState state) {
+            return new StoppedOutcome(
+                    state.cause().orElseThrow(),
+                    RemainingChanges.describeObstacle(
+                            state, RollbackObstacle.find(state).orElseThrow()),
+                    ChangedHostFinder.findChangedHosts(new TreeMap<>(state.steps()).values()),
+                    RemainingChanges.describeAfterStop(state));
         }
     }
 
@@ -106,6 +135,12 @@ public sealed interface RunOutcome {
     record NotStartedOutcome(List<UnresolvedAction> reasons) implements RunOutcome {
         public NotStartedOutcome {
             reasons = List.copyOf(reasons);
+        }
+
+        /** Returns the outcome of a resume that cannot plan the remaining tasks. */
+        static NotStartedOutcome ofResume(String reason) {
+            return new NotStartedOutcome(List.of(new UnresolvedAction(
+                    "this machine", "resume", "plan the remaining tasks", OperationFailure.of(reason))));
         }
     }
 

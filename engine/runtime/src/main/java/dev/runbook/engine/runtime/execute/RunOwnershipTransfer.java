@@ -216,6 +216,9 @@ public final class RunOwnershipTransfer {
         if (journal.hasEntryWithText(RunProgressJournalEntries.PARTLY_APPLIED)) {
             return Optional.of(RunEvent.ExitState.PARTLY_APPLIED);
         }
+        if (RunProgressJournalEntries.hasCurrentNote(journal, RunProgressJournalEntries.STOPPED)) {
+            return Optional.of(RunEvent.ExitState.STOPPED);
+        }
         boolean isLocked =
                 journal.holder().filter(claim -> claim.run().equals(run)).isPresent();
         return !isLocked && hasRollbackStarted(journal)
@@ -269,17 +272,8 @@ public final class RunOwnershipTransfer {
         events.addAll(rebuilt.reconstructEvents());
         var state = JournalFile.replayEvents(events);
         events.addAll(new NodeJournalReconciler(journals, state.attempt()).resolveInDoubtActions(state, since));
-        var end = rebuilt.findRunEndEventAtCheckpoint();
-        if (end.isPresent() && state.cause().isPresent()) {
-            // No rollback follows that would judge the commands without an undo, and the result must name them.
-            var cause = state.cause().get();
-            new RollbackScopeFinder(JournalFile.replayEvents(events), cause, /* wasCancelled= */ false)
-                    .findScope()
-                    .filter(scope -> scope.stopStep().equals(state.findStoppingCommand()))
-                    .ifPresent(scope ->
-                            events.add(new RunEvent.RollbackBegan(since, cause, Optional.of(scope), state.pass())));
-        }
-        end.ifPresent(events::add);
+        rebuilt.findRunEndEventAtCheckpoint().ifPresent(events::add);
+        events.addAll(rebuilt.reconstructStop(JournalFile.replayEvents(events)));
         events.add(createResumeEvent(storedPlan.began(), claim, clock));
         return new TakeoverResult.SuccessfulTakeover(events, claim, lockResult.unavailable());
     }
@@ -358,7 +352,7 @@ public final class RunOwnershipTransfer {
             var journal = journals.get(host);
             if (journal != null
                     && ReconstructedJournal.hasActionBeyond(plan, journal)
-                    && (file.hasForwardStage(plan.stages().size()) || !hasRollbackStarted(journal))) {
+                    && (file.hasForwardStage(plan.stages().size()) || !ReconstructedJournal.containsFailure(journal))) {
                 failures.add(createTamperingFailure(
                         host, "this host has executed a stage that is missing or different on one of the hosts"));
             }

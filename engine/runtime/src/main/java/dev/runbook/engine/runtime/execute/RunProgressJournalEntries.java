@@ -2,6 +2,7 @@ package dev.runbook.engine.runtime.execute;
 
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.engine.transport.NodeJournal;
+import dev.runbook.engine.transport.NodeJournalEntry;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -19,10 +20,17 @@ final class RunProgressJournalEntries {
     /** The journal note for a run that was rolled back to its last checkpoint and can be resumed. */
     static final String PAUSED = "paused";
 
-    /** The journal note for a run that has ended at its last checkpoint or at a command without an undo. */
+    /** The journal note for a run that has ended at its last checkpoint. */
     static final String PARTLY_APPLIED = "partly applied";
 
-    private static final String ROLLBACK_STOP = "rollback stops at step ";
+    /** The journal note for a run that has failed, and is about to run the tasks of {@code always}. */
+    static final String FAILED = "failed";
+
+    /** The journal note for a run that has ended without undoing anything. */
+    static final String STOPPED = "stopped";
+
+    /** The journal note that cancels the two previous notes. */
+    static final String RESUMED = "resumed";
 
     private static final Pattern STEP = Pattern.compile("step (?<step>\\d{1,9}) attempt (?<attempt>\\d{1,9})");
 
@@ -41,13 +49,19 @@ final class RunProgressJournalEntries {
         return "step " + step + " attempt " + attempt;
     }
 
-    /** Returns the journal note for a rollback that keeps the given step, because its command has no undo. */
-    static String formatRollbackStopEntry(int step) {
-        return ROLLBACK_STOP + step;
-    }
-
-    static boolean hasRollbackStopEntry(NodeJournal journal) {
-        return journal.records().stream().anyMatch(record -> record.text().startsWith(ROLLBACK_STOP));
+    /** Returns whether a host has {@link #FAILED} or {@link #STOPPED} as a note that no resume has cancelled. */
+    static boolean hasCurrentNote(NodeJournal journal, String note) {
+        for (var record : journal.records().reversed()) {
+            if (record.kind() == NodeJournalEntry.EntryType.NOTE
+                    && record.text().equals(RESUMED)) {
+                return false;
+            }
+            if (record.kind() == NodeJournalEntry.EntryType.NOTE
+                    && record.text().equals(note)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns the index of the last step that is recorded in a journal note, or -1 if there is none. */

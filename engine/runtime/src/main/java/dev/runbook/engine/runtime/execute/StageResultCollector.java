@@ -65,7 +65,7 @@ final class StageResultCollector {
             if (entry != null && !entry.result().succeeded()) {
                 return entry.result() instanceof ActionResult.PreconditionFailedResult
                         || (entry.result() instanceof ActionResult.FailedResult failed
-                                && !RollbackScopeFinder.reportsLostExitStatus(failed.failure()));
+                                && !failed.failure().hasKind(OperationFailure.Kind.EXIT_STATUS_LOST));
             }
         }
         return false;
@@ -92,7 +92,10 @@ final class StageResultCollector {
         var actions = new TreeMap<Integer, Map<String, List<ActionResult>>>();
         var unavailable = new TreeSet<>(unavailableHosts);
         var cause = failure;
-        for (var planned : state.plan().orElseThrow().listNewestSteps()) {
+        var plan = state.plan().orElseThrow();
+        // A stopped run continues from the stage that has failed, and not from the cleanup stages after it.
+        var stage = state.isStopped() ? plan.extractStage(plan.countForwardStages() - 1) : plan;
+        for (var planned : stage.listNewestSteps()) {
             var step = state.steps().get(planned.index());
             if (step == null) {
                 continue;

@@ -4,8 +4,8 @@ import dev.runbook.api.action.Effect;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.OperationFailure;
 import dev.runbook.api.model.SuggestedCommand;
+import dev.runbook.engine.runtime.journal.FailureReport;
 import dev.runbook.engine.runtime.journal.HostPlanFile;
-import dev.runbook.engine.runtime.journal.RollbackPass;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunEvent.StopCause;
 import dev.runbook.engine.runtime.journal.RunPlan;
@@ -32,9 +32,11 @@ final class StageRunner {
         /** This process has nothing more to do. */
         record Finished(RunOutcome outcome) implements Ending {}
 
-        /** A rollback or its next pass must follow. */
-        record RollBack(StopCause cause, Optional<RollbackPass> pass) implements Ending {}
+        /** The run must roll back or stop. The event is not in the journal yet. */
+        record Failed(RunEvent.RunFailed event) implements Ending {}
     }
+
+    private static final String LOST_OUTPUT = "the output of a command was lost";
 
     private final NodeSet fleet;
     private final RunEventRecorder log;
@@ -92,16 +94,34 @@ final class StageRunner {
     List<UnknownOutcomeAction> findUndecidedCommands() {
         var commands = new ArrayList<>(UnknownOutcomeAction.findAll(log.state(), nodeJournals));
         commands.removeIf(each -> collector.hasFailureToJudge(each.step(), getStep(each.step()), each.host()));
+        if (log.state().failures().lastStop().isPresent()) {
+            // The operator resumes a stopped run in order to repeat the command that has failed.
+            commands.removeIf(each ->
+                    !getStep(each.step()).isCleanup() && getStep(each.step()).hasKnownFailure(each.host()));
+        }
         return commands;
     }
 
-    /** Executes the remaining steps and all further stages. */
+    /** Executes the remaining steps and all further stages. For a stopped run, begins with a new stage. */
     Ending runForward() {
+        if (log.state().isStopped()
+                && !nodeJournals.listHostsWithRunningCommand().isEmpty()) {
+            // A new stage cannot attach to that command, and would start it a second time.
+            return leaveRun("a command of the run is still running on "
+                    + String.join(", ", nodeJournals.listHostsWithRunningCommand())
+                    + ". Resume the run when it has ended");
+        }
+        while (log.state().isStopped()) {
+            var ending = advanceForward();
+            if (ending.isPresent()) {
+                return ending.get();
+            }
+        }
         var result = createStepExecutor(locks.lockFailuresByHost()).run(getPlan());
         while (true) {
             switch (result) {
-                case PlanStepExecutor.ExecutionResult.RollbackRequiredResult(var cause) -> {
-                    return prepareRollback(cause);
+                case PlanStepExecutor.ExecutionResult.FailedResult(var cause) -> {
+                    return fail(cause);
                 }
                 case PlanStepExecutor.ExecutionResult.FinishedResult(var outcome) -> {
                     if (getPlan().hasLastStage() || !(outcome instanceof RunOutcome.SuccessOutcome)) {
@@ -121,98 +141,119 @@ final class StageRunner {
     private Optional<Ending> advanceForward() {
         var results = collector.collect(log.state(), Optional.empty(), Set.of());
         if (results.failure().isPresent()) {
-            return Optional.of(prepareRollback(results.failure().get()));
+            return Optional.of(fail(results.failure().get()));
         }
         return switch (source.continueAfter(log.state(), results)) {
-            case StageSource.NextStage next ->
-                beginStage(next, /* isCleanup= */ false).map(this::prepareRollback);
-            case StageSource.RollBack answer -> {
-                var cause = answer.failure().orElseThrow();
+            case StageSource.NextStage next -> beginStage(next).map(this::fail);
+            case StageSource.Failure(var found, var report) -> {
+                var cause = found.orElseThrow();
                 var steps = getPlan().steps();
-                boolean stops = interrupt.requestedMode() == RunCancellationSignal.CancellationMode.STOP_NOW
-                        || (!steps.isEmpty() && !steps.getLast().rollsBack());
+                boolean isInterrupted = !log.state().isStopped()
+                        && (isStopRequested()
+                                || (!steps.isEmpty() && !steps.getLast().rollsBack()));
                 yield Optional.of(
-                        stops
+                        isInterrupted
                                 ? new Ending.Finished(new RunOutcome.InterruptedOutcome(cause))
-                                : new Ending.RollBack(cause, Optional.of(createPass(answer, Optional.empty()))));
+                                : new Ending.Failed(createEvent(cause, report, List.of())));
             }
-            case StageSource.LostResults lost -> scheduleRepetition(lost).map(StageRunner::interruptRun);
-            case StageSource.Unavailable(var reason) -> Optional.of(interruptRun(reason));
+            case StageSource.LostResults lost -> scheduleRepetition(lost).map(this::leaveRun);
+            case StageSource.Unavailable(var reason) -> Optional.of(leaveRun(reason));
         };
     }
 
-    private static Ending interruptRun(String reason) {
-        return new Ending.Finished(new RunOutcome.InterruptedOutcome(new StopCause.StopRequested(reason)));
+    /** Ends this process without a change to the run, which stays stopped or unfinished. */
+    private Ending leaveRun(String reason) {
+        return new Ending.Finished(
+                log.state().isStopped()
+                        ? RunOutcome.NotStartedOutcome.ofResume(reason)
+                        : new RunOutcome.InterruptedOutcome(new StopCause.StopRequested(reason)));
     }
 
-    /** Returns the pass with which this process begins or continues a rollback. */
-    Ending.RollBack prepareRollback(StopCause cause) {
+    /** Tells the source that the run has failed or that the operator has ended it. */
+    Ending fail(StopCause cause) {
         var state = log.state();
-        if (state.plan().isEmpty() || getPlan().hasLastStage() || state.pass().isPresent()) {
-            return new Ending.RollBack(cause, state.pass());
+        if (state.isStopped()) {
+            return leaveRun(describe(cause));
         }
-        // A rollback without a pass comes from a takeover, which does not know how far the interpreter has come.
-        var asked = state.phase() == RunState.RunPhase.BACKWARD ? StageSource.NONE : source;
-        var unavailable = listUnavailableHosts().keySet();
-        var pass = switch (asked.continueAfter(state, collector.collect(state, Optional.of(cause), unavailable))) {
-            case StageSource.RollBack answer -> createPass(answer, Optional.empty());
-            case StageSource.LostResults _ -> createFinalPass("the output of a command was lost");
-            case StageSource.Unavailable(var reason) -> createFinalPass(reason);
-            case StageSource.NextStage _ -> throw new IllegalStateException("a stage cannot follow a failure");
-        };
-        return new Ending.RollBack(cause, Optional.of(pass));
+        if (state.resultsLength() == 0) {
+            return new Ending.Failed(createEvent(cause, FailureReport.withoutInterpreter(state), List.of()));
+        }
+        var results = collector.collect(
+                state, Optional.of(cause), listUnavailableHosts().keySet());
+        return new Ending.Failed(
+                switch (source.continueAfter(state, results)) {
+                    case StageSource.Failure failure -> createEvent(cause, failure.report(), List.of());
+                    case StageSource.LostResults _ -> giveUpCleanup(cause, LOST_OUTPUT);
+                    case StageSource.Unavailable(var reason) -> giveUpCleanup(cause, reason);
+                    case StageSource.NextStage _ -> throw new IllegalStateException("a stage cannot follow a failure");
+                });
     }
 
-    void excludeFromCleanup(RunOutcome.UnresolvedAction lost) {
-        excludedHosts.put(lost.host(), lost);
-    }
-
-    /** Executes the cleanup stages after a pass of the rollback, or continues them. */
-    Ending runCleanup(StopCause cause) {
-        while (true) {
+    /**
+     * Executes the remaining tasks of {@code always} after a failure.
+     *
+     * @return false if the operator has forced an exit
+     */
+    boolean runCleanup() {
+        var cause = log.state().cause().orElseThrow();
+        if (awaitsCleanup()) {
+            // Otherwise, a takeover would take a cleanup stage that only some hosts have for tampering.
+            var _ = locks.appendNoteOnAllHosts(RunProgressJournalEntries.FAILED);
+        }
+        while (awaitsCleanup()) {
             StageSource.Answer answer;
-            if (log.state().isInCleanupStage()) {
-                if (source.findObstacle().isPresent()) {
-                    // The remaining steps may need secrets from the results file.
-                    return new Ending.RollBack(
-                            cause,
-                            Optional.of(createFinalPass(source.findObstacle().get())));
-                }
+            if (!log.state().isInCleanupStage()) {
+                answer = source.beginCleanup(log.state(), listUnavailableHosts().keySet());
+            } else if (source.findObstacle().isPresent()) {
+                // The remaining steps may need secrets from the results file.
+                answer = new StageSource.Unavailable(source.findObstacle().get());
+            } else {
                 var failure = runCleanupStage();
-                if (interrupt.requestedMode() == RunCancellationSignal.CancellationMode.STOP_NOW) {
-                    return new Ending.Finished(new RunOutcome.InterruptedOutcome(cause));
+                if (isStopRequested()) {
+                    return false;
                 }
                 answer = source.continueAfter(
                         log.state(),
                         collector.collect(
                                 log.state(), failure, listUnavailableHosts().keySet()));
-            } else {
-                answer = source.beginCleanup(log.state(), listUnavailableHosts().keySet());
             }
-            var pass = advanceCleanup(answer);
-            if (pass.isPresent()) {
-                return new Ending.RollBack(cause, pass);
+            advanceCleanup(cause, answer);
+        }
+        return true;
+    }
+
+    private boolean awaitsCleanup() {
+        return log.state().failures().current().getLast().report().awaitsCleanup();
+    }
+
+    private boolean isStopRequested() {
+        return interrupt.requestedMode() == RunCancellationSignal.CancellationMode.STOP_NOW;
+    }
+
+    private void advanceCleanup(StopCause cause, StageSource.Answer answer) {
+        switch (answer) {
+            case StageSource.NextStage next -> {
+                var _ = beginStage(next);
             }
+            case StageSource.Failure(var found, var report) -> {
+                var problems = new ArrayList<String>();
+                found.ifPresent(failure -> problems.add("`always` is unfinished: " + describe(failure)));
+                // The source may have planned no cleanup steps for these hosts.
+                listUnavailableHosts()
+                        .forEach((host, lost) -> problems.add("`always` could not run on " + host + ": "
+                                + lost.failure().summary()));
+                log.write(createEvent(cause, report, problems));
+            }
+            case StageSource.LostResults lost -> {
+                if (scheduleRepetition(lost).isPresent()) {
+                    log.write(giveUpCleanup(cause, LOST_OUTPUT));
+                }
+            }
+            case StageSource.Unavailable(var reason) -> log.write(giveUpCleanup(cause, reason));
         }
     }
 
-    /** Returns the next pass, or empty if there are more cleanup steps to execute. */
-    private Optional<RollbackPass> advanceCleanup(StageSource.Answer answer) {
-        return switch (answer) {
-            case StageSource.NextStage next -> {
-                var _ = beginStage(next, /* isCleanup= */ true);
-                yield Optional.empty();
-            }
-            case StageSource.RollBack next ->
-                Optional.of(createPass(
-                        next, next.failure().map(failure -> "`always` is unfinished: " + describe(failure))));
-            case StageSource.LostResults lost ->
-                scheduleRepetition(lost).map(_ -> createFinalPass("the output of a command was lost"));
-            case StageSource.Unavailable(var reason) -> Optional.of(createFinalPass(reason));
-        };
-    }
-
-    /** Returns the first failure on an available host. Nothing in a cleanup stage may hold up the rollback. */
+    /** Returns the first failure on an available host. Nothing in a cleanup stage may hold up the end of the run. */
     private Optional<StopCause> runCleanupStage() {
         var unavailable = listUnavailableHosts();
         var dropped = new TreeMap<>(unavailable);
@@ -260,35 +301,19 @@ final class StageRunner {
         };
     }
 
-    private RollbackPass createPass(StageSource.RollBack answer, Optional<String> problem) {
-        var problems =
-                new ArrayList<>(log.state().pass().map(RollbackPass::problems).orElse(List.of()));
-        problem.ifPresent(problems::add);
-        if (log.state().pass().isPresent()) {
-            // The source may have planned no cleanup steps for these hosts.
-            listUnavailableHosts()
-                    .forEach((host, cause) -> problems.add("`always` could not run on " + host + ": "
-                            + cause.failure().summary()));
-        }
-        return new RollbackPass(
-                answer.floor(), getPlan().stages().size(), answer.resultsLength(), answer.verdicts(), problems);
+    private RunEvent.RunFailed createEvent(StopCause cause, FailureReport report, List<String> problems) {
+        int stageCount = log.state().plan().map(plan -> plan.stages().size()).orElse(0);
+        return new RunEvent.RunFailed(clock.instant(), cause, stageCount, report, problems);
     }
 
-    /** Returns the pass that ends a rollback without the help of the source. */
-    private RollbackPass createFinalPass(String reason) {
-        var stage = getPlan().stages().getLast();
-        boolean awaitsCleanup = stage.insideAlways()
-                || stage.kind() == RunPlan.StageKind.CLEANUP
-                || log.state().pass().isPresent();
-        return createPass(
-                new StageSource.RollBack(
-                        Optional.empty(),
-                        Optional.empty(),
-                        List.of(),
-                        log.state().resultsLength()),
-                awaitsCleanup
-                        ? Optional.of("`always` may be unfinished, so check its tasks by hand: " + reason)
-                        : Optional.empty());
+    /** Returns the event with which a failed run goes on to its end without the help of the source. */
+    private RunEvent.RunFailed giveUpCleanup(StopCause cause, String reason) {
+        boolean hasCleanup =
+                getPlan().stages().getLast().insideAlways() || log.state().phase() == RunState.RunPhase.FAILED;
+        return createEvent(
+                cause,
+                FailureReport.withoutInterpreter(log.state()),
+                hasCleanup ? List.of("`always` may be unfinished, so check its tasks by hand: " + reason) : List.of());
     }
 
     /**
@@ -297,9 +322,9 @@ final class StageRunner {
      *
      * @return the failure of a host, if it keeps a forward stage from beginning
      */
-    private Optional<StopCause> beginStage(StageSource.NextStage next, boolean isCleanup) {
+    private Optional<StopCause> beginStage(StageSource.NextStage next) {
         var plan = getPlan();
-        var planned = PlanJournalConverter.toJournalRecord(next, plan.steps().size(), isCleanup, clock.instant());
+        var planned = PlanJournalConverter.toJournalRecord(next, log.state(), clock.instant());
         if (!plan.canAppend(planned.plan())) {
             throw new IllegalStateException("stage " + (plan.stages().size() + 1) + " does not continue the plan");
         }
@@ -307,7 +332,7 @@ final class StageRunner {
         hosts.removeAll(listUnavailableHosts().keySet());
         new EditedFileGuard(fleet, claim, log, planned.plan()).recordInitialVersions(hosts);
         for (var failure : storeOnHosts(planned, hosts)) {
-            if (!isCleanup) {
+            if (log.state().phase() != RunState.RunPhase.FAILED) {
                 return Optional.of(new StopCause.TaskFailed(
                         failure.step(),
                         Optional.of(failure.host()),
@@ -325,8 +350,7 @@ final class StageRunner {
             reservedRecords = ActionSequenceNumbers.computeMaxRecordsPerNode(getPlan());
         }
         reservedRecords += ActionSequenceNumbers.computeMaxRecordsPerNode(planned.plan());
-        var entries = HostPlanFile.splitStage(
-                getPlan().stages().size(), planned, RunOwnershipTransfer.listStoringHosts(fleet));
+        var entries = createEntries(planned);
         entries.keySet().retainAll(hosts);
         var steps = planned.plan().steps();
         var name = steps.isEmpty() ? "finish the run" : steps.getFirst().name();
@@ -351,6 +375,23 @@ final class StageRunner {
             }
         });
         return failures.values().stream().flatMap(Optional::stream).toList();
+    }
+
+    /** Returns the text to append to the plan of each host. */
+    private Map<String, String> createEntries(RunEvent.RunPlanned planned) {
+        var plan = getPlan();
+        var hosts = RunOwnershipTransfer.listStoringHosts(fleet);
+        var entries = HostPlanFile.splitStage(plan.stages().size(), planned, hosts);
+        // A host that was lost when the run stopped lacks the cleanup stages, and its plan must have no gap.
+        int firstMissing = log.state().isStopped()
+                ? plan.countForwardStages()
+                : plan.stages().size();
+        for (int stage = plan.stages().size() - 1; stage >= firstMissing; stage--) {
+            var cleanup = new RunEvent.RunPlanned(planned.at(), plan.extractStage(stage), Optional.empty());
+            HostPlanFile.splitStage(stage, cleanup, hosts)
+                    .forEach((host, entry) -> entries.put(host, entry + entries.get(host)));
+        }
+        return entries;
     }
 
     /** Reopens the steps of commands whose output is lost. Returns the reason if any of them must not run again. */

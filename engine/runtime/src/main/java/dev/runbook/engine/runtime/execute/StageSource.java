@@ -1,5 +1,6 @@
 package dev.runbook.engine.runtime.execute;
 
+import dev.runbook.engine.runtime.journal.FailureReport;
 import dev.runbook.engine.runtime.journal.RunEvent.StopCause;
 import dev.runbook.engine.runtime.journal.RunState;
 import dev.runbook.engine.runtime.journal.StepVerdict;
@@ -12,7 +13,7 @@ import java.util.Set;
 /**
  * Supplies the stages of a run after the first one.
  *
- * <p>The executor journals each {@link NextStage} and {@link RollBack} as one event. After a crash, a source must
+ * <p>The executor journals each {@link NextStage} and {@link Failure} as one event. After a crash, a source must
  * therefore continue from the answer that had {@link RunState#resultsLength}. The executor then repeats the call that
  * followed that answer, and does the same if the hosts could not store a stage.
  */
@@ -22,13 +23,14 @@ public interface StageSource {
             unavailable("only the machine that started the run has the results that the remaining tasks need");
 
     /**
-     * Judges the newest stage, which has finished or failed, and says what follows. This method is not called for a
-     * last stage. If {@link StageResults#failure} is present, the answer cannot be a {@link NextStage}.
+     * Judges the newest stage, which has finished or failed, and says what follows. This method is called for a last
+     * stage only if that has failed. If {@link StageResults#failure} is present, the answer cannot be a {@link
+     * NextStage}, unless the stage is a cleanup stage. For a stopped run, the source repeats the failed task.
      */
     Answer continueAfter(RunState state, StageResults results);
 
     /**
-     * Plans the first cleanup stage, after a pass of the rollback has ended at its floor.
+     * Plans the first cleanup stage, after a failure with {@link FailureReport#awaitsCleanup}.
      *
      * @param unavailableHosts the hosts that the run cannot reach. The executor skips and reports their actions.
      */
@@ -62,7 +64,7 @@ public interface StageSource {
     sealed interface Answer {}
 
     /**
-     * A stage to execute. During a rollback, it is a cleanup stage.
+     * A stage to execute. After a failure, it is a cleanup stage.
      *
      * @param plan only the steps of this stage, which may be none. Their indexes continue those of {@link RunState#plan}.
      * @param last whether the run succeeds when this stage has finished. Ignored for a cleanup stage.
@@ -92,20 +94,12 @@ public interface StageSource {
     }
 
     /**
-     * Begins the rollback or its next pass.
+     * A failure that nothing handles, or the end of the tasks of {@code always} that follow it.
      *
-     * @param failure a new failure that the source has found. It is required to begin a rollback, unless {@link
-     *     StageResults#failure} is present. During a rollback, it is reported as a failure of {@code always}.
-     * @param floor the index of the first step of the block whose {@code always} runs after the pass, or empty for
-     *     the final pass
+     * @param cause a new failure that the source has found. It is required for the first such answer, unless {@link
+     *     StageResults#failure} is present. In a later answer, it is reported as a failure of {@code always}.
      */
-    record RollBack(
-            Optional<StopCause> failure, Optional<Integer> floor, List<StepVerdict> verdicts, long resultsLength)
-            implements Answer {
-        public RollBack {
-            verdicts = List.copyOf(verdicts);
-        }
-    }
+    record Failure(Optional<StopCause> cause, FailureReport report) implements Answer {}
 
     /**
      * The source needs the output of commands, which a crash has lost. The executor repeats read-only commands, and other
@@ -117,7 +111,7 @@ public interface StageSource {
 
     /**
      * The source cannot answer, as when the playbook has changed or the results cannot be stored. A run that goes
-     * forward is interrupted. A rollback continues without {@code always}, and says so.
+     * forward is interrupted. A failed run ends without {@code always}, and says so.
      */
     record Unavailable(String reason) implements Answer {}
 }

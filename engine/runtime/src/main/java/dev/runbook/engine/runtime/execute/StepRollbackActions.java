@@ -3,18 +3,14 @@ package dev.runbook.engine.runtime.execute;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.Effect;
 import dev.runbook.api.action.FileAction;
-import dev.runbook.api.action.PathAction;
 import dev.runbook.api.action.Probe;
 import dev.runbook.api.action.RollbackStrategy;
 import dev.runbook.api.action.SystemdUnitAction;
 import dev.runbook.api.action.UnitActivation;
 import dev.runbook.api.action.WaitForProbeAction;
 import dev.runbook.engine.runtime.journal.RestartDuty;
-import dev.runbook.engine.runtime.journal.RevertPathAction;
-import dev.runbook.engine.runtime.journal.RunPlan;
 import dev.runbook.engine.runtime.journal.RunState;
 import dev.runbook.engine.runtime.journal.StepState;
-import dev.runbook.engine.runtime.journal.WithheldAction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -48,7 +44,13 @@ record StepRollbackActions(List<UndoAction> undos, Optional<IrreversibleAction> 
 
         /** Returns the action to send. A new directory may hold the results of a command without an undo. */
         Action adaptTo(RunState state) {
-            return state.rollbackScope().isPresent() && action instanceof FileAction.RestorePath restore
+            return state.steps().values().stream()
+                                    .anyMatch(step -> step.actions().keySet().stream()
+                                            .anyMatch(host -> step.hasAction(
+                                                    host,
+                                                    (each, status) -> status.hasBegun()
+                                                            && each.hasEffect(Effect.HasNoUndo.class))))
+                            && action instanceof FileAction.RestorePath restore
                     ? new FileAction.RestorePath(restore.path(), Optional.of(true))
                     : action;
         }
@@ -94,17 +96,6 @@ record StepRollbackActions(List<UndoAction> undos, Optional<IrreversibleAction> 
                 .toList();
     }
 
-    /** Returns the action that tidies up what the path actions of the given steps have retained on a host, if they have any. */
-    static Optional<Action> findArchiveAction(List<RunPlan.Step> steps, String host) {
-        var records = steps.stream()
-                .flatMap(step -> IntStream.range(0, step.actionsOn(host).size())
-                        .filter(index -> step.actionsOn(host).get(index) instanceof PathAction
-                                || step.actionsOn(host).get(index) instanceof RevertPathAction)
-                        .mapToObj(index -> ActionSequenceNumbers.nameRecord(step.index(), index)))
-                .toList();
-        return records.isEmpty() ? Optional.empty() : Optional.of(new FileAction.ArchiveRetainedPaths(records));
-    }
-
     boolean hasAnythingToUndo() {
         return !undos.isEmpty() || irreversible.isPresent();
     }
@@ -136,53 +127,6 @@ record StepRollbackActions(List<UndoAction> undos, Optional<IrreversibleAction> 
                     .forEach(undos::addFirst);
         }
         return new StepRollbackActions(undos, Optional.empty());
-    }
-
-    /** Returns descriptions of the changes that remain after the run is rolled back. */
-    static List<String> findRemainingChanges(RunState state) {
-        var remains = new ArrayList<String>();
-        state.rollbackScope().ifPresent(scope -> remains.addAll(new RollbackScopeDescriber(state).describe(scope)));
-        state.undoableSteps()
-                .values()
-                .forEach(step -> step.actions().forEach((host, actions) -> {
-                    for (int index = 0; index < actions.size(); index++) {
-                        if (WithheldAction.isOmitted(actions.get(index))) {
-                            if (actions.get(index).changesHostState()
-                                    && step.status(host, index).hasBegun()) {
-                                remains.add("the step \"" + step.name()
-                                        + "\" on the controller was not undone. If it has run, undo it by hand");
-                            }
-                            continue;
-                        }
-                        if (changesOtherSystem(actions.get(index))
-                                && step.status(host, index).hasBegun()) {
-                            remains.add("a request has no undo, so any changes on the server remain: "
-                                    + actions.get(index).describe());
-                        }
-                        boolean isDescribed = state.rollbackScope().isPresent()
-                                && actions.get(index).hasEffect(Effect.HasNoUndo.class);
-                        if (actions.get(index).rollbackStrategy()
-                                        instanceof RollbackStrategy.PermanentChange(var difference)
-                                && !isDescribed) {
-                            switch (step.status(host, index)) {
-                                case DONE -> remains.add(difference);
-                                case FAILED, IN_DOUBT ->
-                                    remains.add("an action did not complete, so the following change may have been made"
-                                            + " and cannot be rolled back: "
-                                            + difference);
-                                case ALREADY_DONE, NOT_STARTED, UNDONE -> {}
-                            }
-                        }
-                    }
-                }));
-        remains.addAll(CleanupDescriber.describe(state));
-        // Report a change only once, even if it remains on several hosts.
-        return remains.stream().distinct().toList();
-    }
-
-    /** Returns whether the action is a request, such as a POST, that changes a server but not its own host. */
-    private static boolean changesOtherSystem(Action action) {
-        return action.hasEffect(Effect.RunsCommand.class) && !action.changesHostState() && !action.isObservation();
     }
 
     /** Returns every undo action that the given actions could require, in execution order. */

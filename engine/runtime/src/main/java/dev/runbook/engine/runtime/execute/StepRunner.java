@@ -43,8 +43,7 @@ record StepRunner(
     enum FailureScope {
         /**
          * A failure on one host cancels the actions on all other hosts, because those actions may be waiting for a
-         * state that the rollback is about to undo. A command without an undo may finish, because nothing could
-         * repair its half-done work.
+         * state that the rollback is about to undo.
          */
         ALL_HOSTS,
         /** A failure affects only its own host, and the other hosts continue. */
@@ -62,11 +61,7 @@ record StepRunner(
             Map<String, List<PendingAction>> pending, FailureScope scope, Consumer<RunEvent.ActionEnded> results) {
         var failures = Collections.synchronizedMap(new LinkedHashMap<String, StopCause>());
         var cancellableHosts = ConcurrentHashMap.<String>newKeySet();
-        pending.forEach((host, actions) -> {
-            if (actions.stream().noneMatch(each -> each.action().canStopRollback())) {
-                cancellableHosts.add(host);
-            }
-        });
+        cancellableHosts.addAll(pending.keySet());
         NodeSet.runInParallel(pending.keySet(), host -> {
             var hostActions = pending.getOrDefault(host, List.of());
             Optional<StopCause> cause = Optional.empty();

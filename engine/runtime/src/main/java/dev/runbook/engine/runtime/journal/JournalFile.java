@@ -136,6 +136,8 @@ public final class JournalFile implements RunJournal, AutoCloseable {
                     RunEvent.StepEnded _,
                     RunEvent.CommitBegan _,
                     RunEvent.RunCommitted _,
+                    RunEvent.RunFailed _,
+                    RunEvent.RunResumed _,
                     RunEvent.RollbackBegan _,
                     RunEvent.RetryBegan _,
                     RunEvent.StepUndoBegan _,

@@ -48,47 +48,6 @@ public record RestartDuty(int step, String host, int position, List<Integer> ind
         return duties;
     }
 
-    /** Returns whether a pass after the current pass of the rollback restores more of the files that a duty at the given position covers. */
-    public static boolean isRepeatedByLaterPass(RunState state, int position) {
-        return Math.max(position, state.findLastKeptStep().orElse(-1) + 1) < findFloor(state.pass());
-    }
-
-    /** Returns the state in which the next pass of a rollback begins, with the duties open that it must perform again. */
-    static RunState reopenForPass(RunState state, Optional<RollbackPass> next) {
-        if (findFloor(next) >= findFloor(state.pass())) {
-            return state;
-        }
-        var steps = new TreeMap<>(state.steps());
-        steps.replaceAll((number, recorded) -> {
-            var step = recorded;
-            for (var duty : listIn(number, recorded)) {
-                if (isRepeatedByLaterPass(state, duty.position)) {
-                    step = duty.withStatus(step, ActionStatus.DONE);
-                } else if (wasPlannedAfterPass(state, number)) {
-                    // The cleanup step has already given the service its restored files.
-                    step = duty.withStatus(step, ActionStatus.UNDONE);
-                }
-            }
-            return step;
-        });
-        return state.withSteps(steps);
-    }
-
-    private static boolean wasPlannedAfterPass(RunState state, int step) {
-        return state.isInCleanupStage()
-                && step
-                        >= state.plan()
-                                .orElseThrow()
-                                .stages()
-                                .get(state.pass().orElseThrow().stageCount())
-                                .firstStep();
-    }
-
-    /** Returns -1 for the final pass, which may follow a pass whose floor is the first step. */
-    private static int findFloor(Optional<RollbackPass> pass) {
-        return pass.flatMap(RollbackPass::floor).orElse(-1);
-    }
-
     /** Returns the restart step with the given status for all actions of this duty. */
     public StepState withStatus(StepState restart, ActionStatus status) {
         var changed = restart;

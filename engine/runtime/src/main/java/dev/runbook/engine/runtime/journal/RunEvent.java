@@ -294,18 +294,27 @@ public sealed interface RunEvent {
     record RunCommitted(Instant at, int step) implements RunEvent {}
 
     /**
-     * Records the start of a rollback after an action failed or the user requested it.
+     * Records a failure that nothing handles, before {@code always} runs and before the run rolls back or stops. The
+     * event is repeated whenever the interpreter reports again. A run without an interpreter has it only if it stops.
      *
-     * @param scope present if a command without an undo has started since the last checkpoint
-     * @param pass present if the plan lacks its last stage. The event is then repeated for each pass.
+     * @param stageCount the number of stages that the plan has
+     * @param cleanupProblems what has gone wrong in {@code always}, as sentences without a final period
      */
-    @StoredName("rollback.began")
-    record RollbackBegan(Instant at, StopCause cause, Optional<RollbackScope> scope, Optional<RollbackPass> pass)
+    @StoredName("run.failed")
+    record RunFailed(Instant at, StopCause cause, int stageCount, FailureReport report, List<String> cleanupProblems)
             implements RunEvent {
-        public RollbackBegan(Instant at, StopCause cause) {
-            this(at, cause, Optional.empty(), Optional.empty());
+        public RunFailed {
+            cleanupProblems = List.copyOf(cleanupProblems);
         }
     }
+
+    /** Records that a stopped run continues with the remaining actions of its last stage. */
+    @StoredName("run.resumed")
+    record RunResumed(Instant at) implements RunEvent {}
+
+    /** Records the decision to roll back to the last checkpoint, after a failure or at the user's request. */
+    @StoredName("rollback.began")
+    record RollbackBegan(Instant at, StopCause cause) implements RunEvent {}
 
     /** Records the result of undoing an action. {@code index} identifies the original action. */
     @StoredName("undo.ended")
@@ -371,7 +380,9 @@ public sealed interface RunEvent {
         INTERRUPTED,
         /** The run was rolled back to its last checkpoint and keeps its locks, so that it can be resumed. */
         PAUSED,
-        /** The user ended the run at its last checkpoint, or the rollback stopped at a command without an undo. */
-        PARTLY_APPLIED
+        /** The run was rolled back to its last checkpoint, and has ended there. */
+        PARTLY_APPLIED,
+        /** The run has failed after a change without an undo. Nothing was undone, and the locks are released. */
+        STOPPED
     }
 }

@@ -24,12 +24,12 @@ public record RunPlan(List<Step> steps, List<Stage> stages) {
     /** The role of a step whose failure the interpreter judges. The step finishes even if its actions fail. */
     public static final StepExecutionRole JUDGED = new StepExecutionRole("JUDGED");
 
-    /** The role of a step that runs between two passes of a rollback. */
+    /** The role of a step of {@code always} that runs after a failure. */
     public static final StepExecutionRole CLEANUP = new StepExecutionRole("CLEANUP");
 
     /** Creates a plan of one stage. */
     public RunPlan(List<Step> steps) {
-        this(steps, List.of(new Stage(0, StageKind.LAST, false, List.of(), 0)));
+        this(steps, List.of(new Stage(0, StageKind.LAST, false, List.of(), 0, Optional.empty())));
     }
 
     public RunPlan {
@@ -47,9 +47,15 @@ public record RunPlan(List<Step> steps, List<Stage> stages) {
      * @param insideAlways whether a failure in this stage leaves tasks of an {@code always} section to run
      * @param verdicts the verdicts for steps of earlier stages
      * @param resultsLength how much of the controller's results file the interpreter had used at this point
+     * @param retriesFrom for the stage with which a stopped run was resumed, the first step that had not finished
      */
     public record Stage(
-            int firstStep, StageKind kind, boolean insideAlways, List<StepVerdict> verdicts, long resultsLength) {
+            int firstStep,
+            StageKind kind,
+            boolean insideAlways,
+            List<StepVerdict> verdicts,
+            long resultsLength,
+            Optional<Integer> retriesFrom) {
         public Stage {
             verdicts = List.copyOf(verdicts);
         }
@@ -59,7 +65,7 @@ public record RunPlan(List<Step> steps, List<Stage> stages) {
         /** Another stage must follow before the run can succeed. */
         INTERMEDIATE,
         LAST,
-        /** The stage runs tasks of {@code always} between two passes of a rollback. */
+        /** The stage runs tasks of {@code always} after a failure. */
         CLEANUP
     }
 
@@ -78,12 +84,13 @@ public record RunPlan(List<Step> steps, List<Stage> stages) {
         return stages.get(countForwardStages() - 1);
     }
 
-    /** Returns the number of steps before the first cleanup stage. */
+    /** Returns the number of steps up to the end of {@link #findNewestForwardStage}. */
     public int countForwardSteps() {
         return countStepsBefore(countForwardStages());
     }
 
-    private int countForwardStages() {
+    /** Returns the number of stages up to {@link #findNewestForwardStage}. */
+    public int countForwardStages() {
         int count = stages.size();
         while (count > 1 && stages.get(count - 1).kind() == StageKind.CLEANUP) {
             count--;
@@ -95,13 +102,33 @@ public record RunPlan(List<Step> steps, List<Stage> stages) {
         return stage < stages.size() ? stages.get(stage).firstStep() : steps.size();
     }
 
+    /** Returns the stage at a zero-based position, with only its own steps. */
+    public RunPlan extractStage(int stage) {
+        return new RunPlan(
+                steps.subList(countStepsBefore(stage), countStepsBefore(stage + 1)), List.of(stages.get(stage)));
+    }
+
+    /**
+     * Returns whether a step belongs to the part of the plan that a resume has replaced with a new stage. Such a step
+     * never runs again, and later steps do not prove that it has finished.
+     */
+    public boolean isSuperseded(int step) {
+        for (var stage : stages) {
+            if (step >= stage.retriesFrom().orElse(Integer.MAX_VALUE) && step < stage.firstStep()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Returns whether another plan is one stage that can follow this plan. */
     public boolean canAppend(RunPlan next) {
         if (hasLastStage() || next.stages.size() != 1 || next.stages.getFirst().firstStep() != steps.size()) {
             return false;
         }
         if (stages.getLast().kind() == StageKind.CLEANUP
-                && next.stages.getFirst().kind() != StageKind.CLEANUP) {
+                && next.stages.getFirst().kind() != StageKind.CLEANUP
+                && next.stages.getFirst().retriesFrom().isEmpty()) {
             return false;
         }
         int index = steps.size();
@@ -200,7 +227,7 @@ public record RunPlan(List<Step> steps, List<Stage> stages) {
             return roles.contains(StepExecutionRole.CHECKPOINT) && !actions.isEmpty();
         }
 
-        /** Returns whether the step has a command at which a rollback may have to stop. */
+        /** Returns whether the step may make a change without an undo. */
         public boolean canStopRollback() {
             return actions.values().stream().flatMap(List::stream).anyMatch(Action::canStopRollback);
         }

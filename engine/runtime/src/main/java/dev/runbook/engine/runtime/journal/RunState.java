@@ -4,10 +4,10 @@ import dev.runbook.api.model.ActionResult;
 import dev.runbook.engine.runtime.journal.RunEvent.StopCause;
 import dev.runbook.engine.runtime.plan.HandlerTrigger;
 import dev.runbook.engine.runtime.plan.HostPlan;
+import dev.runbook.engine.runtime.plan.RollbackLimits;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -24,11 +24,9 @@ import java.util.stream.IntStream;
  * @param steps the steps started so far, by index
  * @param finished the indexes of the steps that every host has finished
  * @param plan the plan, or empty if the run stopped before the plan was written
- * @param cause the reason for the rollback
+ * @param cause the reason why the run rolls back or stops
  * @param attempt identifies the current attempt. It starts at 1 and increases when the run is retried from a
  *     checkpoint.
- * @param rollbackScope present if a rollback has begun after a command without an undo
- * @param pass the current pass, if a rollback has begun before the last stage
  */
 public record RunState(
         RunPhase phase,
@@ -37,14 +35,15 @@ public record RunState(
         Optional<RunPlan> plan,
         Optional<StopCause> cause,
         long attempt,
-        Optional<RollbackScope> rollbackScope,
-        Optional<RollbackPass> pass) {
+        FailureLog failures) {
     /** The phase of a run. A run is not considered committed until every host has the commit record. */
     public enum RunPhase {
         NEW,
         FORWARD,
         COMMITTING,
         COMMITTED,
+        /** A failure is recorded. The run finishes {@code always}, and then rolls back or stops. */
+        FAILED,
         BACKWARD,
         /** The steps after the last checkpoint have been rolled back. */
         PAUSED,
@@ -88,27 +87,21 @@ public record RunState(
     }
 
     public static RunState initial() {
-        return new RunState(
-                RunPhase.NEW,
-                Map.of(),
-                Set.of(),
-                Optional.empty(),
-                Optional.empty(),
-                1,
-                Optional.empty(),
-                Optional.empty());
+        return new RunState(RunPhase.NEW, Map.of(), Set.of(), Optional.empty(), Optional.empty(), 1, FailureLog.EMPTY);
     }
 
     public RunState applyEvent(RunEvent event) {
         return switch (event) {
             case RunEvent.RunBegan _ -> phase == RunPhase.NEW ? withPhase(RunPhase.FORWARD) : this;
             case RunEvent.RunPlanned planned -> withPlan(planned.plan());
-            case RunEvent.StagePlanned staged -> withPlan(plan.orElseThrow().append(staged.plan()));
+            case RunEvent.StagePlanned staged ->
+                (isStopped() ? toResumedState() : this)
+                        .withPlan(plan.orElseThrow().append(staged.plan()));
             case RunEvent.StepIntended intended -> withStepStarted(intended);
             case RunEvent.StepsReleased released -> withStepRangeStarted(released);
             case RunEvent.StepsWithdrawn withdrawn -> {
                 var remaining = new TreeMap<>(steps).headMap(withdrawn.first());
-                yield new RunState(phase, remaining, finished, plan, cause, attempt, rollbackScope, pass);
+                yield new RunState(phase, remaining, finished, plan, cause, attempt, failures);
             }
             case RunEvent.StepResumed resumed ->
                 withStep(resumed.step(), step -> step.withActionsResumed(resumed.actions()))
@@ -126,16 +119,10 @@ public record RunState(
             case RunEvent.CommitBegan _ -> phase == RunPhase.COMMITTED ? this : withPhase(RunPhase.COMMITTING);
             case RunEvent.RunCommitted committed ->
                 withPhase(RunPhase.COMMITTED).withStepFinished(committed.step(), true);
-            case RunEvent.RollbackBegan rollback ->
-                new RunState(
-                        RunPhase.BACKWARD,
-                        RestartDuty.reopenForPass(this, rollback.pass()).steps(),
-                        finished,
-                        plan,
-                        Optional.of(rollback.cause()),
-                        attempt,
-                        rollback.scope(),
-                        rollback.pass().map(this::addEarlierVerdicts));
+            case RunEvent.RunFailed failed ->
+                withCause(RunPhase.FAILED, failed.cause()).withFailures(failures.withFailure(failed));
+            case RunEvent.RunResumed _ -> toResumedState();
+            case RunEvent.RollbackBegan rollback -> withCause(RunPhase.BACKWARD, rollback.cause());
             case RunEvent.StepUndoBegan began -> withStep(began.step(), step -> step.withUndoStarted(began.hosts()));
             case RunEvent.UndoEnded ended ->
                 withStep(ended.step(), step -> step.withUndoResult(ended.host(), ended.index(), ended.result()))
@@ -146,6 +133,8 @@ public record RunState(
                 // phase does not change.
                 switch (ended.ending()) {
                     case SUCCEEDED, ROLLED_BACK, PARTLY_APPLIED -> withPhase(RunPhase.ENDED);
+                    case STOPPED ->
+                        withPhase(RunPhase.ENDED).withFailures(failures.withStop(RollbackObstacle.find(this)));
                     case PAUSED -> toPausedState();
                     case STUCK, INTERRUPTED -> this;
                 };
@@ -178,82 +167,85 @@ public record RunState(
                 .max(Integer::compare);
     }
 
-    /** Returns the index of the step whose command without an undo stops the rollback, once that rollback has begun. */
-    public Optional<Integer> findStoppingCommand() {
-        return rollbackScope.flatMap(RollbackScope::stopStep);
-    }
-
-    /** Returns the index of the last step that a rollback keeps, which is a checkpoint or a command without an undo. */
-    public Optional<Integer> findLastKeptStep() {
-        return findStoppingCommand().or(this::findLastCheckpoint);
-    }
-
-    /** Returns whether a command that can stop a rollback has started since the last checkpoint. */
-    public boolean canCommandStopRollback() {
-        for (var step : stepsAfterLastCheckpoint().values()) {
-            for (var host : step.actions().keySet()) {
-                if (step.hasAction(host, (action, status) -> status.hasBegun() && action.canStopRollback())) {
-                    return true;
-                }
-            }
-        }
-        return false;
-    }
-
     public NavigableMap<Integer, StepState> stepsAfterLastCheckpoint() {
         return new TreeMap<>(steps).tailMap(findLastCheckpoint().orElse(-1), false);
     }
 
-    /** Returns the started steps that the current pass of a rollback covers. See also {@link CleanupUndoFilter}. */
+    /** Returns the started steps that a rollback covers. See also {@link CleanupUndoFilter}. */
     public NavigableMap<Integer, StepState> undoableSteps() {
-        int floor = pass.flatMap(RollbackPass::floor).orElse(0);
-        int first = Math.max(floor, findLastKeptStep().orElse(-1) + 1);
-        return CleanupUndoFilter.apply(new TreeMap<>(steps).tailMap(first, true));
+        return CleanupUndoFilter.apply(stepsAfterLastCheckpoint());
     }
 
-    /** Returns a view in which {@link #undoableSteps} covers all remaining passes of a rollback. */
-    public RunState withoutFloor() {
-        var finalPass = pass.map(current -> new RollbackPass(
-                Optional.empty(),
-                current.stageCount(),
-                current.resultsLength(),
-                current.verdicts(),
-                current.problems()));
-        return new RunState(phase, steps, finished, plan, cause, attempt, rollbackScope, finalPass);
+    /** Returns whether the run has failed after a change without an undo, and has ended without undoing anything. */
+    public boolean isStopped() {
+        return failures.isStopped();
     }
 
-    /** Returns whether the steps after the last checkpoint can be retried, because no stage rests on their results. */
+    /** Returns whether the failed task of a stopped run can be repeated. */
+    public boolean canResumeAfterStop() {
+        return isStopped()
+                && (plan.orElseThrow().hasLastStage()
+                        || failures.current().getFirst().report().isRetriable());
+    }
+
+    /** Returns the first step that has yet to finish. */
+    public Optional<RunPlan.Step> findNextStep() {
+        for (var step : plan.map(RunPlan::steps).orElse(List.of())) {
+            if (!finished.contains(step.index()) && !plan.orElseThrow().isSuperseded(step.index())) {
+                return Optional.of(step);
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Returns whether the run may pause at its last checkpoint, because no stage rests on the results of later steps. */
     public boolean canRetryFromCheckpoint() {
+        int checkpoint = findLastCheckpoint().orElse(-1);
         return plan.isPresent()
                 && plan.get().hasLastStage()
-                && findLastCheckpoint().orElse(-1)
-                        >= plan.get().stages().getLast().firstStep();
+                && checkpoint >= plan.get().stages().getLast().firstStep()
+                && !plan.get().steps().get(checkpoint).roles().contains(RollbackLimits.ADDED_CHECKPOINT);
     }
 
     /** Returns the started steps that a rollback does not undo. */
     public NavigableMap<Integer, StepState> keptSteps() {
-        return new TreeMap<>(steps).headMap(findLastKeptStep().orElse(-1), true);
+        return new TreeMap<>(steps).headMap(findLastCheckpoint().orElse(-1), true);
     }
 
-    /** Returns how much of the results file the interpreter had used for its last answer that the journal records. */
+    /**
+     * Returns the position in the results file from which the interpreter continues. That is the position of its last
+     * answer in the journal, except that a stopped run goes back to its failure.
+     */
     public long resultsLength() {
-        if (pass.isPresent() && !isInCleanupStage()) {
-            return pass.get().resultsLength();
+        if (plan.isEmpty()) {
+            return 0;
         }
-        return plan.map(known -> known.stages().getLast().resultsLength()).orElse(0L);
+        if (isStopped() && !plan.get().hasLastStage()) {
+            return failures.current().getFirst().report().resultsLength();
+        }
+        if (failures.current().isEmpty() || isStopped() || isInCleanupStage()) {
+            return plan.get().stages().getLast().resultsLength();
+        }
+        return failures.current().getLast().report().resultsLength();
     }
 
-    /** Returns whether a cleanup stage has been planned since the current pass of the rollback began. */
+    /** Returns whether a cleanup stage has been planned since the interpreter last reported a failure. */
     public boolean isInCleanupStage() {
-        return pass.isPresent()
-                && plan.orElseThrow().stages().size() > pass.get().stageCount();
+        return !failures.current().isEmpty()
+                && plan.orElseThrow().stages().size()
+                        > failures.current().getLast().stageCount();
     }
 
     /** Returns the newest verdict for each step and host that has one, by step index and host. */
     public Map<Integer, Map<String, StepVerdict>> collectVerdicts() {
+        return collectVerdicts(List.of());
+    }
+
+    Map<Integer, Map<String, StepVerdict>> collectVerdicts(List<StepVerdict> newVerdicts) {
         var all = new ArrayList<StepVerdict>();
         plan.ifPresent(known -> known.stages().forEach(stage -> all.addAll(stage.verdicts())));
-        pass.ifPresent(current -> all.addAll(current.verdicts()));
+        all.addAll(failures.verdicts());
+        all.addAll(newVerdicts);
         var newest = new HashMap<Integer, Map<String, StepVerdict>>();
         for (var verdict : all) {
             newest.computeIfAbsent(verdict.step(), _ -> new HashMap<>()).put(verdict.host(), verdict);
@@ -261,36 +253,40 @@ public record RunState(
         return newest;
     }
 
-    private RollbackPass addEarlierVerdicts(RollbackPass next) {
-        var verdicts = new LinkedHashSet<>(pass.map(RollbackPass::verdicts).orElse(List.of()));
-        verdicts.addAll(next.verdicts());
-        return new RollbackPass(
-                next.floor(), next.stageCount(), next.resultsLength(), List.copyOf(verdicts), next.problems());
-    }
-
     public RunState withSteps(Map<Integer, StepState> next) {
-        return new RunState(phase, next, finished, plan, cause, attempt, rollbackScope, pass);
+        return new RunState(phase, next, finished, plan, cause, attempt, failures);
     }
 
     private RunState withPlan(RunPlan next) {
-        return new RunState(phase, steps, finished, Optional.of(next), cause, attempt, rollbackScope, pass);
+        return new RunState(phase, steps, finished, Optional.of(next), cause, attempt, failures);
+    }
+
+    private RunState withCause(RunPhase next, StopCause reason) {
+        return new RunState(next, steps, finished, plan, Optional.of(reason), attempt, failures);
+    }
+
+    private RunState withFailures(FailureLog next) {
+        return new RunState(phase, steps, finished, plan, cause, attempt, next);
     }
 
     private RunState withUndoNote(RunEvent.UndoEnded ended) {
-        if (rollbackScope.isPresent()
-                && ended.result() instanceof ActionResult.SuccessResult success
+        if (ended.result() instanceof ActionResult.SuccessResult success
                 && success.note().isPresent()) {
-            var scope =
-                    rollbackScope.get().withNote(ended.host(), success.note().get());
-            return new RunState(phase, steps, finished, plan, cause, attempt, Optional.of(scope), pass);
+            return withFailures(
+                    failures.withUndoNote(ended.host(), success.note().get()));
         }
         return this;
+    }
+
+    private RunState toResumedState() {
+        return new RunState(
+                RunPhase.FORWARD, steps, finished, plan, Optional.empty(), attempt, failures.withoutCurrentFailure());
     }
 
     private RunState toPausedState() {
         var stillFinished = new HashSet<>(finished);
         stillFinished.retainAll(keptSteps().keySet());
-        return new RunState(RunPhase.PAUSED, steps, stillFinished, plan, cause, attempt, rollbackScope, pass);
+        return new RunState(RunPhase.PAUSED, steps, stillFinished, plan, cause, attempt, failures);
     }
 
     private RunState toRetryState(long nextAttempt) {
@@ -301,17 +297,16 @@ public record RunState(
                 plan,
                 Optional.empty(),
                 nextAttempt,
-                Optional.empty(),
-                Optional.empty());
+                failures.withoutCurrentFailure());
     }
 
     private RunState withPhase(RunPhase next) {
-        return new RunState(next, steps, finished, plan, cause, attempt, rollbackScope, pass);
+        return new RunState(next, steps, finished, plan, cause, attempt, failures);
     }
 
     private RunState withStepFinished(int step, boolean isFinished) {
         var next = StepSet.of(finished).with(step, isFinished);
-        return new RunState(phase, steps, next, plan, cause, attempt, rollbackScope, pass);
+        return new RunState(phase, steps, next, plan, cause, attempt, failures);
     }
 
     private RunState withStepStarted(RunEvent.StepIntended intended) {

@@ -21,7 +21,7 @@ import java.util.stream.IntStream;
  *
  * @param statuses the status of each action, by host
  * @param undoing the indexes of the actions whose undo has started but has no result, by host
- * @param failures the last failure that the controller has seen, by host. A resumed step may have succeeded since.
+ * @param failures the failure that the controller has seen in the latest attempt, by host
  */
 public record StepState(
         String name,
@@ -95,7 +95,23 @@ public record StepState(
                 next = next.withStatus(entry.getKey(), index, ActionStatus.IN_DOUBT);
             }
         }
-        return next;
+        var remaining = new TreeMap<>(failures);
+        remaining.keySet().removeAll(indexes.keySet());
+        return new StepState(name, type, roles, actions, next.statuses, undoing, remaining);
+    }
+
+    /** Returns whether the step's command could not be started on a host. */
+    public boolean hasFailedToStart(String host) {
+        var failure = failures.get(host);
+        return failure != null && failure.hasKind(OperationFailure.Kind.NOT_STARTED);
+    }
+
+    /** Returns whether the controller has seen the step fail on a host, as opposed to losing its result. */
+    public boolean hasKnownFailure(String host) {
+        var failure = failures.get(host);
+        return failure != null
+                && !failure.hasKind(OperationFailure.Kind.EXIT_STATUS_LOST)
+                && statuses.getOrDefault(host, List.of()).contains(ActionStatus.FAILED);
     }
 
     StepState withUndoStarted(List<String> hosts) {

@@ -31,6 +31,11 @@ public final class EarlierStages {
         }
     }
 
+    /** Adds steps that the interpreter does not know, because it has gone back to a failure that precedes them. */
+    public void addSuperseded(List<PlannedStep> planned) {
+        steps.addAll(planned);
+    }
+
     static void applyEffects(Set<HostStateFlag> flags, Step step, RunbookLoadResult.LoadedRunbook source) {
         var effects = step.call().resolvePreconditionsAndEffects(source.inputs());
         flags.addAll(effects.sets());

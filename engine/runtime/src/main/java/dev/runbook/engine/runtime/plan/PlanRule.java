@@ -41,6 +41,14 @@ public interface PlanRule {
         return planned;
     }
 
+    /**
+     * Returns whether a step of another plugin changes a service that the rule protects, so that a failure of the
+     * plugin's later steps must roll this step back too.
+     */
+    default boolean changesProtectedService(PendingStep step) {
+        return false;
+    }
+
     /** Returns whether the step must run on one host at a time. */
     default boolean requiresRollingUpdate(PendingStep step) {
         return false;

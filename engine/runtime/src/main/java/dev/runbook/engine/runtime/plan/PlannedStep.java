@@ -7,6 +7,7 @@ import dev.runbook.api.step.StepExecutionRole;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -70,7 +71,7 @@ public record PlannedStep(
         return roles.contains(StepExecutionRole.CHECKPOINT) && findSkipReason().isEmpty();
     }
 
-    /** Returns whether the step has a command at which a rollback may have to stop. */
+    /** Returns whether the step may make a change without an undo. */
     public boolean canStopRollback() {
         return streamForwardActions().anyMatch(Action::canStopRollback);
     }
@@ -116,6 +117,16 @@ public record PlannedStep(
         var changed = new LinkedHashMap<>(hosts);
         changed.computeIfPresent(host, (_, plan) -> new HostPlan(actions, plan.notes(), plan.diffs(), plan.triggers()));
         return new PlannedStep(index, name, type, roles, changed, commits, rollsBack, question, barrier, serial);
+    }
+
+    PlannedStep withIndex(int other) {
+        return new PlannedStep(other, name, type, roles, hosts, commits, rollsBack, question, barrier, serial);
+    }
+
+    PlannedStep withRole(StepExecutionRole role) {
+        var all = new HashSet<>(roles);
+        all.add(role);
+        return new PlannedStep(index, name, type, all, hosts, commits, rollsBack, question, barrier, serial);
     }
 
     PlannedStep mapActions(UnaryOperator<Action> adjuster) {

@@ -9,7 +9,6 @@ import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.ControllerFileAccess;
 import dev.runbook.api.step.HostStateFlag;
 import dev.runbook.api.step.RunIdentity;
-import dev.runbook.api.step.StepConditions;
 import dev.runbook.api.step.StepContext;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.api.step.StepPlan;
@@ -17,7 +16,7 @@ import dev.runbook.engine.language.Concealment;
 import dev.runbook.engine.language.Runbook;
 import dev.runbook.engine.language.RunbookLoadResult;
 import dev.runbook.engine.language.Step;
-import dev.runbook.engine.language.StepWhenCondition;
+import dev.runbook.engine.language.StepSafeguards;
 import dev.runbook.engine.language.StepWhenCondition.TaskCondition.HostTask;
 import dev.runbook.engine.language.bind.StepInvocation;
 import dev.runbook.engine.language.catalog.Catalog;
@@ -79,6 +78,7 @@ public final class Planner {
     private final TriggerPlanner triggers = new TriggerPlanner();
     private final ContentConcealer concealer;
     private final StageContext stage;
+    private final RollbackLimits limits;
     private final List<StageLayout.Placement> placements = new ArrayList<>();
     private final Set<StepAddition> additions = new HashSet<>();
 
@@ -106,6 +106,9 @@ public final class Planner {
     /** Whether planning of the current step failed for any host. */
     private boolean refused;
 
+    /** Whether the stage ends with the current task, because that task is certain to fail. */
+    private boolean hasFailingTask;
+
     /** Creates a planner for one call of {@link #planStage}. */
     public Planner(
             Catalog catalog,
@@ -119,6 +122,7 @@ public final class Planner {
                     "the interpreter must turn the tasks of " + loaded.runbook().file() + " into steps first");
         }
         this.stage = stage;
+        this.limits = new RollbackLimits(loaded, stage.hasRollbackObstacle());
         this.concealer = new ContentConcealer(stage.earlier().privateFiles());
         earlierEffects.addAll(stage.earlier().flags());
         this.loaded = loaded;
@@ -174,7 +178,7 @@ public final class Planner {
         var steps = new ArrayList<>(stage.earlier().steps());
         int firstStep = steps.size();
         exactStepCount = firstStep;
-        var tasksWithoutUndo = new ArrayList<String>();
+
         var checkedPositions = new HashSet<Integer>();
         var boundaryProblems = new ArrayList<Problem>();
         boolean previousWasFree = false;
@@ -183,6 +187,9 @@ public final class Planner {
         var schedule = ScheduledStep.schedule(loaded, facts, batchOrder);
         for (int index = 0; index < schedule.size(); index++) {
             var scheduled = schedule.get(index);
+            if (hasFailingTask && !limits.continuesTask(scheduled)) {
+                break;
+            }
             var step = scheduled.step();
             position = scheduled.position();
             if (checkedPositions.add(position)) {
@@ -195,28 +202,35 @@ public final class Planner {
             var scopes = new LinkedHashMap<String, ExpressionScope>();
             var planned = planStep(scheduled, steps.size(), scopes);
             var pending = new PlanRule.PendingStep(facts, predicted, nodes, planned.actionsByHost());
+            var checkpoint = limits.findCheckpointBefore(
+                    scheduled, planned, () -> rules.stream().anyMatch(rule -> rule.changesProtectedService(pending)));
+            if (checkpoint.isPresent()) {
+                steps.add(checkpoint.get());
+                planned = planned.withIndex(steps.size());
+                previousWasFree = false;
+                previousWasFileStep = false;
+            }
             boolean rolling = step.call().type().hasRole(StepExecutionRole.ROLLING)
                     || rules.stream().anyMatch(rule -> rule.requiresRollingUpdate(pending));
             boolean free = !rolling && canHostsRunStepIndependently(step, planned);
             boolean fileStep = !rolling && isBatchableFileStep(step, planned);
+            // A run that stops undoes nothing, so no host may be in a later task than the one that has failed.
+            boolean mayRunAhead = !limits.mayStop()
+                    || limits.continuesTask(scheduled)
+                    || planned.listSelectedHosts().size() == 1;
             if ((free && previousWasFree && steps.getLast().rollsBack() == planned.rollsBack())
-                    || (fileStep && previousWasFileStep && continuesOnSameHosts(steps.getLast(), planned))) {
+                    || (fileStep
+                            && previousWasFileStep
+                            && mayRunAhead
+                            && continuesOnSameHosts(steps.getLast(), planned))) {
                 planned = planned.withoutBarrierAfter(steps.getLast());
             }
             previousWasFileStep = fileStep;
             previousWasFree = free;
             for (var proposed : rolling ? planned.splitByHost(orderHosts(rules, pending)) : List.of(planned)) {
-                var part = applyRules(step, proposed, nodes);
+                var part = limits.mark(scheduled, applyRules(step, proposed, nodes), rolling);
                 steps.add(part);
                 recordPlacements(step, part, scopes);
-                if (part.canStopRollback()
-                        && step.call()
-                                        .resolvePreconditionsAndEffects(loaded.inputs())
-                                        .nature()
-                                != StepConditions.StepCategory.IRREVERSIBLE
-                        && step.when().orElse(null) instanceof StepWhenCondition.TaskCondition) {
-                    tasksWithoutUndo.add((part.index() + 1) + " (" + part.name() + ")");
-                }
                 triggers.recordChanges(step, part, scopes, nodes, currentFailures.keySet());
             }
             progress.onStepPlanned(index + 1, schedule.size(), scheduled.hosts().size());
@@ -225,7 +239,7 @@ public final class Planner {
                 break;
             }
         }
-        if (!refused) {
+        if (!refused && !hasFailingTask) {
             stage.checkBoundary(loaded.selectedSteps().size(), earlierEffects, rules, predicted)
                     .ifPresent(boundaryProblems::add);
         }
@@ -236,9 +250,7 @@ public final class Planner {
         if (problems.stream().anyMatch(Problem::isError)) {
             return new PlanningResult.RejectedPlan(deduplicateProblems());
         }
-        if (firstStep == 0) {
-            warnAboutTasksWithoutUndo(tasksWithoutUndo);
-        }
+
         var restarts = new RollbackRestartScheduler(
                 steps, firstStep, stage.earlier().additions(), facts, run, this::reportProblem);
         if (!stage.boundaries().isEmpty() || firstStep > 0) {
@@ -285,17 +297,6 @@ public final class Planner {
         }
     }
 
-    private void warnAboutTasksWithoutUndo(List<String> names) {
-        if (!names.isEmpty()) {
-            reportProblem(Problem.onCommandLine(
-                            "no-undo",
-                            "these steps have no undo, so a rollback stops at the last one that has changed something: "
-                                    + String.join(", ", names),
-                            "give the task an undo command in the variable `runbook_undo`, or set `changed_when: false` if it changes nothing")
-                    .asWarning());
-        }
-    }
-
     private PlannedStep applyRules(Step step, PlannedStep proposed, Map<String, PredictedHostState> nodes) {
         var planned = proposed;
         var actions = proposed.actionsByHost();
@@ -329,7 +330,7 @@ public final class Planner {
         boolean independent =
                 loaded.runbook().strategy() == Runbook.ExecutionStrategy.FREE && !requiresBarrier(step, planned);
         return (independent || type.hasRole(StepExecutionRole.PREPARATION_ONLY))
-                // Like a checkpoint, the end of a rollback must be a point that all hosts have reached.
+                // No host may begin a change without an undo while another host can still fail an earlier step.
                 && !planned.canStopRollback()
                 && planned.question().isEmpty()
                 && Collections.disjoint(
@@ -573,6 +574,15 @@ public final class Planner {
                 plans.put(host, new HostPlan(List.of(), List.of(note), List.of()));
                 yield false;
             }
+            case StepPlan.PlanningFailure(var causes)
+            when canFailInRun(step) -> {
+                var cause = concealment.applyTo(causes.getFirst());
+                var reason = cause.summary() + (cause.next().isEmpty() ? "" : "; " + cause.next());
+                currentFailures.put(host, reason);
+                plans.put(host, new HostPlan(List.of(), List.of("fails: " + reason), List.of()));
+                hasFailingTask = true;
+                yield false;
+            }
             case StepPlan.PlanningFailure(var causes) -> {
                 // An exceeded limit is a mistake in the runbook, even if only a host's file reveals it.
                 rejectCurrentStep(causes.stream()
@@ -622,6 +632,16 @@ public final class Planner {
                 yield planned.commits();
             }
         };
+    }
+
+    /**
+     * Returns whether the stage runs up to a step that cannot be planned, as in Ansible. Otherwise, a run that cannot roll
+     * back would stop before the tasks that finish the work of its command, such as the start of a service.
+     */
+    private boolean canFailInRun(Step step) {
+        return limits.mustStop()
+                && !StepSafeguards.mustSucceed(step)
+                && earlierEffects.stream().noneMatch(HostStateFlag::mustChangeOnAllHostsTogether);
     }
 
     private void recordOutputs(Step step, String host, Map<String, Object> values) {

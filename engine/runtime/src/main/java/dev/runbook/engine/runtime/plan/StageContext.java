@@ -15,28 +15,32 @@ import java.util.TreeMap;
  * The position in a run of the steps that the planner gets.
  *
  * @param judgedSteps the runbook indexes of the steps whose failure in planning is a result, and not an error
+ * @param hasRollbackObstacle whether an earlier stage has begun a change without an undo since the last checkpoint
  * @param boundaries the ends of stages, by the number of the given steps before them. The steps after the first boundary are a forecast, in which a step that cannot be planned only gets a note.
  */
 public record StageContext(
-        EarlierStages earlier, Set<Integer> judgedSteps, SortedMap<Integer, Progress.Boundary> boundaries) {
+        EarlierStages earlier,
+        boolean hasRollbackObstacle,
+        Set<Integer> judgedSteps,
+        SortedMap<Integer, Progress.Boundary> boundaries) {
 
     /** Returns the context of a run that has only one stage. */
     public static StageContext ofOnlyStage() {
-        return new StageContext(new EarlierStages(), Set.of(), new TreeMap<>());
+        return new StageContext(new EarlierStages(), false, Set.of(), new TreeMap<>());
     }
 
-    public static StageContext of(EarlierStages earlier, Progress.Stage stage) {
+    public static StageContext of(EarlierStages earlier, boolean hasRollbackObstacle, Progress.Stage stage) {
         var boundaries = new TreeMap<Integer, Progress.Boundary>();
         stage.boundary()
                 .ifPresent(end -> boundaries.put(stage.runbook().selectedSteps().size(), end));
-        return new StageContext(earlier, stage.judgedSteps(), boundaries);
+        return new StageContext(earlier, hasRollbackObstacle, stage.judgedSteps(), boundaries);
     }
 
     /** Returns the context for planning the first stage together with the steps of its forecast. */
     public StageContext withForecast(Forecast forecast) {
         var all = new TreeMap<>(boundaries);
         forecast.boundaries().forEach((count, end) -> all.putIfAbsent(boundaries.firstKey() + count, end));
-        return new StageContext(earlier, judgedSteps, all);
+        return new StageContext(earlier, hasRollbackObstacle, judgedSteps, all);
     }
 
     boolean isForecast(int position) {

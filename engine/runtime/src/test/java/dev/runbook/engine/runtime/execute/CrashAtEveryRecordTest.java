@@ -185,7 +185,7 @@ class CrashAtEveryRecordTest {
             assertThat(run.applyUntil(RunEvent.StepIntended.class::isInstance)).isEmpty();
             assertThat(run.resumeUntil(kind.event::isInstance)).isEmpty();
         } else if (kind.run == RunType.RETRIED) {
-            assertThat(run.apply()).isInstanceOf(RunOutcome.StoppedAtCheckpointOutcome.class);
+            assertThat(run.apply()).isInstanceOf(RunOutcome.CheckpointOutcome.class);
             assertThat(run.resumeUntil(kind.event::isInstance)).isEmpty();
         } else {
             assertThat(run.applyUntil(kind.event::isInstance)).isEmpty();

@@ -1,5 +1,6 @@
 package dev.runbook.engine.runtime.execute;
 
+import dev.runbook.engine.runtime.journal.FailureReport;
 import dev.runbook.engine.runtime.journal.RunState;
 import dev.runbook.engine.runtime.plan.Plan;
 import java.util.List;
@@ -24,12 +25,12 @@ record FixedStages(Plan plan, List<Integer> firstSteps) implements StageSource {
     @Override
     public Answer continueAfter(RunState state, StageResults results) {
         return results.failure().isPresent()
-                ? new RollBack(Optional.empty(), Optional.empty(), List.of(), state.resultsLength())
+                ? new Failure(Optional.empty(), FailureReport.withoutInterpreter(state))
                 : getStage((int) state.resultsLength() + 1);
     }
 
     @Override
     public Answer beginCleanup(RunState state, Set<String> unavailableHosts) {
-        throw new AssertionError("no pass has a floor");
+        throw new AssertionError("no failure awaits a cleanup");
     }
 }

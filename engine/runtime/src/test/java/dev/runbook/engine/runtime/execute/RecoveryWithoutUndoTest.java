@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests that another process stops a rollback at the same command as the process that was killed. */
+/** Tests that another process comes to the same decision as the process that was killed. */
 @SuppressWarnings("NullAway.Init") // set before every test
 @Tag("root")
 class RecoveryWithoutUndoTest {
@@ -49,15 +49,17 @@ class RecoveryWithoutUndoTest {
 
     @ParameterizedTest
     @CsvSource({"false, false", "false, true", "true, false", "true, true"})
-    void stopsAtCommandAfterCrash(boolean crashesInRollback, boolean losesJournal) throws Exception {
-        run.applyUntil(event -> crashesInRollback
-                ? event instanceof RunEvent.UndoEnded
+    void stopsAfterCrash(boolean crashesAfterFailure, boolean losesJournal) throws Exception {
+        run.applyUntil(event -> crashesAfterFailure
+                ? event instanceof RunEvent.RunFailed
                 : event instanceof RunEvent.StepEnded ended && ended.step() == 2);
         if (losesJournal) {
             run.adoptJournal(run.takeOver(a));
         }
 
         assertStoppedAtCommand(run.rollBack());
+        assertThat(a.disk().resolve("after")).exists();
+        assertThat(a.disk().resolve("runbook/lock")).doesNotExist();
     }
 
     @Test
@@ -83,21 +85,20 @@ class RecoveryWithoutUndoTest {
     @Test
     void readsEndOfRunFromHosts() throws Exception {
         assertStoppedAtCommand(run.apply());
-        var scope = run.state().rollbackScope();
 
         run.adoptJournal(run.takeOver(a));
 
         assertThat(run.state().phase()).isEqualTo(RunState.RunPhase.ENDED);
-        assertThat(run.state().rollbackScope()).isEqualTo(scope);
+        assertStoppedAtCommand(RunOutcome.StoppedOutcome.of(run.state()));
+        assertThat(run.state().canResumeAfterStop()).isTrue();
     }
 
     private void assertStoppedAtCommand(RunOutcome outcome) {
         assertThat(outcome)
                 .isInstanceOfSatisfying(
-                        RunOutcome.StoppedAtCheckpointOutcome.class,
-                        stopped -> assertThat(stopped.checkpoint()).isEqualTo(1));
+                        RunOutcome.StoppedOutcome.class,
+                        stopped -> assertThat(stopped.obstacle()).startsWith("step 2 (command) on b has no undo"));
         assertThat(a.disk().resolve("before")).exists();
-        assertThat(a.disk().resolve("after")).doesNotExist();
-        assertThat(a.disk().resolve("runbook/lock")).doesNotExist();
+        assertThat(run.state().isStopped()).isTrue();
     }
 }

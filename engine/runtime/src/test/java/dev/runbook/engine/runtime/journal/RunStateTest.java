@@ -60,6 +60,8 @@ class RunStateTest {
                     Optional.empty()));
         }
         return new RunPlan(
-                steps, List.of(new RunPlan.Stage(firstStep, RunPlan.StageKind.INTERMEDIATE, false, List.of(), 0)));
+                steps,
+                List.of(new RunPlan.Stage(
+                        firstStep, RunPlan.StageKind.INTERMEDIATE, false, List.of(), 0, Optional.empty())));
     }
 }

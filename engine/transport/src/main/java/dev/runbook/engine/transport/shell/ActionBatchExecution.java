@@ -578,6 +578,7 @@ final class ActionBatchExecution {
                 failure.command(),
                 failure.exitCode(),
                 masker.apply(failure.stderr()),
-                failure.mismatches().map(values -> Map.copyOf(Maps.transformValues(values, masker::apply))));
+                failure.mismatches().map(values -> Map.copyOf(Maps.transformValues(values, masker::apply))),
+                failure.kind());
     }
 }

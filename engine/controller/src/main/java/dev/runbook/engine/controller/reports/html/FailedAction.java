@@ -3,6 +3,7 @@ package dev.runbook.engine.controller.reports.html;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.OperationFailure;
 import dev.runbook.api.model.SecretMasker;
+import dev.runbook.engine.controller.reports.RunHistory;
 import dev.runbook.engine.controller.reports.RunHistoryFormatter;
 import dev.runbook.engine.runtime.execute.PendingRollbackHostFinder;
 import dev.runbook.engine.runtime.execute.RunOutcome;
@@ -14,10 +15,10 @@ import java.util.Optional;
 
 /** A failed action as shown on a report page. The step is given by its name and, if known, its number. */
 record FailedAction(String host, String step, String action, OperationFailure failure) {
-    /** Returns the failure that caused a rollback, or empty if the rollback was requested. */
-    static Optional<FailedAction> of(RunEvent.RollbackBegan rollback) {
-        var at = ", at " + TimeFormatter.formatTimeOfDay(rollback.at());
-        return switch (rollback.cause()) {
+    /** Returns the failure that an event records, or empty if the user has ended the run. */
+    static Optional<FailedAction> of(RunEvent failure) {
+        var at = ", at " + TimeFormatter.formatTimeOfDay(failure.at());
+        return switch (RunHistory.findCause(failure).orElseThrow()) {
             case RunEvent.StopCause.ActionFailed failed ->
                 Optional.of(new FailedAction(
                         failed.host(),
@@ -87,7 +88,8 @@ record FailedAction(String host, String step, String action, OperationFailure fa
                         .toList();
             case RunOutcome.SuccessOutcome _,
                     RunOutcome.RolledBackOutcome _,
-                    RunOutcome.StoppedAtCheckpointOutcome _,
+                    RunOutcome.CheckpointOutcome _,
+                    RunOutcome.StoppedOutcome _,
                     RunOutcome.InterruptedOutcome _,
                     RunOutcome.LockLostOutcome _ -> List.of();
         };

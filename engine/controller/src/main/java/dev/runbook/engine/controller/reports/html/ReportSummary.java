@@ -80,7 +80,13 @@ public record ReportSummary(
                                         new Recommendation(
                                                 "Fix the cause, then retry from the checkpoint:",
                                                 SuggestedCommand.of("resume", run))));
-                    case PARTLY_APPLIED -> summarizePartlyAppliedRun(data);
+                    case PARTLY_APPLIED ->
+                        new ReportSummary(
+                                Severity.WARNING,
+                                "Partly applied",
+                                describeCheckpoint(data),
+                                List.of(new Recommendation("To change the remaining hosts, apply the runbook again.")));
+                    case STOPPED -> summarizeStoppedRun(data);
                     case INTERRUPTED ->
                         new ReportSummary(
                                 Severity.WARNING,
@@ -105,27 +111,22 @@ public record ReportSummary(
                                         SuggestedCommand.of("resume", run)))));
     }
 
-    private static ReportSummary summarizePartlyAppliedRun(RunReportData data) {
-        if (JournalFile.replayEvents(data.events()).findStoppingCommand().isEmpty()) {
-            return new ReportSummary(
-                    Severity.WARNING,
-                    "Partly applied",
-                    describeCheckpoint(data),
-                    List.of(new Recommendation("To change the remaining hosts, apply the runbook again.")));
-        }
+    private static ReportSummary summarizeStoppedRun(RunReportData data) {
+        var stopped = RunOutcome.StoppedOutcome.of(JournalFile.replayEvents(data.events()));
         var next = new ArrayList<Recommendation>();
-        next.add(new Recommendation("Fix the cause. If the commands are safe to repeat, apply the runbook again. "
-                + FailureFormatter.describeLostNotifications()));
-        new FollowUpCommandSuggester(data.run(), data.events())
-                .suggestRevertOfKeptSteps()
-                .ifPresent(revert -> next.add(new Recommendation("Or, " + revert.purpose() + ":", revert.command())));
-        return new ReportSummary(
-                Severity.BAD, "Partly applied", describeRollbackCause(data, "") + describeCheckpoint(data), next);
+        for (var command : new FollowUpCommandSuggester(data.run(), data.events()).suggestCommandsAfterStop()) {
+            next.add(new Recommendation(
+                    (next.isEmpty() ? "Run this command " : "Or, ") + command.purpose() + ":", command.command()));
+        }
+        var text = describeRollbackCause(data, "") + FailureFormatter.describeStop(stopped) + ".";
+        if (!stopped.unfinishedWork().isEmpty()) {
+            text += " Note: " + String.join("; ", stopped.unfinishedWork()) + ".";
+        }
+        return new ReportSummary(Severity.BAD, "Stopped", text, next);
     }
 
     private static String describeCheckpoint(RunReportData data) {
-        var stopped = RunOutcome.StoppedAtCheckpointOutcome.of(
-                findCause(data), JournalFile.replayEvents(data.events()), false);
+        var stopped = RunOutcome.CheckpointOutcome.of(findCause(data), JournalFile.replayEvents(data.events()), false);
         return "Later steps were rolled back, and " + FailureFormatter.describeChangesNotRolledBack(stopped) + "."
                 + describeRemainingChanges(stopped.remainingChanges());
     }

@@ -3,6 +3,7 @@ package dev.runbook.engine.controller.reports.html;
 import dev.runbook.engine.controller.reports.DowntimeForecast;
 import dev.runbook.engine.controller.reports.RunHistory;
 import dev.runbook.engine.runtime.execute.RunOutcome;
+import dev.runbook.engine.runtime.journal.JournalFile;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunPlan;
 import java.time.Instant;
@@ -48,12 +49,20 @@ record RunReportData(
         return events.stream().anyMatch(RunEvent.RunCommitted.class::isInstance);
     }
 
-    /** Returns the first journal event that started a rollback. A resumed rollback has several such events. */
-    Optional<RunEvent.RollbackBegan> rollback() {
-        return RunHistory.findFirst(events, RunEvent.RollbackBegan.class);
+    /** Returns the first event with the reason for ending the run. A stopped run has the event of its latest failure. */
+    Optional<RunEvent> rollback() {
+        var state = JournalFile.replayEvents(events);
+        if (state.failures().lastStop().isPresent()) {
+            return state.failures().current().stream()
+                    .<RunEvent>map(event -> event)
+                    .findFirst();
+        }
+        return events.stream()
+                .filter(event -> RunHistory.findCause(event).isPresent())
+                .findFirst();
     }
 
     Optional<RunEvent.StopCause> cause() {
-        return rollback().map(RunEvent.RollbackBegan::cause);
+        return rollback().flatMap(RunHistory::findCause);
     }
 }

@@ -43,8 +43,10 @@ public final class JsonOutputEnums {
         UNFINISHED,
         /** The run was rolled back to its last checkpoint and can be resumed. */
         PAUSED,
-        /** The run was rolled back to its last checkpoint or to a command without an undo, and ended there. */
+        /** The run was rolled back to its last checkpoint, and ended there. */
         PARTLY_APPLIED,
+        /** The run has failed after a change without an undo. Nothing was undone. */
+        STOPPED,
         /**
          * The journal on the queried host shows that the run has passed its commit step. The run's final outcome is
          * unknown, because the other hosts were not queried.

@@ -41,7 +41,7 @@ public sealed interface RunEventJsonOutput extends JsonOutputRecord {
     record StagePlanned(
             Instant at,
 
-            @Doc("A cleanup stage runs tasks of `always` during a rollback.")
+            @Doc("A cleanup stage runs tasks of `always` after a failure.")
             RunPlan.StageKind kind,
 
             List<RunStep> steps,
@@ -60,12 +60,12 @@ public sealed interface RunEventJsonOutput extends JsonOutputRecord {
             @Doc("A handled failure was ignored, rescued or retried.")
             StepVerdict.Status status) {}
 
-    @Doc("One pass of the rollback of a run with stages.")
-    record Pass(
-            @Doc("The number of the first step of the block whose `always` runs next. Absent in the final pass.")
-            OptionalInt floor,
+    @Doc(
+            "A task has failed, and nothing handles the failure. The tasks of `always` follow, and then the run rolls back or stops. A run without an interpreter has this event only if it stops.")
+    record RunFailed(Instant at, FailureCause cause, List<TaskVerdict> verdicts) implements RunEventJsonOutput {}
 
-            List<TaskVerdict> verdicts) {}
+    @Doc("A stopped run continues with the remaining actions of its last stage.")
+    record RunResumed(Instant at) implements RunEventJsonOutput {}
 
     @Doc("A step of a run.")
     record RunStep(
@@ -176,13 +176,7 @@ public sealed interface RunEventJsonOutput extends JsonOutputRecord {
             @Doc("The step number, starting at 1.") int step) implements RunEventJsonOutput {}
 
     @Doc("A rollback started because an action failed or the user requested it.")
-    record RollbackBegan(
-            Instant at,
-            FailureCause cause,
-
-            @Doc("Present before the last stage. The event is then repeated for each pass.")
-            Optional<Pass> pass)
-            implements RunEventJsonOutput {}
+    record RollbackBegan(Instant at, FailureCause cause) implements RunEventJsonOutput {}
 
     @Doc("The reason why a run was rolled back or stopped.")
     record FailureCause(

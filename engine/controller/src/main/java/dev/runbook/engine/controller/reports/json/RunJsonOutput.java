@@ -24,11 +24,11 @@ public sealed interface RunJsonOutput extends JsonOutputRecord {
             List<InDoubtAction> inDoubt,
 
             @Doc("The changes that the rollback did not undo, such as the removal of a member from the member list."
-                    + " Each change is described in one sentence.")
+                    + " For a stopped run, the work that is unfinished. Each item is one sentence.")
             List<String> remainingChanges,
 
             @Doc(
-                    "The hosts that keep their changes because the run stopped at a checkpoint or at a command without an undo.")
+                    "The hosts that keep their changes because the run has stopped, or has rolled back only to a checkpoint.")
             List<String> changedHosts,
 
             @Doc("The checks that passed during the run, each described in one sentence.")

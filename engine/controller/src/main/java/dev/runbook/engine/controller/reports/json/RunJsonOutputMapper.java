@@ -77,16 +77,11 @@ public final class RunJsonOutputMapper {
             case RunEvent.CommitBegan commit -> new RunEventJsonOutput.CommitBegan(commit.at(), commit.step() + 1);
             case RunEvent.RunCommitted committed ->
                 new RunEventJsonOutput.RunCommitted(committed.at(), committed.step() + 1);
+            case RunEvent.RunFailed failed ->
+                new RunEventJsonOutput.RunFailed(failed.at(), toFailureCause(failed.cause()), toVerdicts(failed));
+            case RunEvent.RunResumed resumed -> new RunEventJsonOutput.RunResumed(resumed.at());
             case RunEvent.RollbackBegan began ->
-                new RunEventJsonOutput.RollbackBegan(
-                        began.at(),
-                        toFailureCause(began.cause()),
-                        began.pass()
-                                .map(pass -> new RunEventJsonOutput.Pass(
-                                        pass.floor().stream()
-                                                .mapToInt(floor -> floor + 1)
-                                                .findFirst(),
-                                        toVerdicts(began))));
+                new RunEventJsonOutput.RollbackBegan(began.at(), toFailureCause(began.cause()));
             case RunEvent.StepUndoBegan undo ->
                 new RunEventJsonOutput.StepUndoBegan(undo.at(), undo.step() + 1, undo.hosts());
             case RunEvent.UndoEnded ended ->
@@ -138,12 +133,17 @@ public final class RunJsonOutputMapper {
                                 .map(RunJsonOutputMapper::convertInDoubtActionToJson)
                                 .toList()
                         : List.of(),
-                outcome instanceof RunOutcome.RolledBackOutcome rolledBack
-                        ? rolledBack.remainingChanges()
-                        : outcome instanceof RunOutcome.StoppedAtCheckpointOutcome stopped
-                                ? stopped.remainingChanges()
-                                : List.of(),
-                outcome instanceof RunOutcome.StoppedAtCheckpointOutcome stopped ? stopped.changedHosts() : List.of(),
+                switch (outcome) {
+                    case RunOutcome.RolledBackOutcome rolledBack -> rolledBack.remainingChanges();
+                    case RunOutcome.CheckpointOutcome checkpoint -> checkpoint.remainingChanges();
+                    case RunOutcome.StoppedOutcome stopped -> stopped.unfinishedWork();
+                    case RunOutcome _ -> List.of();
+                },
+                switch (outcome) {
+                    case RunOutcome.CheckpointOutcome checkpoint -> checkpoint.changedHosts();
+                    case RunOutcome.StoppedOutcome stopped -> stopped.changedHosts();
+                    case RunOutcome _ -> List.of();
+                },
                 verifiedChecks,
                 run.isRunCommitted(),
                 lockedHosts,
@@ -159,8 +159,9 @@ public final class RunJsonOutputMapper {
                         ? JsonOutputEnums.RunStatus.PARTLY_APPLIED
                         : JsonOutputEnums.RunStatus.SUCCEEDED;
             case RunOutcome.RolledBackOutcome _ -> JsonOutputEnums.RunStatus.ROLLED_BACK;
-            case RunOutcome.StoppedAtCheckpointOutcome stopped ->
+            case RunOutcome.CheckpointOutcome stopped ->
                 stopped.paused() ? JsonOutputEnums.RunStatus.PAUSED : JsonOutputEnums.RunStatus.PARTLY_APPLIED;
+            case RunOutcome.StoppedOutcome _ -> JsonOutputEnums.RunStatus.STOPPED;
             case RunOutcome.InterruptedOutcome _ -> JsonOutputEnums.RunStatus.INTERRUPTED;
             case RunOutcome.ManualInterventionOutcome _ -> JsonOutputEnums.RunStatus.STUCK;
             case RunOutcome.LockLostOutcome _ -> JsonOutputEnums.RunStatus.TAKEN_OVER;
@@ -173,7 +174,8 @@ public final class RunJsonOutputMapper {
         return switch (outcome) {
             case RunOutcome.RolledBackOutcome rolledBack -> Optional.of(rolledBack.cause());
             case RunOutcome.InterruptedOutcome interrupted -> Optional.of(interrupted.cause());
-            case RunOutcome.StoppedAtCheckpointOutcome stopped -> Optional.of(stopped.cause());
+            case RunOutcome.CheckpointOutcome stopped -> Optional.of(stopped.cause());
+            case RunOutcome.StoppedOutcome stopped -> Optional.of(stopped.cause());
             case RunOutcome.ManualInterventionOutcome stuck -> Optional.of(stuck.cause());
             case RunOutcome.LockLostOutcome(var by) -> Optional.of(new RunEvent.StopCause.StopRequested(by));
             case RunOutcome.SuccessOutcome _, RunOutcome.DecisionRequiredOutcome _, RunOutcome.NotStartedOutcome _ ->
@@ -188,7 +190,8 @@ public final class RunJsonOutputMapper {
             case RunOutcome.SuccessOutcome _,
                     RunOutcome.RolledBackOutcome _,
                     RunOutcome.InterruptedOutcome _,
-                    RunOutcome.StoppedAtCheckpointOutcome _,
+                    RunOutcome.CheckpointOutcome _,
+                    RunOutcome.StoppedOutcome _,
                     RunOutcome.LockLostOutcome _,
                     RunOutcome.DecisionRequiredOutcome _ -> List.of();
         };
@@ -220,6 +223,7 @@ public final class RunJsonOutputMapper {
                     case ROLLED_BACK -> JsonOutputEnums.RunStatus.ROLLED_BACK;
                     case PAUSED -> JsonOutputEnums.RunStatus.PAUSED;
                     case PARTLY_APPLIED -> JsonOutputEnums.RunStatus.PARTLY_APPLIED;
+                    case STOPPED -> JsonOutputEnums.RunStatus.STOPPED;
                     case STUCK -> JsonOutputEnums.RunStatus.STUCK;
                     case INTERRUPTED -> JsonOutputEnums.RunStatus.INTERRUPTED;
                 })

@@ -177,7 +177,7 @@ public record JunitSuiteBuilder(CliCommandResults findings) {
 
     private TestCase buildOutcomeTestCase(RunOutcome outcome) {
         var text = String.join(
-                "\n", new FailureFormatter(OutputStyle.PLAIN).renderOutcomeWithRevert(outcome, findings.events()));
+                "\n", new FailureFormatter(OutputStyle.PLAIN).renderOutcomeWithFollowUps(outcome, findings.events()));
         var status = RunJsonOutputMapper.toRunStatus(outcome, findings.events());
         var result = status == JsonOutputEnums.RunStatus.SUCCEEDED
                 ? new TestResult.PassedResult()

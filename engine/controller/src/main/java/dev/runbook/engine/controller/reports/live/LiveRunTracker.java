@@ -146,8 +146,12 @@ public final class LiveRunTracker implements RunObserver, LiveProgress {
                 nonStepOperation = startOperation("writing the commit record to all hosts");
             }
             case RunEvent.StepEnded _ -> startStep(List.of());
-            case RunEvent.RunCommitted _, RunEvent.RetryBegan _, RunEvent.StagePlanned _, RunEvent.RollbackBegan _ ->
-                clearStepProgress();
+            case RunEvent.RunCommitted _,
+                    RunEvent.RetryBegan _,
+                    RunEvent.StagePlanned _,
+                    RunEvent.RunFailed _,
+                    RunEvent.RunResumed _,
+                    RunEvent.RollbackBegan _ -> clearStepProgress();
             case RunEvent.RunEnded _ -> {
                 clearStepProgress();
                 nonStepOperation = startOperation("releasing the locks");

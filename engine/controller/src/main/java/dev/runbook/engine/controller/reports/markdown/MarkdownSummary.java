@@ -99,7 +99,7 @@ public final class MarkdownSummary {
                 ? ReportExtension.streamInstalled()
                         .flatMap(extension -> extension.summarizeVerification(findings.events()).stream())
                         .toList()
-                : new FailureFormatter(OutputStyle.PLAIN).renderOutcomeWithRevert(outcome, findings.events());
+                : new FailureFormatter(OutputStyle.PLAIN).renderOutcomeWithFollowUps(outcome, findings.events());
         if (!lines.isEmpty()) {
             appendLine("");
             appendCodeBlock("text", lines);

@@ -13,6 +13,7 @@ import dev.runbook.engine.runtime.plan.Plan;
 import dev.runbook.engine.runtime.simulator.SimulatedNodeSet;
 import dev.runbook.engine.runtime.simulator.SimulatedNodeState;
 import dev.runbook.engine.runtime.simulator.SimulationContext;
+import dev.runbook.engine.runtime.simulator.Violation;
 import dev.runbook.engine.transport.NodeLockRequest;
 import dev.runbook.engine.transport.NodeSet;
 import java.io.IOException;
@@ -21,7 +22,6 @@ import java.time.ZoneOffset;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -50,9 +50,10 @@ public final class FailureScenarioExecution {
     private final List<RunState> statesAtRollback = new ArrayList<>();
     private Map<String, SimulatedNodeState> checkpointState = Map.of();
 
-    /** The state of the hosts after each finished step that can stop a rollback. */
-    private final Map<Integer, Map<String, SimulatedNodeState>> statesAfterCommands = new HashMap<>();
+    /** The number of undo actions that the hosts had received when the run last went forward. */
+    private int undosBeforeFailure;
 
+    private final List<Violation> violations = new ArrayList<>();
     private final int eventsBeforeRun;
 
     private long epoch;
@@ -110,14 +111,12 @@ public final class FailureScenarioExecution {
             return runWithRestartsUntilFinished(
                     executor -> continueRun(executor, kill.orElseThrow().next()));
         }
-        if (outcome.get() instanceof RunOutcome.StoppedAtCheckpointOutcome stopped
-                && !hasReportedFailedRestart(stopped)) {
-            // If the step of a command did not finish, no later step has started, and the rollback had nothing to undo.
-            var expected = stopped.atCommand()
-                    ? statesAfterCommands.getOrDefault(stopped.checkpoint(), captureState())
-                    : checkpointState;
+        if (outcome.get() instanceof RunOutcome.StoppedOutcome && countUndoActions() > undosBeforeFailure) {
+            violations.add(new Violation("the run reports that it has stopped, but it has undone a step"));
+        }
+        if (outcome.get() instanceof RunOutcome.CheckpointOutcome stopped) {
             checkpointStops.add(new RollbackToCheckpoint(
-                    stopped.checkpoint(), expected, captureState(), CommandHistory.of(nodes, plan)));
+                    stopped.checkpoint(), checkpointState, captureState(), CommandHistory.of(nodes, plan)));
             // The simulated crash has not happened yet, so carry it over to the runbook process that retries the batch.
             kill.ifPresent(
                     pending -> kills.addFirst(pending.withRecordsAlreadyWritten(records.size() - recordsBefore)));
@@ -126,16 +125,23 @@ public final class FailureScenarioExecution {
         return outcome.get();
     }
 
-    /** On simulated hosts, the only note of a rollback says that a restart has failed again, so no state is promised. */
-    private boolean hasReportedFailedRestart(RunOutcome.StoppedAtCheckpointOutcome stopped) {
-        return stopped.atCommand()
-                && !replayState().rollbackScope().orElseThrow().notes().isEmpty();
+    private int countUndoActions() {
+        int count = 0;
+        for (var node : nodes.nodes().values()) {
+            count += node.executedUndoActions().size();
+        }
+        return count;
+    }
+
+    /** Returns the violations that only the course of the run shows. */
+    List<Violation> violations() {
+        return violations;
     }
 
     private static boolean hasFinished(RunOutcome outcome) {
         return outcome instanceof RunOutcome.SuccessOutcome
                 || outcome instanceof RunOutcome.RolledBackOutcome
-                || (outcome instanceof RunOutcome.StoppedAtCheckpointOutcome stopped && !stopped.paused());
+                || (outcome instanceof RunOutcome.CheckpointOutcome stopped && !stopped.paused());
     }
 
     /**
@@ -144,16 +150,16 @@ public final class FailureScenarioExecution {
      */
     private boolean canResumeWithoutRepair(RunOutcome outcome) {
         return outcome instanceof RunOutcome.DecisionRequiredOutcome
-                || (outcome instanceof RunOutcome.StoppedAtCheckpointOutcome && checkpointStops.size() < 3);
+                || (outcome instanceof RunOutcome.CheckpointOutcome && checkpointStops.size() < 3);
     }
 
-    /** Simulates a user who checks on the hosts whether each command with an unknown outcome has taken effect. */
+    /** Simulates a user who checks on the hosts whether each command that has not succeeded has taken effect. */
     private List<UnknownOutcomeAction.UserDecision> resolveActionsWithUnknownOutcome(RunOutcome outcome) {
-        if (!(outcome instanceof RunOutcome.DecisionRequiredOutcome(var inDoubt))) {
+        if (!(outcome instanceof RunOutcome.DecisionRequiredOutcome || outcome instanceof RunOutcome.StoppedOutcome)) {
             return List.of();
         }
         var history = CommandHistory.of(nodes, plan);
-        return inDoubt.stream()
+        return UnknownOutcomeAction.findAll(replayState()).stream()
                 .map(action -> new UnknownOutcomeAction.UserDecision(
                         action.step(),
                         action.host(),
@@ -166,9 +172,8 @@ public final class FailureScenarioExecution {
                 && plan.steps().get(step.step()).isCheckpoint()) {
             checkpointState = captureState();
 
-        } else if (event instanceof RunEvent.StepEnded ended
-                && plan.steps().get(ended.step()).canStopRollback()) {
-            statesAfterCommands.put(ended.step(), captureState());
+        } else if (event instanceof RunEvent.RetryBegan) {
+            undosBeforeFailure = countUndoActions();
         } else if (event instanceof RunEvent.RollbackBegan) {
             statesAtRollback.add(replayState());
         }
@@ -269,7 +274,7 @@ public final class FailureScenarioExecution {
         var state = replayState();
         var phase = state.phase();
         if (phase == RunState.RunPhase.ENDED) {
-            if (state.findStoppingCommand().isEmpty()) {
+            if (!state.isStopped()) {
                 return new RunOutcome.SuccessOutcome();
             }
             // Like the command line, only release the locks. The invariants report a lock that remains.
@@ -277,11 +282,9 @@ public final class FailureScenarioExecution {
                     createNodeSet(),
                     new NodeLockRequest(
                             plan.run().id(), epoch, "prove", plan.run().planned()));
-            return RunOutcome.StoppedAtCheckpointOutcome.of(state.cause().orElseThrow(), state, false);
+            return RunOutcome.StoppedOutcome.of(state);
         }
-        boolean forward = phase == RunState.RunPhase.COMMITTED
-                || next == FailureScenario.RecoveryCommand.RESUME
-                || IrreversibleChangeDetector.requiresResumeInsteadOfRollback(plan, state);
+        boolean forward = phase == RunState.RunPhase.COMMITTED || next == FailureScenario.RecoveryCommand.RESUME;
         return forward
                 ? executor.resume(List.of())
                 : executor.rollBack(new RunEvent.StopCause.StopRequested("`prove` requested a rollback"));

@@ -56,12 +56,10 @@ final class ScenarioTraceFormatter {
                         + remains.stream()
                                 .map(description -> "; " + description)
                                 .collect(Collectors.joining());
-            case RunOutcome.StoppedAtCheckpointOutcome stopped ->
-                "the run " + (stopped.paused() ? "paused" : "ended")
-                        + (stopped.atCommand()
-                                ? " at the command without an undo at step "
-                                : " at the checkpoint at step ")
+            case RunOutcome.CheckpointOutcome stopped ->
+                "the run " + (stopped.paused() ? "paused" : "ended") + " at the checkpoint at step "
                         + (stopped.checkpoint() + 1) + " because " + describeCause(stopped.cause());
+            case RunOutcome.StoppedOutcome stopped -> "the run stopped because " + describeCause(stopped.cause());
             case RunOutcome.ManualInterventionOutcome stuck ->
                 "the run needs manual intervention "
                         + (stuck.committed() ? "after the commit step" : "before the commit step") + " because "

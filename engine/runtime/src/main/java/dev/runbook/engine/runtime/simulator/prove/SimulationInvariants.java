@@ -1,7 +1,7 @@
 package dev.runbook.engine.runtime.simulator.prove;
 
+import dev.runbook.api.action.Action;
 import dev.runbook.engine.runtime.execute.RunOutcome;
-import dev.runbook.engine.runtime.journal.RollbackScope;
 import dev.runbook.engine.runtime.simulator.InjectedFaultType;
 import dev.runbook.engine.runtime.simulator.SimulatedNodeState;
 import dev.runbook.engine.runtime.simulator.Violation;
@@ -14,7 +14,8 @@ import java.util.TreeSet;
 
 /**
  * The invariants that every failure scenario must satisfy. The hosts must be safe at all times, and must end up
- * fully changed, unchanged, or in its state at a checkpoint.
+ * fully changed, unchanged, or in their state at a checkpoint. A run that has stopped must have undone nothing, and its
+ * resume must end fully changed.
  */
 public final class SimulationInvariants {
     static final String PARTLY_APPLIED = "partly applied";
@@ -37,8 +38,9 @@ public final class SimulationInvariants {
                 .simulation()
                 .invariantViolations()
                 .forEach(description -> violations.add(new Violation(description)));
+        violations.addAll(run.violations());
         var runbookMistake = run.statesAtRollback().stream()
-                .flatMap(state -> IrreversibleChangeDetector.findViolation(run.plan(), state).stream())
+                .flatMap(state -> MissingCheckpointDetector.findViolation(run.plan(), state).stream())
                 .findFirst();
         // If a mistake in the runbook explains the outcome, report only the mistake and not its consequences.
         violations.addAll(runbookMistake.map(List::of).orElseGet(() -> checkOutcomes(run)));
@@ -57,12 +59,14 @@ public final class SimulationInvariants {
     private String describeFinalState(FailureScenarioExecution run) {
         var view = run.captureState();
         var last = run.outcomes().getLast();
-        if (last instanceof RunOutcome.StoppedAtCheckpointOutcome stopped) {
-            return stopped.atCommand() ? "at a command without an undo" : "at a checkpoint";
+        if (last instanceof RunOutcome.CheckpointOutcome) {
+            return "at a checkpoint";
         }
         boolean isApplied = withoutInodes(view).equals(applied);
         if (isApplied && last instanceof RunOutcome.SuccessOutcome) {
-            return "applied";
+            return run.outcomes().stream().anyMatch(RunOutcome.StoppedOutcome.class::isInstance)
+                    ? "applied after a stop and a resume"
+                    : "applied";
         }
         return view.equals(run.initialState()) ? "unchanged" : isApplied ? "applied" : PARTLY_APPLIED;
     }
@@ -103,10 +107,13 @@ public final class SimulationInvariants {
         return switch (last) {
             case RunOutcome.SuccessOutcome _ -> checkStateAfterSuccessfulRun(run);
             case RunOutcome.RolledBackOutcome rolledBack -> checkStateAfterRollback(run, rolledBack);
-            case RunOutcome.StoppedAtCheckpointOutcome stopped ->
+            case RunOutcome.CheckpointOutcome stopped ->
                 stopped.paused()
                         ? List.of(new Violation("every retry fails: " + ScenarioTraceFormatter.describeOutcome(last)))
                         : List.of();
+            case RunOutcome.StoppedOutcome _ ->
+                List.of(new Violation(
+                        "the resume of a stopped run fails: " + ScenarioTraceFormatter.describeOutcome(last)));
             case RunOutcome.NotStartedOutcome _ ->
                 List.of(new Violation(
                         "a new runbook process could not continue the run even though all hosts were reachable"));
@@ -139,7 +146,7 @@ public final class SimulationInvariants {
         return violations;
     }
 
-    /** Compares two states, except for the effects of the commands without an undo that the rollback has passed and named. */
+    /** Compares two states, except for the effects of the commands that are declared to change nothing. */
     private static boolean isRestored(
             FailureScenarioExecution run,
             Map<String, SimulatedNodeState> expected,
@@ -149,17 +156,10 @@ public final class SimulationInvariants {
         }
         // A simulated command changes only the paths in its arguments.
         var arguments = new ArrayList<String>();
-        for (var state : run.statesAtRollback()) {
-            for (var command :
-                    state.rollbackScope().map(RollbackScope::commands).orElse(List.of())) {
-                if (!command.verdict().isChange()) {
-                    run.plan()
-                            .steps()
-                            .get(command.step())
-                            .actionsOn(command.host())
-                            .forEach(action -> arguments.addAll(action.command()));
-                }
-            }
+        for (var step : run.plan().steps()) {
+            step.streamForwardActions()
+                    .filter(Action::isDeclaredUnchanged)
+                    .forEach(action -> arguments.addAll(action.command()));
         }
         arguments.removeIf(argument -> !argument.startsWith("/"));
         return withoutPaths(found, arguments).equals(withoutPaths(expected, arguments));

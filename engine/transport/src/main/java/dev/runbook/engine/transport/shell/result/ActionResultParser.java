@@ -21,7 +21,6 @@ public final class ActionResultParser {
 
     /**
      * The phrases with which the shell library says why a program failed. The rest of its message quotes the command.
-     * A rollback stops at a command if it finds the last phrase, so that phrase must stay complete.
      */
     private static final Pattern FAILURE_REASON = Pattern.compile(
             "timed out after \\d+ s|^cancelled|could not be executed|(?:HTTP|exited with) status \\d+"
@@ -60,13 +59,25 @@ public final class ActionResultParser {
                                 .orElseGet(() -> outcome.collectNotes()
                                                 .map(notes -> notes + "\n")
                                                 .orElse("")
-                                        + outcome.errors()));
+                                        + outcome.errors()),
+                Optional.empty(),
+                findFailureKind(outcome));
         if (outcome.findMarker("barred").isPresent()) {
             return new ActionResult.UndeliveredResult(failure, elapsed);
         }
         return outcome.findMarker("refused").isPresent()
                 ? new ActionResult.PreconditionFailedResult(failure, elapsed)
                 : new ActionResult.FailedResult(failure, elapsed, output);
+    }
+
+    private static Optional<OperationFailure.Kind> findFailureKind(ScriptResult outcome) {
+        if (outcome.findMarker("not-started").isPresent()) {
+            return Optional.of(OperationFailure.Kind.NOT_STARTED);
+        }
+        if (outcome.findMarker("status-lost").isPresent()) {
+            return Optional.of(OperationFailure.Kind.EXIT_STATUS_LOST);
+        }
+        return Optional.empty();
     }
 
     /** Returns the result for an action that could not be sent to the host. */

@@ -1,6 +1,12 @@
 # Runs commands that may take a long time or that must not run twice. These commands outlive this shell, so their output
 # and exit status are stored in files.
 
+# Fails, and tells the controller why the command has no exit status. The reason decides whether a rollback can begin.
+rb_fail_as() { # not-started|status-lost message
+    rb_print_mark "$1"
+    rb_fail "$2"
+}
+
 # Chooses the log file for a command's output. On a full disk, the output is discarded, because a command fails if it
 # cannot write its output.
 rb_begin_log() {
@@ -56,7 +62,7 @@ rb_run_detached() { # seconds directory command...
         rb_terminate_leftover "$rb_run"
         rb_start_detached "$@"
     fi
-    rb_find_status || rb_fail "$1 was terminated externally; its outcome is unknown (see $rb_log)"
+    rb_find_status || rb_fail_as status-lost "$1 was terminated externally; its outcome is unknown (see $rb_log)"
     rb_code=$rb_previous_status
     [ "$rb_code" = 0 ] || [ -n "$rb_ok_codes" ] || rb_show_log
 }
@@ -67,7 +73,7 @@ rb_start_detached() { # command...
     trap '' HUP PIPE
     if [ -z "$rb_working_directory" ] && [ -n "$rb_ok_codes" ]; then rb_find_login_directory; fi
     [ -x "${rb_working_directory:-/}/." ] ||
-        rb_fail "cannot enter the working directory $rb_working_directory as user $(id -un)"
+        rb_fail_as not-started "cannot enter the working directory $rb_working_directory as user $(id -un)"
     rb_begin_log
     if [ -z "$rb_ok_codes" ]; then
         rb_exec_command "$@" </dev/null >"$rb_log" 2>&1 7>&- 8>&- &
@@ -148,7 +154,7 @@ rb_run_command() { # seconds directory command...
         # Undo commands are safe to repeat. The result of a read-only command goes stale.
         if [ -n "$rb_previous_status" ]; then rb_clear_status; fi
     elif [ -z "$rb_previous_status" ] && [ -e "$rb_run/program-$rb_number.log" ] && ! rb_find_leftover "$rb_run"; then
-        rb_fail "$3 was started earlier but recorded no exit status; its outcome is unknown"
+        rb_fail_as status-lost "$3 was started earlier but recorded no exit status; its outcome is unknown"
     fi
     rb_run_detached "$@"
     if [ -n "$rb_ok_codes" ]; then rb_report_result "$3"; else rb_check_exit_status "$rb_code" "$1" "$3"; fi

@@ -240,14 +240,18 @@ rb_report_result() { # program
     if rb_is_cancelled; then rb_fail "cancelled while $1 was running"; fi
     case $rb_ending in
         timeout) rb_fail "$1 timed out after $rb_seconds s" ;;
-        unstarted) rb_fail "$1 could not be executed: ${rb_log_message:-timeout or /bin/sh is missing}" ;;
-        unknown | stopped) rb_fail "$1 was terminated externally; its outcome is unknown" ;;
+        unstarted)
+            # An empty log proves nothing, because the disk may have become full.
+            [ -n "$rb_log_message" ] || rb_fail "$1 could not be executed: timeout or /bin/sh is missing"
+            rb_fail_as not-started "$1 could not be executed: $rb_log_message"
+            ;;
+        unknown | stopped) rb_fail_as status-lost "$1 was terminated externally; its outcome is unknown" ;;
         long) rb_fail "$1 printed more than $((rb_output_limit / 1048576)) MiB. Redirect the output to a file" ;;
         incomplete) rb_fail "$1 has run, but its output could not be stored. Check the free space in $rb_root and /dev/shm" ;;
         -*) rb_fail "$1 was terminated by signal ${rb_ending#-}" ;;
         0) rb_fail "$1 exited with status 0, but the accepted statuses are: $rb_ok_codes" ;;
     esac
-    [ -z "${rb_errno:-}" ] || rb_fail "$1 could not be executed (is it installed?)"
+    [ -z "${rb_errno:-}" ] || rb_fail_as not-started "$1 could not be executed (is it installed?)"
     if [ "$rb_command_kind" = request ] && [ "$rb_code" -ge 200 ]; then
         rb_fail "the server responded with HTTP status $rb_code, but the accepted statuses are: $rb_ok_codes"
     fi

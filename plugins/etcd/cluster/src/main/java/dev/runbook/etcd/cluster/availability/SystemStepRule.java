@@ -12,25 +12,29 @@ import dev.runbook.api.facts.InspectedUnit;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.RawStepParameter;
 import dev.runbook.api.step.StepContext;
+import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.api.step.StepPlan.PlannedActions;
 import dev.runbook.api.step.StepType;
 import dev.runbook.engine.language.playbooks.Playbooks;
+import dev.runbook.engine.runtime.facts.FileFacts;
 import dev.runbook.engine.runtime.plan.PlanRule;
 import dev.runbook.engine.runtime.plan.PlannedStep;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.ControlPlaneService;
 import dev.runbook.etcd.cluster.facts.HostFacts;
+import dev.runbook.etcd.cluster.facts.MemberConfigSource;
+import dev.runbook.etcd.cluster.facts.MemberFacts;
 import dev.runbook.etcd.cluster.planning.ControlPlaneComponent;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
 import dev.runbook.etcd.cluster.planning.ControlPlaneStep;
-import dev.runbook.system.CheckpointStep;
 import dev.runbook.system.CommandStep;
 import dev.runbook.system.CommitStep;
 import dev.runbook.system.FileStep;
 import dev.runbook.system.RebootStep;
 import dev.runbook.system.SystemdServiceStep;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -88,7 +92,7 @@ public final class SystemStepRule implements PlanRule {
         }
         var context = ControlPlaneContext.of(general);
         return switch (parameters) {
-            case CheckpointStep.Parameters _ -> checkCheckpoint(planned, context);
+            case Record _ when type.hasRole(StepExecutionRole.CHECKPOINT) -> checkCheckpoint(planned, context);
             case Record _ when planned.actions().stream().noneMatch(Action::changesHostState) -> planned;
             case Record _
             when UnsafeToPauseCondition.isInsideOutage(context)
@@ -110,6 +114,34 @@ public final class SystemStepRule implements PlanRule {
                                         .map(action -> addDatabaseLoadTime(action, context))
                                         .toList())));
         };
+    }
+
+    @Override
+    public boolean changesProtectedService(PendingStep step) {
+        var cluster = step.gathered().find(ClusterFacts.class);
+        if (cluster.isEmpty()) {
+            return false;
+        }
+        for (var entry : step.actionsByHost().entrySet()) {
+            var host = cluster.get().hosts().get(entry.getKey());
+            if (host != null && entry.getValue().stream().anyMatch(action -> changesConfiguration(action, host))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns whether an action changes a manifest, or a file that configures the host's member. */
+    private static boolean changesConfiguration(Action action, HostFacts host) {
+        var files = new ArrayList<FileFacts>();
+        if (host.member().map(MemberFacts::source).orElse(null) instanceof MemberConfigSource.SystemdUnitSource unit) {
+            files.addAll(unit.environmentFiles());
+            unit.configFile().ifPresent(files::add);
+        }
+        return affectsStaticPods(action, host)
+                || action.streamAffectedPaths()
+                        .anyMatch(path ->
+                                files.stream().anyMatch(file -> file.path().equals(path)));
     }
 
     @Override

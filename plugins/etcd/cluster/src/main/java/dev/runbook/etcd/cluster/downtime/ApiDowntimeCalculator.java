@@ -137,6 +137,8 @@ public final class ApiDowntimeCalculator implements DowntimeTracker {
                     RunEvent.CommitBegan _,
                     RunEvent.RunCommitted _,
                     RunEvent.RetryBegan _,
+                    RunEvent.RunFailed _,
+                    RunEvent.RunResumed _,
                     RunEvent.RollbackBegan _,
                     RunEvent.UndoEnded _ -> {}
         }

@@ -57,11 +57,10 @@ class SerialRunbooksTest {
         var run = new FailureScenarioExecution(plan, FailureScenario.of(failPatch(plan, "cp3")), context).run();
 
         assertThat(run.outcomes()).hasSize(2).last().isInstanceOf(RunOutcome.SuccessOutcome.class);
-        assertThat(run.outcomes().getFirst())
-                .isInstanceOfSatisfying(RunOutcome.StoppedAtCheckpointOutcome.class, stopped -> {
-                    assertThat(stopped.paused()).isTrue();
-                    assertThat(stopped.changedHosts()).containsExactly("cp2");
-                });
+        assertThat(run.outcomes().getFirst()).isInstanceOfSatisfying(RunOutcome.CheckpointOutcome.class, stopped -> {
+            assertThat(stopped.paused()).isTrue();
+            assertThat(stopped.changedHosts()).containsExactly("cp2");
+        });
         assertThat(listExecutions(run, "cp2")).containsExactly("run `patch`", "reboot the host");
         assertThat(listExecutions(run, "cp3"))
                 .containsExactly("run `patch`", "run `unpatch`", "run `patch`", "reboot the host");

@@ -52,9 +52,7 @@ public record FailedLogReplay(List<String> survivors, List<String> advice) {
             } else if (event instanceof RunEvent.ActionEnded ended
                     && ended.result().findFailure().isPresent()) {
                 failures.put(ended.host(), ended);
-            } else if (event
-                            instanceof
-                            RunEvent.RollbackBegan(var _, RunEvent.StopCause.ActionFailed cause, var _, var _)
+            } else if (event instanceof RunEvent.RollbackBegan(var _, RunEvent.StopCause.ActionFailed cause)
                     && steps.containsKey(cause.step())) {
                 var step = Objects.requireNonNull(steps.get(cause.step()));
                 var actions = step.actions().getOrDefault(cause.host(), List.of());

@@ -1,0 +1,167 @@
+package dev.runbook.engine.runtime.execute;
+
+import dev.runbook.api.action.Action;
+import dev.runbook.api.action.Effect;
+import dev.runbook.api.action.RollbackStrategy;
+import dev.runbook.engine.runtime.journal.RollbackObstacle;
+import dev.runbook.engine.runtime.journal.RunState;
+import dev.runbook.engine.runtime.journal.RunState.ActionStatus;
+import dev.runbook.engine.runtime.journal.StepState;
+import dev.runbook.engine.runtime.journal.WithheldAction;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** Describes what a failed run leaves behind, in sentences without a final period. */
+public final class RemainingChanges {
+    private RemainingChanges() {}
+
+    /** Describes what a complete rollback has not undone. A sentence that holds for several hosts is listed once. */
+    static List<String> describeAfterRollback(RunState state) {
+        var lines = new LinkedHashSet<String>();
+        state.undoableSteps().forEach((number, step) -> {
+            var trustedHosts = new TreeSet<String>();
+            for (var host : new TreeSet<>(step.actions().keySet())) {
+                var actions = step.actionsOn(host);
+                for (int index = 0; index < actions.size(); index++) {
+                    var status = step.status(host, index);
+                    if (!status.hasBegun() || step.hasFailedToStart(host)) {
+                        continue;
+                    }
+                    if (actions.get(index).hasEffect(Effect.HasNoUndo.class)) {
+                        trustedHosts.add(host);
+                    } else {
+                        describeAction(step, actions.get(index), status).ifPresent(lines::add);
+                    }
+                }
+            }
+            if (!trustedHosts.isEmpty()) {
+                lines.add(nameStep(number, step, trustedHosts)
+                        + " is assumed to have changed nothing, because `changed_when` was false"
+                        + quoteCommand(step, trustedHosts.first()));
+            }
+        });
+        lines.addAll(state.failures().undoNotes());
+        lines.addAll(CleanupDescriber.describe(state));
+        return List.copyOf(lines);
+    }
+
+    private static Optional<String> describeAction(StepState step, Action action, ActionStatus status) {
+        if (WithheldAction.isOmitted(action)) {
+            return action.changesHostState()
+                    ? Optional.of("the step \"" + step.name()
+                            + "\" on the controller was not undone. If it has run, undo it by hand")
+                    : Optional.empty();
+        }
+        if (RollbackObstacle.changesOtherSystem(action)) {
+            return Optional.of("a request has no undo, so any changes on the server remain: " + action.describe());
+        }
+        if (action.rollbackStrategy() instanceof RollbackStrategy.PermanentChange(var difference)) {
+            return Optional.of(
+                    status == ActionStatus.DONE
+                            ? difference
+                            : "an action did not complete, so the following change may have been made and cannot be rolled back: "
+                                    + difference);
+        }
+        return Optional.empty();
+    }
+
+    /** Describes why a run does not roll back. */
+    public static String describeObstacle(RunState state, RollbackObstacle obstacle) {
+        var step = Objects.requireNonNull(state.steps().get(obstacle.step()));
+        return nameStep(obstacle.step(), step, obstacle.hosts()) + " has no undo"
+                + quoteCommand(step, obstacle.hosts().getFirst());
+    }
+
+    /** Describes the work that a stopped run has left unfinished. */
+    static List<String> describeAfterStop(RunState state) {
+        var lines = new ArrayList<String>();
+        findStoppedServices(new TreeMap<>(state.steps()).values())
+                .forEach((service, hosts) -> lines.add("the run has stopped " + service + " on "
+                        + String.join(", ", hosts) + ", and has not started it"));
+        lines.addAll(describeDueHandlers(state));
+        lines.addAll(CleanupDescriber.describe(state));
+        return lines;
+    }
+
+    static List<String> describeDueHandlers(RunState state) {
+        var lines = new ArrayList<String>();
+        state.failures()
+                .dueHandlers()
+                .forEach((handler, hosts) -> lines.add(
+                        "the handler \"" + handler + "\" is due on " + String.join(", ", hosts) + ", and has not run"));
+        return lines;
+    }
+
+    /** Describes what the remaining tasks of a stopped run rely on, and what may have changed since its failure. */
+    public static List<String> describeRisksOfResume(RunState state) {
+        var plan = state.plan().orElseThrow();
+        var lines = new ArrayList<String>();
+        findStoppedServices(new TreeMap<>(state.steps())
+                        .headMap(plan.countForwardSteps())
+                        .values())
+                .forEach((service, hosts) -> lines.add("the remaining tasks expect " + service + " to be stopped on "
+                        + String.join(", ", hosts) + ". If it has been started since the failure, stop it first"));
+        if (plan.countForwardSteps() < plan.steps().size()) {
+            lines.add(
+                    "the run continues within a block whose `always` section has already run, and then runs that section again. If the block needs something that the section has taken back, restore it first");
+        }
+        return lines;
+    }
+
+    /** Returns the hosts on which the given steps have stopped a service and have not started it, by service. */
+    private static Map<String, Set<String>> findStoppedServices(Collection<StepState> steps) {
+        var hostsByService = new TreeMap<String, Set<String>>();
+        for (var step : steps) {
+            step.actions().forEach((host, actions) -> {
+                for (int index = 0; index < actions.size(); index++) {
+                    if (actions.get(index).direction().appliesToNormalRun()) {
+                        for (var effect : actions.get(index).effects()) {
+                            trackService(effect, step.status(host, index), host, hostsByService);
+                        }
+                    }
+                }
+            });
+        }
+        hostsByService.values().removeIf(Set::isEmpty);
+        return hostsByService;
+    }
+
+    private static void trackService(
+            Effect effect, ActionStatus status, String host, Map<String, Set<String>> stopped) {
+        boolean hasSucceeded = status == ActionStatus.DONE || status == ActionStatus.ALREADY_DONE;
+        switch (effect) {
+            case Effect.StopsService(var unit)
+            when status.hasBegun() ->
+                stopped.computeIfAbsent(unit, _ -> new TreeSet<>()).add(host);
+            case Effect.RestartsService(var unit)
+            when status.isUnresolved() ->
+                stopped.computeIfAbsent(unit, _ -> new TreeSet<>()).add(host);
+            case Effect.RestartsService(var unit)
+            when hasSucceeded -> stopped.getOrDefault(unit, new TreeSet<>()).remove(host);
+            case Effect.StartsService(var unit)
+            when hasSucceeded -> stopped.getOrDefault(unit, new TreeSet<>()).remove(host);
+            case Effect _ -> {}
+        }
+    }
+
+    private static String nameStep(int number, StepState step, Collection<String> hosts) {
+        return "step " + (number + 1) + " (" + step.name() + ") on " + String.join(", ", hosts);
+    }
+
+    private static String quoteCommand(StepState step, String host) {
+        for (var action : step.actionsOn(host)) {
+            if (action.hasEffect(Effect.HasNoUndo.class)) {
+                return ": " + action.describe().replaceFirst("^run ", "");
+            }
+        }
+        return "";
+    }
+}
