@@ -127,15 +127,13 @@ class FileStepsTest {
         assertThat(List.of(result.stdout(), Files.readString(summary), Files.readString(html), Files.readString(junit)))
                 .allSatisfy(report -> assertThat(report)
                         .contains(
-                                "Partly applied",
-                                "stays in place",
-                                "notifies no handler in the next run",
-                                "has run, and has no undo",
-                                "partial changes remain",
-                                "runbook revert " + result.runId())
+                                "Stopped",
+ "step 2 (command) on ",
+ "runbook resume " + result.runId(),
+"runbook revert " + result.runId())
                         .doesNotContain("original state"));
         assertThat(json.stdout())
-                .contains("partly-applied", "has run, and has no undo")
+                .contains("\"outcome\":\"stopped\"")
                 .doesNotContain("runbook revert");
         var revert = new CliRunner(directory.resolve("state"))
                 .run("revert", result.runId(), "-y", "--json")

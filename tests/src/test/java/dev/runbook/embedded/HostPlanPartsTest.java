@@ -143,12 +143,12 @@ class HostPlanPartsTest extends LocalShellsTestBase implements RecoveryListener 
     }
 
     @Test
-    void stopsRollbackAtCommandOfControllerThatHasNoUndo() throws Exception {
+    void undoesNothingAfterCommandOfControllerThatHasNoUndo() throws Exception {
         stopAndLoseController(
                 WRITE + "{name: Pause, hosts: localhost, command: {argv: [id], irreversible: true}}," + STOP);
 
         assertThat(rollBack(agreeToOmit(RecoveryRequest.Purpose.ROLLBACK)))
-                .isInstanceOf(RunOutcome.CheckpointOutcome.class);
+                .isInstanceOf(RunOutcome.StoppedOutcome.class);
         assertThat(directory.resolve("a.conf")).exists();
     }
 

@@ -208,14 +208,16 @@ class PlaybooksTest extends LocalShellsTestBase {
 
     @Test
     void forecastsTheRandomValueOfTheRun() throws Exception {
-        succeed(PLAY + """
+        try (var plan = prepare(PLAY + """
                     - set_fact: {number: "{{ 1000000000 | random }}"}
                     - {command: 'true', ignore_errors: true, changed_when: false}
-                    - {name: "drew {{ number }}.", shell: "printf {{ number }} >DIR/number"}
-                """);
+                    - {name: "drew {{ number }}", shell: "printf {{ number }} >DIR/number"}
+                """)) {
+            assertThat(engine.apply(plan, listener).outcome()).isInstanceOf(RunOutcome.SuccessOutcome.class);
 
-        // The warning about the missing undo names the task of the forecast.
-        assertThat(problems.toString()).contains("drew " + Files.readString(directory.resolve("number")) + ".");
+            assertThat(plan.plan().withForecastSteps().steps().getLast().name())
+                    .isEqualTo("drew " + Files.readString(directory.resolve("number")));
+        }
     }
 
     @Test

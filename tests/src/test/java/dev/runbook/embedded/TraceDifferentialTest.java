@@ -121,7 +121,7 @@ class TraceDifferentialTest extends LocalShellsTestBase {
             assertThat(outcome).isInstanceOf(RunOutcome.SuccessOutcome.class);
             return;
         }
-        assertThat(outcome).isInstanceOfAny(RunOutcome.RolledBackOutcome.class, RunOutcome.CheckpointOutcome.class);
+        assertThat(outcome).isInstanceOfAny(RunOutcome.RolledBackOutcome.class, RunOutcome.StoppedOutcome.class);
         // Ansible continues on the other hosts. Here, they stop too, and only run their "always" sections.
         for (var host : TraceGenerator.HOSTS) {
             assertThat(dropCommonPrefix(

@@ -35,8 +35,7 @@ public final class CommandStep extends AbstractStepType<CommandStep.Parameters> 
             @Doc("Whether the command is read-only and therefore needs no undo command.") @Default("false")
             boolean readOnly,
 
-            @Doc("Whether the command cannot be undone. If so, a rollback stops at this step once the command has"
-                    + " succeeded, and the run ends as partly applied.")
+            @Doc("Whether the command cannot be undone. Once such a command has started, a failure stops the run instead of rolling it back.")
             @Default("false")
             boolean irreversible,
 

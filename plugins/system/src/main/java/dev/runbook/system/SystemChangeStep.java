@@ -21,7 +21,7 @@ import java.util.Optional;
 /** Plans a {@link SystemChange} from the differences that the host reports. */
 abstract class SystemChangeStep<P extends Record> extends AbstractStepType<P> {
     static final String IRREVERSIBLE_DOC =
-            "Whether the step cannot be undone. If so, a rollback stops at this step once the step has changed a host. ";
+            "Whether the step cannot be undone. Once such a step has begun to change a host, a failure stops the run instead of rolling it back. ";
 
     private static final String WARNING_PREFIX = "warning: ";
 

@@ -100,15 +100,6 @@ class ExampleProofTest {
         assertThat(result.stdout()).contains(" 0 violations");
     }
 
-    @Tag("thorough")
-    @Test
-    void reportsMissingUndoActionInBrokenRunbook() throws IOException {
-        assertThat(
-                        proveVariant(
-                                "undo: [dpkg, --configure, --pending, --force-confold]",
-                                "irreversible: true\n        allow: [{rule: RB112, reason: The simulation must find the mistake.}]"))
-                .contains("VIOLATION: missing undo");
-    }
 
     @Tag("thorough")
     @Test

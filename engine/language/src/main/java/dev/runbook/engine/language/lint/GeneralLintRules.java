@@ -1,5 +1,6 @@
 package dev.runbook.engine.language.lint;
 
+import dev.runbook.engine.language.StepSafeguards;
 import dev.runbook.api.model.Severity;
 import dev.runbook.api.step.HostStateFlag;
 import dev.runbook.api.step.StepConditions.Precondition;
@@ -41,8 +42,8 @@ final class GeneralLintRules implements LintRuleSet {
             Severity.ERROR,
             RuleScope.RUNBOOK,
             "an irreversible step runs before the last verification step",
-            "When a check fails, the run is rolled back. An irreversible step cannot be undone, so the rollback"
-                    + " stops with hosts in an intermediate state. Run irreversible steps after the commit, or after"
+            "When a check fails, the run should roll back. After an irreversible step, it stops instead, and leaves"
+                    + " the hosts in an intermediate state. Run irreversible steps after the commit, or after"
                     + " the last check if the runbook has no commit. Alternatively, define an undo for the command.");
     static final RunbookLintRule NO_HOSTS_SELECTED = new RunbookLintRule(
             "RB205",
@@ -126,8 +127,14 @@ final class GeneralLintRules implements LintRuleSet {
             if (step.effects().nature() != StepCategory.IRREVERSIBLE) {
                 continue;
             }
+            // The planner adds a checkpoint before the steps that change a cluster.
+            boolean changesCluster = beforeCommit.stream()
+                    .anyMatch(later -> later.index() > step.index()
+                            && later.effects().nature() == StepCategory.CHANGES
+                            && StepSafeguards.worksOnCluster(later.definition()));
             beforeCommit.stream()
                     .filter(later -> later.index() > step.index())
+                    .takeWhile(later -> !changesCluster || !StepSafeguards.worksOnCluster(later.definition()))
                     .takeWhile(later -> !later.definition().call().type().hasRole(StepExecutionRole.CHECKPOINT))
                     .filter(later -> later.definition().onFailure() == Step.FailurePolicy.ROLLBACK)
                     .filter(later -> later.effects().nature() == StepCategory.CHECKS)

@@ -235,7 +235,7 @@ final class Expansion {
         for (var entry : task.own().entries()) {
             var reason = switch (entry.name()) {
                 case "max_fail_percentage", "force_handlers" ->
-                    "a failure that nothing handles stops the run and rolls back all hosts";
+                    "a failure that nothing handles ends the run on all hosts";
                 case "ignore_unreachable" -> "an unreachable host stops the run, unless --unreachable names the host";
                 case "strategy" -> "the hosts run the tasks together, as with the strategy `linear`";
                 case "debugger" -> "there is no debugger";

@@ -33,14 +33,15 @@ class CrashAtEveryRecordTest {
         FAILING,
         FREE_AND_FAILING,
         RESUMED,
-        RETRIED;
+        RETRIED,
+        STOPPED;
 
         String strategy() {
             return this == FREE || this == FREE_AND_FAILING ? "free" : "linear";
         }
 
         boolean fails() {
-            return this == FAILING || this == FREE_AND_FAILING || this == RETRIED;
+            return this == FAILING || this == FREE_AND_FAILING || this == RETRIED || this == STOPPED;
         }
     }
 
@@ -64,7 +65,9 @@ class CrashAtEveryRecordTest {
         ROLLBACK_BEGAN(RunEvent.RollbackBegan.class, RunType.FAILING),
         STEP_UNDO_BEGAN(RunEvent.StepUndoBegan.class, RunType.FAILING),
         UNDO_ENDED(RunEvent.UndoEnded.class, RunType.FAILING),
-        RETRY_BEGAN(RunEvent.RetryBegan.class, RunType.RETRIED);
+        RETRY_BEGAN(RunEvent.RetryBegan.class, RunType.RETRIED),
+        RUN_FAILED(RunEvent.RunFailed.class, RunType.STOPPED),
+        RUN_RESUMED(RunEvent.RunResumed.class, RunType.STOPPED);
 
         private final Class<? extends RunEvent> event;
         private final RunType run;
@@ -126,7 +129,7 @@ class CrashAtEveryRecordTest {
                         Files.createFile(a.disk().resolve("fails"));
                     }
                     crashAt(kind, run);
-                    if (kind.run == RunType.RETRIED) {
+                    if (kind.run == RunType.RETRIED || kind.run == RunType.STOPPED) {
                         Files.delete(a.disk().resolve("fails"));
                     }
                     fault.inject(b);
@@ -143,6 +146,11 @@ class CrashAtEveryRecordTest {
                         // Resuming an interrupted rollback only returns the run to its checkpoint, so the run must be
                         // continued a second time.
                         last = resumeOrRollBack(run, forward);
+                    }
+                    if (kind.run == RunType.STOPPED && !(last instanceof RunOutcome.SuccessOutcome)) {
+                        // A rollback is refused, so the only way out is forward.
+                        last = run.resume();
+                        assertThat(last).as(description).isInstanceOf(RunOutcome.SuccessOutcome.class);
                     }
                     var expected = last instanceof RunOutcome.SuccessOutcome ? ALL_DIRECTORIES : List.of();
                     for (var host : List.of(a, b)) {
@@ -164,7 +172,10 @@ class CrashAtEveryRecordTest {
     private static String runbook(RunType type) {
         // The checkpoint comes before all changes, so rolling back to the checkpoint returns the hosts to their
         // original state.
-        var checkpoint = type == RunType.RETRIED ? "  - checkpoint:" : "";
+        var firstStep = type == RunType.RETRIED ? "  - checkpoint:" : "";
+        if (type == RunType.STOPPED) {
+            firstStep = "  - {name: without an undo, command: {argv: [mkdir, /var/lib/once], undo: [], irreversible: true}}";
+        }
         return """
             name: Test
             hosts: all
@@ -177,7 +188,7 @@ class CrashAtEveryRecordTest {
               - {name: behind it, hosts: a, command: {argv: ["true"], undo: ["true"]}}
               - {name: Commit, commit: }
               - {name: after it, command: {argv: [mkdir, /var/lib/three], undo: [rm, -df, /var/lib/three]}}
-            """.formatted(type.strategy(), checkpoint);
+            """.formatted(type.strategy(), firstStep);
     }
 
     private static void crashAt(RecordType kind, LocalHostsRun run) {
@@ -186,6 +197,9 @@ class CrashAtEveryRecordTest {
             assertThat(run.resumeUntil(kind.event::isInstance)).isEmpty();
         } else if (kind.run == RunType.RETRIED) {
             assertThat(run.apply()).isInstanceOf(RunOutcome.CheckpointOutcome.class);
+            assertThat(run.resumeUntil(kind.event::isInstance)).isEmpty();
+        } else if (kind == RecordType.RUN_RESUMED) {
+            assertThat(run.apply()).isInstanceOf(RunOutcome.StoppedOutcome.class);
             assertThat(run.resumeUntil(kind.event::isInstance)).isEmpty();
         } else {
             assertThat(run.applyUntil(kind.event::isInstance)).isEmpty();

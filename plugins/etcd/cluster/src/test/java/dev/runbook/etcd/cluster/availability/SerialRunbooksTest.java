@@ -162,22 +162,23 @@ class SerialRunbooksTest {
     }
 
     @Test
-    void reportsCommandWithoutUndo() throws IOException {
+    void stopsAndResumesBatchWhoseCommandHasNoUndo() throws IOException {
         var plan = plan(PATCH.replace("undo: [unpatch]", "irreversible: true"));
 
-        assertThat(trace(plan, FailureScenario.of(failPatch(plan, "cp2"))))
-                .contains("VIOLATION: missing undo: step 3 (Patch [cp2]) is irreversible, so cp2 could not be rolled"
-                        + " back")
-                .anyMatch(line -> line.startsWith("hint: give the command an `undo`"));
+        var run = new FailureScenarioExecution(plan, FailureScenario.of(failPatch(plan, "cp2")), context).run();
+
+        assertThat(run.outcomes()).hasExactlyElementsOfTypes(RunOutcome.StoppedOutcome.class, RunOutcome.SuccessOutcome.class);
+        assertThat(createInvariants(plan).check(run).violations()).isEmpty();
     }
 
     @Test
-    void reportsIrreversibleSystemStep() throws IOException {
+    void stopsAfterIrreversibleSystemStep() throws IOException {
         var plan = plan("- {hosts: cp1, package: {name: demo, irreversible: true}}\n");
         var fault = FaultInjection.duringExecution("cp1", 0, InjectedFaultType.FAILED_AFTER);
 
-        assertThat(trace(plan, FailureScenario.of(fault)))
-                .anyMatch(line -> line.startsWith("VIOLATION: missing undo: step 1 (package) is irreversible"));
+        var run = new FailureScenarioExecution(plan, FailureScenario.of(fault), context).run();
+
+        assertThat(run.outcomes().getFirst()).isInstanceOf(RunOutcome.StoppedOutcome.class);
     }
 
     @Test

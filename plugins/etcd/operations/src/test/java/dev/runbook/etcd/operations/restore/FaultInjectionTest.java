@@ -1,5 +1,7 @@
 package dev.runbook.etcd.operations.restore;
 
+import dev.runbook.engine.runtime.simulator.SimulatedNodeState;
+import dev.runbook.etcd.cluster.testing.SamplePlans;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.engine.runtime.execute.RunOutcome;
@@ -92,6 +94,42 @@ class FaultInjectionTest {
                 }
             }
         });
+    }
+
+    /** The marker belongs to the command, so the rollback keeps both. */
+    @ParameterizedTest
+    @EnumSource(names = {"EXTERNAL", "STACKED"})
+    void rollsBackRestoreThatFollowsIrreversibleCommand(RestoreScenario setting) throws IOException {
+        var plans = new SamplePlans(directory, setting.facts());
+        var plan = SamplePlans.requirePlan(plans.planBundledWithEdit("restore.yml", "\nsteps:\n", """
+
+                steps:
+                  - command: {argv: [migrate], irreversible: true}
+                  - copy: {dest: /etc/migrated, content: done}
+                """));
+        var host = plan.hosts().getLast();
+        int actionsBeforeRestore = plan.steps().get(0).actionsOn(host).size() + plan.steps().get(1).actionsOn(host).size();
+
+        for (int number = actionsBeforeRestore; number < MemoryFleet.actionsBeforeCommit(setting.facts(), plan, host); number++) {
+            var fleet = new MemoryFleet(setting.facts());
+            var atCheckpoint = new HashMap<String, SimulatedNodeState>();
+            fleet.node(host).faultInjector().injectFaultAt(number, InjectedFaultType.FAILED_AFTER);
+
+            var outcome = fleet.apply(plan, _ -> {}, event -> {
+                if (event instanceof RunEvent.StepEnded ended && ended.step() == 1) {
+                    atCheckpoint.putAll(fleet.view());
+                }
+            });
+
+            var description = fleet.node(host).executedActions().get(number);
+            assertThat(outcome)
+                    .as(description)
+                    .isInstanceOfSatisfying(
+                            RunOutcome.CheckpointOutcome.class,
+                            rolledBack -> assertThat(rolledBack.paused()).isFalse());
+            assertThat(fleet.view()).as(description).isEqualTo(atCheckpoint);
+            assertThat(fleet.isLocked()).as(description).isFalse();
+        }
     }
 
     /** If only the connection is lost, before or after the commit, the run continues normally. */
