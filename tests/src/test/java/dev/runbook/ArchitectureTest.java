@@ -217,11 +217,7 @@ class ArchitectureTest {
         assertThat(names.distinct())
                 .hasSizeLessThanOrEqualTo(5)
                 .containsOnly(
-                        "RevertPathAction",
-                        "RevertScheduler",
-                        "RollbackRestartScheduler",
-                        "StepRollbackActions",
-                        "WithheldAction");
+                        "RevertPathAction", "RevertScheduler", "StepActivity", "StepRollbackActions", "WithheldAction");
     }
 
     @Test

@@ -1,7 +1,6 @@
 package dev.runbook;
 
 import dev.runbook.api.action.Action;
-import dev.runbook.api.action.DeferredRestartAction;
 import dev.runbook.api.action.RevertAction;
 import dev.runbook.api.action.SystemdUnitAction;
 import dev.runbook.api.model.PathAttributes;
@@ -69,8 +68,6 @@ public final class RecordArbitraries {
                         new PathAttributes("0644", 0, 0),
                         new PathAttributes("700", 104, 4),
                         PathAttributes.PRIVATE_FILE);
-            // This action contains another action, so the recursion has to end here.
-            case "DeferredRestartAction" -> of(SystemdUnitAction.class).map(undo -> new DeferredRestartAction(3, undo));
             case "TextEdit" ->
                 Arbitraries.of(expandOpenInterface(type).toList()).flatMap(RecordArbitraries::arbitraryRecord);
             default -> type.isSealed() ? arbitrarySubtype(type) : arbitraryRecord(type);

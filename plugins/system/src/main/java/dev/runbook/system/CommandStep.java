@@ -22,11 +22,9 @@ import java.util.Optional;
 /** Runs a command directly, without a shell. */
 public final class CommandStep extends AbstractStepType<CommandStep.Parameters> {
 
-    /** The values of {@code restarts}. The plugin that knows a service adds its health checks. */
-    public enum RestartedService {
-        ETCD,
-        API_SERVER
-    }
+    // These values of `restarts` name a service that need not be a unit. The plugin that knows it adds health checks.
+    public static final String ETCD = "etcd";
+    public static final String API_SERVER = "api-server";
 
     public record Parameters(
             @Doc("The command and its arguments, one per list entry. They are not interpreted by a shell.")
@@ -41,8 +39,8 @@ public final class CommandStep extends AbstractStepType<CommandStep.Parameters> 
 
             @Doc("The command and arguments that undo this step. The undo command also runs if the main command was"
                     + " interrupted or may not have run, and it can run twice. It must therefore succeed when"
-                    + " there is nothing to undo. An undo command that is the same as `argv`, or that only reloads or"
-                    + " restarts a service, runs after the rollback has restored the files of earlier steps.")
+                    + " there is nothing to undo. If the undo command is the same as `argv`, or if the step sets"
+                    + " `restarts`, it runs after the rollback has restored the files of earlier steps.")
             List<String> undo,
 
             @Doc("The absolute paths of the files that the command creates, changes or removes. The step saves them"
@@ -53,10 +51,11 @@ public final class CommandStep extends AbstractStepType<CommandStep.Parameters> 
             @Doc("Working directory of the command on the host.")
             Optional<String> chdir,
 
-            @Doc("Services that the command and its undo command restart before they exit: etcd, api-server or"
-                    + " both. If set, the command runs on one host at a time, with health checks before and after"
-                    + " each host.")
-            List<RestartedService> restarts,
+            @Doc("What the command and its undo command restart or reload before they exit: systemd units, etcd or"
+                    + " api-server. A rollback runs the undo command after it has restored the files of earlier"
+                    + " steps, on one host at a time. If etcd or an API server is affected, the command itself also"
+                    + " runs on one host at a time, with health checks before and after each host.")
+            List<String> restarts,
 
             @Doc("The exit statuses that mean success.") @Default("[0]")
             List<Integer> okCodes,
@@ -84,6 +83,10 @@ public final class CommandStep extends AbstractStepType<CommandStep.Parameters> 
             if (readOnly && !restarts.isEmpty()) {
                 throw new IllegalArgumentException("`read_only` cannot be set on a command that restarts a service");
             }
+            restarts.forEach(SystemdServiceStep.Parameters::validateName);
+            if (irreversible && !List.of(ETCD, API_SERVER).containsAll(restarts)) {
+                throw new IllegalArgumentException("without `undo`, `restarts` can only list etcd and api-server");
+            }
             changes.forEach(path -> PathSteps.validatePath("changes", path));
             CommandOptions.validate(environment, okCodes);
 
@@ -98,10 +101,14 @@ public final class CommandStep extends AbstractStepType<CommandStep.Parameters> 
             if (readOnly) {
                 return new CommandSideEffect.NoSideEffect();
             }
+            var units = restarts.stream()
+                    .filter(name -> !name.equals(ETCD) && !name.equals(API_SERVER))
+                    .map(SystemdServiceStep::toUnitName)
+                    .toList();
             return irreversible
                     ? new CommandSideEffect.IrreversibleSideEffect()
                     : new CommandSideEffect.ReversibleSideEffect(
-                            undo.isEmpty() ? RunCommandAction.NO_UNDO_COMMAND : undo);
+                            undo.isEmpty() ? RunCommandAction.NO_UNDO_COMMAND : undo, units);
         }
     }
 

@@ -5,7 +5,6 @@ import dev.runbook.api.action.Probe;
 import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.action.SystemdUnitAction;
 import dev.runbook.api.action.SystemdUnitAction.DesiredState;
-import dev.runbook.api.action.UnitActivation;
 import dev.runbook.api.action.UnitImpact;
 import dev.runbook.api.action.WaitForProbeAction;
 import dev.runbook.api.facts.InspectedUnit;
@@ -19,6 +18,8 @@ import dev.runbook.api.step.StepContext;
 import dev.runbook.api.step.StepPlan;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -69,7 +70,7 @@ public final class SystemdServiceStep extends AbstractStepType<SystemdServiceSte
             name.ifPresent(Parameters::validateName);
         }
 
-        private static void validateName(String name) {
+        static void validateName(String name) {
             if (!NAME.matcher(name).matches()) {
                 throw new IllegalArgumentException("\"" + name + "\" is not the name of a systemd unit; name one unit,"
                         + " without wildcards, and use `loop` for several units");
@@ -82,7 +83,7 @@ public final class SystemdServiceStep extends AbstractStepType<SystemdServiceSte
 
         /** Returns the name of the unit, including its suffix. */
         public Optional<String> unit() {
-            return name.map(text -> SUFFIX.matcher(text).find() ? text : text + ".service");
+            return name.map(SystemdServiceStep::toUnitName);
         }
     }
 
@@ -175,12 +176,25 @@ public final class SystemdServiceStep extends AbstractStepType<SystemdServiceSte
         }
         var impact = predictImpact(unit, inspected, state, context);
         var timeout = context.timeoutOrDefault(Duration.ofMinutes(2));
-        var action = new SystemdUnitAction.SetUnitState(unit, state, impact, timeout, UnitActivation.START);
+        var action = new SystemdUnitAction.SetUnitState(unit, state, impact, timeout, isManaged(unit, impact, context));
         var notes = state != DesiredState.STOPPED
                         && inspected.filter(InspectedUnit::isJob).isPresent()
                 ? List.of(unit + " is a oneshot unit, so a rollback cannot undo what it does")
                 : List.<String>of();
         return StepPlan.PlannedActions.of(List.of(action), notes);
+    }
+
+    /** Returns whether a plugin has facts about one of the units that the step affects. */
+    private static boolean isManaged(String unit, UnitImpact impact, StepContext context) {
+        var managed = new HashSet<>(context.facts().listCriticalUnits(context.host()));
+        managed.addAll(context.facts().listKnownUnits(context.host()).keySet());
+        return managed.contains(unit)
+                || !Collections.disjoint(managed, impact.stops())
+                || !Collections.disjoint(managed, impact.restarts());
+    }
+
+    static String toUnitName(String name) {
+        return SUFFIX.matcher(name).find() ? name : name + ".service";
     }
 
     /** Refuses what systemd would refuse. */

@@ -170,6 +170,7 @@ system_require_trusted_links() {
 }
 
 system_package_apply() {
+    rb_record_running_units
     system_choose_manager
     if system_has_begun; then
         system_require_trusted_links

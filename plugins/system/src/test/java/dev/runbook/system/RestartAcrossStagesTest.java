@@ -66,12 +66,24 @@ class RestartAcrossStagesTest extends LocalShellsTestBase {
         assertThat(readLog()).containsExactly("new/new", "old/old");
     }
 
-    @Test
-    void reloadsBeforeRemovingFileThatTheCommandNeeds() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {RELOAD, "{command: DIR/first, vars: {runbook_undo: repeat}}"})
+    void finishesRollbackAndRevertThatRemoveFileThatTheCommandNeeds(String reload) throws Exception {
         Files.delete(directory.resolve("first"));
-        rollBack(FIRST, SECOND, END_OF_STAGE, RELOAD, FAIL);
+        var script = "{copy: {dest: DIR/first, content: '#!/bin/sh', mode: '0755'}}";
 
-        assertThat(readLog()).containsExactly("new/new", "new/old");
+        rollBack(script, SECOND, END_OF_STAGE, reload, FAIL);
+        revert(apply(play(script, SECOND, END_OF_STAGE, reload)).run(), Optional.empty());
+
+        assertThat(directory.resolve("first")).doesNotExist();
+        assertThat(directory.resolve("second")).hasContent("old");
+    }
+
+    @Test
+    void leavesRollbackUnfinishedIfReloadFailsAlthoughNothingWasRemoved() throws Exception {
+        var result = apply(play(FIRST, "{command: grep new DIR/first, vars: {runbook_undo: repeat}}", FAIL));
+
+        assertThat(result.outcome()).isInstanceOf(RunOutcome.ManualInterventionOutcome.class);
     }
 
     @Test
@@ -99,23 +111,22 @@ class RestartAcrossStagesTest extends LocalShellsTestBase {
         assertThat(readLog()).containsExactly("new/new", "new/old", "old/old");
     }
 
-    /** The host's journal already has a successful reload, from the first pass. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void reloadsAfterStopBetweenTheLastFileAndTheReload(boolean isTakeover) throws Exception {
         String id;
-        try (var plan = prepare(play(FIRST, block(List.of(SECOND, RELOAD, FAIL), ALWAYS)))) {
+        try (var plan = prepare(play(FIRST, END_OF_STAGE, SECOND, RELOAD, FAIL))) {
             id = engine.apply(plan, new StopAfterUndoOfFirstStep()).run();
         }
         assertThat(directory.resolve("first")).hasContent("old");
-        assertThat(readLog()).endsWith("always");
+        assertThat(readLog()).containsExactly("new/new");
 
         var run = isTakeover ? takeOver(id) : engine.findRun(id);
         try (var nodes = engine.connect(run, createRequest(), problems::addAll).orElseThrow()) {
             assertThat(engine.rollBack(run, nodes, List.of(), listener).outcome())
                     .isInstanceOf(RunOutcome.RolledBackOutcome.class);
         }
-        assertThat(readLog()).containsExactly("new/new", "new/old", "always", "old/old");
+        assertThat(readLog()).containsExactly("new/new", "old/old");
     }
 
     private PreviousRun takeOver(String id) throws Exception {

@@ -73,9 +73,9 @@ public final class NodeJournalComparison {
     }
 
     private void recordAction(String direction, int step, String host, int index, ActionResult result) {
-        var action = actions.getOrDefault(step, Map.of())
-                .getOrDefault(host, List.of())
-                .get(index);
+        var own = actions.getOrDefault(step, Map.of()).getOrDefault(host, List.of());
+        // The indexes of a restart follow those of the step.
+        var action = own.get(Math.min(index, own.size() - 1));
         boolean isNondeterministic =
                 isFailing(step) && !failed.orElseThrow().host().equals(host);
         // A rollback-only action is recorded in the journal of a normal run, although that run does not execute the

@@ -117,6 +117,20 @@ class ServiceStepTest {
         assertThat(host.readState("app-new")).isEqualTo("inactive");
     }
 
+    /** The undo commands do nothing, so only the list of units from before each command tells the earlier state. */
+    @Test
+    void returnsUnitToItsStateBeforeCommandOfAnEarlierStage() throws Exception {
+        var steps = "- {command: systemctl %s app, vars: {runbook_undo: 'true'}}\n" + END_OF_STAGE
+                + "- service: {name: app, state: restarted}\n- command: /bin/false\n";
+
+        var stopped = host.applyPlaybook(steps.formatted("stop"));
+        assertThat(host.readState("app")).as(stopped.details()).isEqualTo("active");
+
+        host.exec("systemctl stop app");
+        var started = host.applyPlaybook(steps.formatted("start"));
+        assertThat(host.readState("app")).as(started.details()).isEqualTo("inactive");
+    }
+
     @Test
     void passesTheStepContract() throws Exception {
         host.createContract(
@@ -322,7 +336,7 @@ class ServiceStepTest {
                 "- service: {name: app, state: stopped}\n",
                 "- service: {name: app, state: stopped}\n- service: {name: app, state: started}\n",
                 "- service: {name: ssh, state: started}\n- service: {name: app.service, state: restarted}\n",
-                "- command: {argv: [systemctl, reload, app], undo: [sh, -c, systemctl restart app]}\n",
+                "- command: {argv: [systemctl, reload, app], undo: [systemctl, restart, app], restarts: [app]}\n",
                 NEW_DROP_IN + "- command: {argv: [systemctl, daemon-reload], undo: [systemctl, daemon-reload]}\n"
                         + "- command: {argv: [systemctl, restart, app], undo: [systemctl, restart, app]}\n",
                 "- command: {argv: [sed, -i.old, s/=old/=new/, /etc/systemd/system/app.service],"

@@ -21,7 +21,6 @@ public sealed interface Action
                 SystemdUnitAction,
                 RunCommandAction,
                 RebootHost,
-                DeferredRestartAction,
                 ControllerEvaluatedAction,
                 WaitForProbeAction,
                 PluginAction {
@@ -35,7 +34,7 @@ public sealed interface Action
 
     /** Returns whether the action only prepares or accompanies another change, so that a summary can omit it. */
     default boolean isAuxiliary() {
-        return hasEffect(Effect.WaitsFor.class) || hasEffect(Effect.RecordsState.class);
+        return hasEffect(Effect.WaitsFor.class);
     }
 
     /**

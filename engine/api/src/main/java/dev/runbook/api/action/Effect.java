@@ -133,14 +133,4 @@ public sealed interface Effect {
 
     /** Waits for a condition, which a run tests again after a pause. */
     record WaitsFor(Probe probe) implements Effect {}
-
-    /** Records a state for the undo of another step. The action runs even in a handler that was not notified. */
-    record RecordsState() implements Effect {}
-
-    /** In a rollback, repeats a part of the restart in the step with the given index. Only the planner adds this effect. */
-    record RepeatsRestart(int step, Optional<Integer> position) implements Effect {
-        public RepeatsRestart(int step) {
-            this(step, Optional.empty());
-        }
-    }
 }

@@ -54,10 +54,21 @@ public record RunCommandAction(
         @StoredName("effect.none")
         record NoSideEffect() implements CommandSideEffect {}
 
+        /**
+         * The effect of a command that has an undo.
+         *
+         * @param restartedUnits the units that the command and its undo restart or reload
+         */
         @StoredName("effect.reversible")
-        record ReversibleSideEffect(List<String> undoCommand) implements CommandSideEffect {
+        record ReversibleSideEffect(List<String> undoCommand, List<String> restartedUnits)
+                implements CommandSideEffect {
+            public ReversibleSideEffect(List<String> undoCommand) {
+                this(undoCommand, List.of());
+            }
+
             public ReversibleSideEffect {
                 undoCommand = List.copyOf(undoCommand);
+                restartedUnits = List.copyOf(restartedUnits);
             }
         }
 
@@ -87,6 +98,8 @@ public record RunCommandAction(
             effects.add(new Effect.HasNoUndo(mayChange));
         } else if (effect instanceof CommandSideEffect.IrreversibleSideEffect && options.isPresent()) {
             effects.add(new Effect.HasNoUndo(true));
+        } else if (effect instanceof CommandSideEffect.ReversibleSideEffect reversible) {
+            reversible.restartedUnits().forEach(unit -> effects.add(new Effect.RestartsService(unit)));
         }
         return List.copyOf(effects);
     }
@@ -108,7 +121,7 @@ public record RunCommandAction(
         return description.orElseGet(() -> describe()
                 + switch (effect) {
                     case CommandSideEffect.NoSideEffect() -> "  (read-only)";
-                    case CommandSideEffect.ReversibleSideEffect(var undo) ->
+                    case CommandSideEffect.ReversibleSideEffect(var undo, var _) ->
                         undo.equals(NO_UNDO_COMMAND)
                                 ? "  (has no undo command)"
                                 : "  (undone by `" + CommandText.formatCommandLine(undo) + "`)";
@@ -162,7 +175,7 @@ public record RunCommandAction(
     public RollbackStrategy rollbackStrategy() {
         return switch (effect) {
             case CommandSideEffect.NoSideEffect() -> RollbackStrategy.NONE;
-            case CommandSideEffect.ReversibleSideEffect(var undoCommand) ->
+            case CommandSideEffect.ReversibleSideEffect(var undoCommand, var _) ->
                 // The undo command changes the host, so it needs the host lock like any other mutating action.
                 RollbackStrategy.ofActions(new RunCommandAction(
                         undoCommand,
@@ -184,6 +197,19 @@ public record RunCommandAction(
         return options.stream()
                 .flatMap(CommandOptions::streamValuesThatMayContainSecrets)
                 .flatMap(SecretText::streamSecretNames);
+    }
+
+    /** Returns whether the runbook's author has given the command an undo command. */
+    public boolean hasUndoOfAuthor() {
+        return options.isPresent()
+                && effect instanceof CommandSideEffect.ReversibleSideEffect reversible
+                && !reversible.undoCommand().equals(NO_UNDO_COMMAND);
+    }
+
+    /** Returns whether the undo repeats the command, which can help only after the files of earlier steps are back. */
+    public boolean isOwnUndo() {
+        return effect instanceof CommandSideEffect.ReversibleSideEffect reversible
+                && reversible.undoCommand().equals(argv);
     }
 
     /** Returns whether the command may run again after an attempt that failed or has an unknown outcome. */

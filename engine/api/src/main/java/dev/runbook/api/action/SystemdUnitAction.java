@@ -5,6 +5,7 @@ import dev.runbook.api.model.StoredName;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** An action on a systemd unit. The duration depends on systemd and on the service that it starts. */
@@ -145,19 +146,20 @@ public sealed interface SystemdUnitAction extends Action {
     }
 
     /**
-     * Brings a unit into a state, and waits for systemd to finish. The host first records what it finds, as {@link
-     * RecordUnitState} does. A unit that is not running is started instead of being restarted or reloaded.
+     * Brings a unit into a state, and waits for systemd to finish. The host first records whether the unit is running,
+     * and which other units systemd would start or stop with it. A unit that is not running is started instead of being
+     * restarted or reloaded.
      *
      * <p>Before a start, restart or reload, systemd reloads its unit files if the files of this unit have changed.
      * Afterwards, the action fails unless the unit keeps running for three seconds, or is a oneshot unit that
      * succeeded.
      *
      * @param timeout how long systemd may take
-     * @param undoActivation what the undo does to a unit that was running. See {@link RestoreUnitState}.
+     * @param isManaged whether the action affects a unit that a plugin has facts about. The plugin's health checks
+     *     depend on when such a unit runs, so a rollback keeps its starts and stops in order.
      */
     @StoredName("unit.set-state")
-    record SetUnitState(
-            String unit, DesiredState state, UnitImpact impact, Duration timeout, UnitActivation undoActivation)
+    record SetUnitState(String unit, DesiredState state, UnitImpact impact, Duration timeout, boolean isManaged)
             implements SystemdUnitAction {
         @Override
         public List<Effect> effects() {
@@ -186,18 +188,12 @@ public sealed interface SystemdUnitAction extends Action {
             return timeout.plusMinutes(1);
         }
 
+        /** A step's short {@code timeout} does not limit a rollback. */
         @Override
         public RollbackStrategy rollbackStrategy() {
-            return RollbackStrategy.ofActions(toUndo(undoActivation));
-        }
-
-        /** Returns an undo action for the unit. A step's short {@code timeout} does not limit a rollback. */
-        public RestoreUnitState toUndo(UnitActivation activation) {
-            return new RestoreUnitState(unit, activation, Collections.max(List.of(timeout, Duration.ofMinutes(2))));
-        }
-
-        public SetUnitState withUndoActivation(UnitActivation other) {
-            return new SetUnitState(unit, state, impact, timeout, other);
+            var undoTimeout = Collections.max(List.of(timeout, Duration.ofMinutes(2)));
+            return RollbackStrategy.ofActions(
+                    new RestoreUnitState(unit, UnitActivation.START, undoTimeout, Optional.empty()));
         }
 
         /** Returns the units that the action leaves stopped. */
@@ -227,33 +223,23 @@ public sealed interface SystemdUnitAction extends Action {
     }
 
     /**
-     * Records in the run's directory whether a unit is running, and which other units systemd would start or stop with
-     * it. A host keeps one record for each step and unit.
-     */
-    @StoredName("unit.record-state")
-    record RecordUnitState(String unit) implements SystemdUnitAction {
-        @Override
-        public List<Effect> effects() {
-            return List.of(new Effect.RecordsState());
-        }
-
-        @Override
-        public String describe() {
-            return "record the state of " + unit + " for a rollback";
-        }
-
-        @Override
-        public boolean changesHostState() {
-            return false;
-        }
-    }
-
-    /**
      * Returns a unit and its related units to the state that the host recorded in the same step. A unit that was not
      * running is stopped. For a unit that was running, {@code activation} applies. This action runs only as an undo.
+     *
+     * @param baseline present if earlier steps have been undone too, so that the state before those steps counts
      */
     @StoredName("unit.restore-state")
-    record RestoreUnitState(String unit, UnitActivation activation, Duration timeout) implements SystemdUnitAction {
+    record RestoreUnitState(String unit, UnitActivation activation, Duration timeout, Optional<Baseline> baseline)
+            implements SystemdUnitAction {
+        /**
+         * Selects the first list of running units that the host has recorded since a step. A host records such a list
+         * before each action that may start or stop a unit and that has an undo.
+         *
+         * @param step the index of the earliest step that has been undone
+         * @param keepsStartedUnit whether a unit that is running stays running, although the list does not have it
+         */
+        public record Baseline(int step, boolean keepsStartedUnit) {}
+
         @Override
         public String describe() {
             return switch (activation.kind()) {

@@ -2,6 +2,7 @@ package dev.runbook.api.step;
 
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.regex.Pattern;
 
 /**
  * The identity of a run, which is created once when the run is planned.
@@ -12,12 +13,19 @@ import java.time.Instant;
  * @param artifacts the directory on the controller for the run's retained artifacts
  */
 public record RunIdentity(String id, String token, Instant planned, Path artifacts) {
+    private static final Pattern RUN_DIRECTORY = Pattern.compile("[/.]runbook-\\d{8}-");
+
     /**
      * Returns the path of this run's working directory inside the given directory on a host. Files can be moved from
      * the given directory to the working directory without crossing file systems.
      */
     public String resolveRunDirectoryIn(String parent) {
         return (parent.equals("/") ? "" : parent) + "/runbook-" + id;
+    }
+
+    /** Returns whether a path is, or is in, a working directory of a run. See {@link #resolveRunDirectoryIn}. */
+    public static boolean isInRunDirectory(String path) {
+        return RUN_DIRECTORY.matcher(path).find();
     }
 
     public static boolean isValidRunId(String text) {

@@ -170,8 +170,18 @@ public final class RunHistory {
             case RunEvent.StepUndoBegan step ->
                 steps.add(new StepTimeInterval(step.step(), true, step.at(), step.at()));
             case RunEvent.UndoEnded ended -> {
-                updateActionRecord(
-                        ended.step(), ended.host(), ended.index(), record -> record.withUndoResult(ended.result()));
+                // A restart has no record of its own, so a report shows its failure at the last action of the step.
+                int last = getActionRecordsByHost(ended.step())
+                                .getOrDefault(ended.host(), List.of())
+                                .size()
+                        - 1;
+                if (last >= 0 && !(ended.index() > last && ended.result() instanceof ActionResult.NotStartedResult)) {
+                    updateActionRecord(
+                            ended.step(),
+                            ended.host(),
+                            Math.min(ended.index(), last),
+                            record -> record.withUndoResult(ended.result()));
+                }
                 if (!(ended.result() instanceof ActionResult.NotStartedResult)) {
                     addTimelineInterval(ended.step(), ended.host(), IntervalKind.UNDO, ended.at(), ended.result());
                 }

@@ -147,10 +147,12 @@ public record RunHistoryFormatter(OutputStyle style) {
                         .map(failure -> new RunOutcome.UnresolvedAction(
                                 ended.host(),
                                 step.name(),
-                                "undo \""
-                                        + step.actionsOn(ended.host())
-                                                .get(ended.index())
-                                                .describe() + "\"",
+                                step.isRestartIndex(ended.host(), ended.index())
+                                        ? "repeat the step with the restored files"
+                                        : "undo \""
+                                                + step.actionsOn(ended.host())
+                                                        .get(ended.index())
+                                                        .describe() + "\"",
                                 failure));
     }
 

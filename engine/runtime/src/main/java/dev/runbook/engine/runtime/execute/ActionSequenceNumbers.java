@@ -10,30 +10,35 @@ import java.util.List;
  * Assigns the sequence numbers that identify actions in the journal on each host. An action keeps its number across
  * retries unless it must be executed again.
  *
- * <p>A number is {@code (epoch - 1) * 10^13 + kind * 10^12 + step * 10^5 + position}. The kind is 0 for a forward action,
- * 1 for an undo action, and 2 for an undo action of a restart duty. commands.sh, services.sh and command-files.sh read these digits too.
+ * <p>A number is {@code (epoch - 1) * 10^13 + kind * 10^12 + step * 10^5 + position}. The kind is 0 for a
+ * forward action, and 1 for an action of a rollback. commands.sh, services.sh and command-files.sh read these digits too.
  */
 public final class ActionSequenceNumbers {
     private static final long PER_STEP = HostPlan.MAX_ACTIONS;
 
     private static final long PER_KIND = 1_000_000_000_000L;
     private static final long FIRST_UNDO = PER_KIND;
-    private static final long FIRST_DUTY = 2 * PER_KIND;
     private static final long PER_EPOCH = 10 * PER_KIND;
 
     private ActionSequenceNumbers() {}
 
-    /** Returns the maximum number of records that a plan writes to one host's journal, including undo actions. */
+    /** Returns the maximum number of records that a plan writes to one host's journal, including its rollback. */
     static int computeMaxRecordsPerNode(RunPlan plan) {
         var records = new HashMap<String, Integer>();
-        plan.steps()
-                .forEach(step -> step.actions()
-                        .forEach((host, actions) -> records.merge(
-                                host,
-                                actions.size()
-                                        + StepRollbackActions.listAllPossibleUndoActions(actions)
-                                                .size(),
-                                Integer::sum)));
+        // The steps before whose undo a rollback may attempt the restarts of later steps, by host.
+        var attempts = new HashMap<String, Integer>();
+        for (var step : plan.steps()) {
+            step.actions().forEach((host, actions) -> {
+                var activity = StepActivity.of(actions, step.roles());
+                int undos =
+                        StepRollbackActions.listAllPossibleUndoActions(actions).size();
+                int restarts = activity.listRestartActions().size() * (1 + attempts.getOrDefault(host, 0));
+                records.merge(host, actions.size() + undos + restarts, Integer::sum);
+                if (activity.hasUndoCommand() || activity.isManaged()) {
+                    attempts.merge(host, 1, Integer::sum);
+                }
+            });
+        }
         // Every host may also get a note before each step, whether or not it takes part in the step.
         int notes = plan.steps().size();
         return records.values().stream().mapToInt(Integer::intValue).max().orElse(0) + notes;
@@ -79,12 +84,7 @@ public final class ActionSequenceNumbers {
     }
 
     static long computeUndoSequenceNumber(int step, StepRollbackActions.UndoAction undo) {
-        return (undo.isDuty() ? FIRST_DUTY : FIRST_UNDO) + step * PER_STEP + undo.number();
-    }
-
-    /** Returns whether the number is that of an undo action that runs in the turn of its step, which a duty does not. */
-    static boolean isUndoInOrder(long number) {
-        return isUndo(number) && toBaseSequenceNumber(number) < FIRST_DUTY;
+        return FIRST_UNDO + step * PER_STEP + undo.number();
     }
 
     /** Returns the name of the record that an action shares with its undo actions. Both arguments are zero-based. */

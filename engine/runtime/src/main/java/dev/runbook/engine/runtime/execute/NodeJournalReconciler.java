@@ -4,7 +4,6 @@ import dev.runbook.api.action.Action;
 import dev.runbook.api.action.Effect;
 import dev.runbook.api.action.RollbackStrategy;
 import dev.runbook.api.step.StepExecutionRole;
-import dev.runbook.engine.runtime.journal.RestartDuty;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunEvent.StopCause;
 import dev.runbook.engine.runtime.journal.RunPlan;
@@ -37,9 +36,8 @@ final class NodeJournalReconciler {
     Optional<StopCause> findRebootedHost(RunState state) {
         return journals.entrySet().stream()
                 .filter(each -> each.getValue().rebooted())
-                .flatMap(each -> DeferredRestartSelector.listUndos(state).stream()
-                        .filter(undo -> StepRollbackActions.of(undo.step(), each.getKey())
-                                .hasAnythingToUndo())
+                .flatMap(each -> RollbackOrder.listWork(state).stream()
+                        .filter(undo -> undo.host().equals(each.getKey()))
                         .map(undo -> (StopCause) new StopCause.HostLost(
                                 undo.number(),
                                 undo.step().name(),
@@ -107,6 +105,10 @@ final class NodeJournalReconciler {
                                     at, number, host, index, resolvedStatus.get(), "the journal on " + host));
                         }
                     }
+                    for (int index : listCompletedRestartActions(number, step, host, journal)) {
+                        events.add(new RunEvent.InDoubtResolved(
+                                at, number, host, index, ActionStatus.UNDONE, "the journal on " + host));
+                    }
                 }));
         return events;
     }
@@ -163,21 +165,25 @@ final class NodeJournalReconciler {
         return switch (step.status(host, index)) {
             case ALREADY_DONE, NOT_STARTED, UNDONE -> Optional.empty();
             case DONE, FAILED -> detectCompletedUndo(actions, index, number, step.roles(), journal);
-            case IN_DOUBT ->
-                detectCompletedUndo(actions, index, number, step.roles(), journal)
-                        .or(() -> actions.get(index).changesHostState()
-                                        && actions.get(index).direction().appliesToNormalRun()
-                                ? findExecutionStatus(
-                                                journal,
-                                                ActionSequenceNumbers.computeActionSequenceNumber(
-                                                        number, actions, index))
-                                        .filter(status -> !isPossiblyPartialUpload(actions.get(index), status))
-                                        .map(status -> status == ActionStatus.FAILED
-                                                        && step.roles()
-                                                                .contains(StepExecutionRole.CONTINUES_AFTER_FAILURE)
-                                                ? ActionStatus.DONE
-                                                : status)
-                                : Optional.empty());
+            case IN_DOUBT -> {
+                var action = actions.get(index);
+                var executed = Optional.<ActionStatus>empty();
+                if (action.changesHostState() && action.direction().appliesToNormalRun()) {
+                    executed = findExecutionStatus(
+                                    journal, ActionSequenceNumbers.computeActionSequenceNumber(number, actions, index))
+                            .filter(status -> !isPossiblyPartialUpload(action, status))
+                            .map(status -> status == ActionStatus.FAILED
+                                            && step.roles().contains(StepExecutionRole.CONTINUES_AFTER_FAILURE)
+                                    ? ActionStatus.DONE
+                                    : status);
+                }
+                // An action that has changed nothing must not count as undone, because that would call for a restart.
+                var undone = detectCompletedUndo(actions, index, number, step.roles(), journal);
+                yield undone.isEmpty()
+                                || (executed.isPresent() && !executed.get().hasBegun())
+                        ? executed
+                        : undone;
+            }
         };
     }
 
@@ -255,11 +261,6 @@ final class NodeJournalReconciler {
                 .filter(item -> item.index() == index)
                 .map(item -> ActionSequenceNumbers.computeUndoSequenceNumber(step, item))
                 .reduce((_, next) -> next);
-        var position = RestartDuty.findPosition(actions.get(index));
-        if (position.isPresent()) {
-            return last.filter(number -> hasCompletedDuty(journal, number, position.get()))
-                    .map(_ -> ActionStatus.UNDONE);
-        }
         return last.filter(number -> (isInOrder && hasRollbackMovedPastAction(journal, step, number))
                         || hasCompleted(journal, number))
                 .map(_ -> ActionStatus.UNDONE);
@@ -268,26 +269,52 @@ final class NodeJournalReconciler {
     private static boolean hasRollbackMovedPastAction(NodeJournal journal, int step, long number) {
         return journal.records().stream()
                 .filter(record -> record.kind() != NodeJournalEntry.EntryType.NOTE
-                        && ActionSequenceNumbers.isUndoInOrder(record.number()))
+                        && ActionSequenceNumbers.isUndo(record.number()))
                 .map(record -> ActionSequenceNumbers.toBaseSequenceNumber(record.number()))
                 .anyMatch(startedNumber -> ActionSequenceNumbers.toUndoStepIndex(startedNumber) < step
                         || (ActionSequenceNumbers.toUndoStepIndex(startedNumber) == step && startedNumber > number));
     }
 
-    /** A duty runs in each pass of a rollback, so only a start after the undo of its position counts. */
-    private static boolean hasCompletedDuty(NodeJournal journal, long number, int position) {
-        boolean hasReachedPosition = false;
-        for (var record : journal.records()) {
-            if (record.kind() != NodeJournalEntry.EntryType.STARTED) {
-                continue;
+    /**
+     * Returns the indexes of the actions of a step's restart that only the host knows to be complete. A restart does not
+     * run in the turn of its step, so it needs its own records. A health check leaves no record, but the host begins
+     * another action only after the check has passed.
+     */
+    private static List<Integer> listCompletedRestartActions(
+            int number, StepState step, String host, NodeJournal journal) {
+        var restart = StepActivity.of(step.actionsOn(host), step.roles()).listRestartActions();
+        var numbers = new ArrayList<Long>();
+        for (var undo : restart) {
+            if (step.status(host, undo.index()) == ActionStatus.FAILED) {
+                return List.of();
             }
-            if (ActionSequenceNumbers.isUndoInOrder(record.number())) {
-                hasReachedPosition |= ActionSequenceNumbers.toUndoStepIndex(record.number()) <= position;
-            } else if (hasReachedPosition && ActionSequenceNumbers.toBaseSequenceNumber(record.number()) == number) {
-                return hasCompleted(journal, number);
+            if (!undo.isWait()) {
+                numbers.add(ActionSequenceNumbers.computeUndoSequenceNumber(number, undo));
             }
         }
-        return false;
+        if (numbers.isEmpty() || !hasCompleted(journal, numbers.getLast())) {
+            return List.of();
+        }
+        boolean hasMovedOn = false;
+        for (var record : journal.records().reversed()) {
+            long recorded = ActionSequenceNumbers.toBaseSequenceNumber(record.number());
+            if (record.kind() == NodeJournalEntry.EntryType.NOTE) {
+                continue;
+            } else if (recorded == numbers.getLast()) {
+                break;
+            } else if (numbers.contains(recorded)) {
+                // The restart has begun again.
+                return List.of();
+            }
+            hasMovedOn = true;
+        }
+        var completed = new ArrayList<Integer>();
+        for (var undo : restart) {
+            if ((hasMovedOn || !undo.isWait()) && step.status(host, undo.index()) != ActionStatus.UNDONE) {
+                completed.add(undo.index());
+            }
+        }
+        return completed;
     }
 
     private static boolean hasCompleted(NodeJournal journal, long number) {

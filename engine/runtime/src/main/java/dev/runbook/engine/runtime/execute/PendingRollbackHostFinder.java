@@ -27,10 +27,11 @@ public final class PendingRollbackHostFinder {
 
     private static Set<String> findHosts(RunState state, Predicate<StepRollbackActions> isPending) {
         var hosts = new TreeSet<String>();
-        DeferredRestartSelector.listUndos(state)
-                .forEach(undo -> undo.hosts().stream()
-                        .filter(host -> isPending.test(StepRollbackActions.of(undo.step(), host)))
-                        .forEach(hosts::add));
+        for (var work : RollbackOrder.listWork(state)) {
+            if (isPending.test(work.actions())) {
+                hosts.add(work.host());
+            }
+        }
         // In a retry, every host records the start of each step, so no host can be ahead of the others.
         if (state.attempt() == 1) {
             state.plan().ifPresent(plan -> hosts.addAll(findHostsThatMayBeAhead(plan, state)));

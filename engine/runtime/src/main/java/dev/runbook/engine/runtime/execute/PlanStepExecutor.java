@@ -491,7 +491,8 @@ final class PlanStepExecutor {
             }
             var skipResult = skipped.get(host);
             if (skipResult != null) {
-                hostActions = skipActions(host, hostActions, skipResult);
+                hostActions.forEach(each -> log.write(each.toActionEndedEvent(clock.instant(), host, skipResult)));
+                continue;
             }
             if (!hostActions.isEmpty()) {
                 pending.put(host, hostActions);
@@ -506,19 +507,6 @@ final class PlanStepExecutor {
             log.write(new RunEvent.StepResumed(clock.instant(), step.index(), indexes));
         }
         return pending;
-    }
-
-    /** Marks the actions of a skipped step as unchanged. Returns the actions that the rollback of another step relies on. */
-    private List<PendingAction> skipActions(String host, List<PendingAction> actions, ActionResult result) {
-        var remaining = new ArrayList<PendingAction>();
-        for (var each : actions) {
-            if (each.action().hasEffect(Effect.RecordsState.class)) {
-                remaining.add(each);
-            } else {
-                log.write(each.toActionEndedEvent(clock.instant(), host, result));
-            }
-        }
-        return remaining;
     }
 
     /** Returns whether the first action reattaches to a command. The host allows this only at the start of a batch. */

@@ -33,6 +33,7 @@ public final class RevertCheck {
     private final Set<String> covered = new HashSet<>();
     private final Set<String> coveredTrees = new HashSet<>();
     private final Map<String, String> texts = new HashMap<>();
+    private boolean removesPaths;
 
     private record Query(ShellCall call) implements PluginQuery {
         @Override
@@ -69,6 +70,11 @@ public final class RevertCheck {
         return List.copyOf(conflicts);
     }
 
+    /** Returns whether the revert removes a path that the run has created. */
+    boolean removesPaths() {
+        return removesPaths;
+    }
+
     /** Returns the actions of a step together with their notes and diffs. */
     HostPlan describe(List<Action> actions) {
         var found = actions.stream()
@@ -93,6 +99,7 @@ public final class RevertCheck {
                 }
                 case "covers" -> covered.add(key);
                 case "covers-tree" -> coveredTrees.add(key);
+                case "removes" -> removesPaths = true;
                 case "note" -> notes.add(key);
                 case "diff" -> {
                     // An earlier step of the revert may have changed the file by then.

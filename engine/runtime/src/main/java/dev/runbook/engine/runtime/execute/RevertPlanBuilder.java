@@ -7,7 +7,7 @@ import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.RunIdentity;
 import dev.runbook.api.step.StepExecutionRole;
-import dev.runbook.engine.runtime.execute.RevertScheduler.Position;
+import dev.runbook.engine.runtime.execute.UndoWork.Position;
 import dev.runbook.engine.runtime.journal.MarkRevertedAction;
 import dev.runbook.engine.runtime.journal.RollbackObstacle;
 import dev.runbook.engine.runtime.journal.RunEvent;
@@ -16,11 +16,11 @@ import dev.runbook.engine.runtime.plan.HostPlan;
 import dev.runbook.engine.runtime.plan.Plan;
 import dev.runbook.engine.runtime.plan.PlannedStep;
 import dev.runbook.engine.runtime.plan.Planner;
-import dev.runbook.engine.runtime.plan.RollbackRestartScheduler;
 import dev.runbook.engine.transport.NodeSet;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +44,7 @@ public record RevertPlanBuilder(NodeSet fleet, String run, RunState state) {
     /** Marks the first step of a revert that leaves the changes of a command in place. */
     private static final StepExecutionRole PARTIAL_REVERT = new StepExecutionRole("PARTIAL_REVERT");
 
-    private record HostRevert(Map<Position, HostPlan> steps, List<Problem> problems) {}
+    private record HostRevert(Map<Position, HostPlan> steps, Set<Position> mayFail, List<Problem> problems) {}
 
     /** Returns whether a run is a revert that cannot take back the changes of a command. */
     public static boolean isPartialRevert(List<RunEvent> events) {
@@ -57,12 +57,14 @@ public record RevertPlanBuilder(NodeSet fleet, String run, RunState state) {
         var problems = new ArrayList<Problem>();
         var merged = new TreeMap<Position, SequencedMap<String, HostPlan>>(Position.ORDER);
         var marks = new LinkedHashMap<String, HostPlan>();
+        var mayFail = new HashSet<Position>();
         NodeSet.runInParallel(fleet.nodes().keySet(), host -> planHost(host, identity))
                 .forEach((host, revert) -> {
                     if (!revert.steps().isEmpty()) {
                         marks.put(host, new HostPlan(List.of(createMark(host, identity)), List.of(), List.of()));
                     }
                     problems.addAll(revert.problems());
+                    mayFail.addAll(revert.mayFail());
                     revert.steps()
                             .forEach((position, plan) -> merged.computeIfAbsent(position, _ -> new LinkedHashMap<>())
                                     .put(host, plan));
@@ -81,25 +83,21 @@ public record RevertPlanBuilder(NodeSet fleet, String run, RunState state) {
         }
         var steps = new ArrayList<PlannedStep>();
         if (!marks.isEmpty()) {
-            // The step gets its actions last, so that no restart of a rollback is moved to it.
-            steps.add(createMarkStep(new LinkedHashMap<>(), isPartial));
+            steps.add(createMarkStep(marks, isPartial));
         }
         merged.forEach((position, hosts) -> {
             var source = state.plan().orElseThrow().steps().get(position.source());
-            var name = (position.rank() == 0 ? "Revert: " : "After the revert: ") + source.name();
+            var name = (position.phase() == UndoWork.Phase.RESTART ? "After the revert: " : "Revert: ") + source.name();
             boolean isConcealed = source.roles().contains(CONCEALED)
                     || source.actions().values().stream().flatMap(List::stream).anyMatch(Action::isConcealed);
             hosts.replaceAll((_, plan) -> plan.withoutDiffsOf(_ -> isConcealed));
-            steps.add(new PlannedStep(
-                    steps.size(), name, source.type(), isConcealed ? Set.of(CONCEALED) : Set.of(), hosts, false, true));
+            var roles = new HashSet<StepExecutionRole>(isConcealed ? Set.of(CONCEALED) : Set.of());
+            if (mayFail.contains(position)) {
+                roles.add(StepExecutionRole.CONTINUES_AFTER_FAILURE);
+            }
+            steps.add(new PlannedStep(steps.size(), name, source.type(), roles, hosts, false, true));
         });
-        var scheduled = new ArrayList<>(
-                new RollbackRestartScheduler(steps, facts, identity, problems::add).deferRollbackRestarts());
-        if (!marks.isEmpty()) {
-            scheduled.set(0, createMarkStep(marks, isPartial));
-        }
-        return new Planner.PlanningResult.SuccessfulPlan(
-                new Plan(identity, NAME_PREFIX + run, scheduled, facts, problems));
+        return new Planner.PlanningResult.SuccessfulPlan(new Plan(identity, NAME_PREFIX + run, steps, facts, problems));
     }
 
     private static PlannedStep createMarkStep(SequencedMap<String, HostPlan> hosts, boolean isPartial) {
@@ -120,6 +118,7 @@ public record RevertPlanBuilder(NodeSet fleet, String run, RunState state) {
         var node = fleet.node(host);
         var later = new LaterRunGuard(fleet, run, state);
         var steps = new HashMap<Position, HostPlan>();
+        var mayFail = new HashSet<Position>();
         var problems = new ArrayList<Problem>();
         try {
             var recorded = node.hasPersistentLockAndJournal()
@@ -149,7 +148,12 @@ public record RevertPlanBuilder(NodeSet fleet, String run, RunState state) {
                 }
                 var scheduled = scheduler.schedule(node);
                 var check = RevertCheck.run(node, scheduled.values().stream().flatMap(List::stream));
-                scheduled.forEach((position, actions) -> steps.put(position, check.describe(actions)));
+                scheduled.forEach((position, actions) -> {
+                    steps.put(position, check.describe(actions));
+                    if (scheduler.mayHaveLostDependency(position, check.removesPaths())) {
+                        mayFail.add(position);
+                    }
+                });
                 for (var conflict : check.conflicts()) {
                     var paths = Stream.concat(
                             Stream.of(conflict.key()), conflict.action().streamAffectedPaths());
@@ -176,6 +180,6 @@ public record RevertPlanBuilder(NodeSet fleet, String run, RunState state) {
                     "cannot revert run " + run + ": " + e.getMessage(),
                     "leave out the host with --limit, or apply a runbook that describes the earlier state"));
         }
-        return new HostRevert(steps, problems);
+        return new HostRevert(steps, mayFail, problems);
     }
 }

@@ -2,7 +2,6 @@ package dev.runbook.engine.runtime.execute;
 
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.ActionExecutionPhase;
-import dev.runbook.api.action.CommandOptions;
 import dev.runbook.api.action.Effect;
 import dev.runbook.api.action.FileAction;
 import dev.runbook.api.action.HostQuery;
@@ -14,30 +13,25 @@ import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.action.SystemdUnitAction;
 import dev.runbook.api.action.SystemdUnitAction.DesiredState;
 import dev.runbook.api.action.SystemdUnitAction.SetUnitState;
-import dev.runbook.api.action.UnitActivation;
 import dev.runbook.api.action.UnitImpact;
 import dev.runbook.api.action.WaitForProbeAction;
 import dev.runbook.api.model.HostQueryResult;
-import dev.runbook.api.step.StepExecutionRole;
-import dev.runbook.engine.runtime.execute.DeferredRestartSelector.StepUndo;
-import dev.runbook.engine.runtime.execute.StepRollbackActions.UndoAction;
-import dev.runbook.engine.runtime.journal.FailureLog;
-import dev.runbook.engine.runtime.journal.RestartDuty;
+import dev.runbook.engine.runtime.execute.UndoWork.Phase;
+import dev.runbook.engine.runtime.execute.UndoWork.Position;
+import dev.runbook.engine.runtime.journal.CleanupUndoFilter;
 import dev.runbook.engine.runtime.journal.RevertPathAction;
 import dev.runbook.engine.runtime.journal.RunState;
 import dev.runbook.engine.runtime.journal.StepState;
 import dev.runbook.engine.runtime.journal.WithheldAction;
-import dev.runbook.engine.runtime.plan.RollbackRestartScheduler;
 import dev.runbook.engine.transport.Node;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -46,25 +40,10 @@ import java.util.stream.Stream;
  * that ignores checkpoints and the commit. Each restart gets a step of its own, which has the hosts of the original restart.
  */
 public final class RevertScheduler {
-    /**
-     * The position of a step of the revert, which is the same for all hosts.
-     *
-     * @param step the index of the step that is undone
-     * @param rank 0 for the undo itself, and higher for the restarts that follow
-     * @param source the index of the step that the actions take back or repeat
-     */
-    record Position(int step, int rank, int source) {
-        static final Comparator<Position> ORDER =
-                Comparator.comparingInt(Position::step).reversed().thenComparingInt(Position::rank);
-    }
-
-    /** The undo actions at one position. The host has their records under the index {@code recordStep}. */
-    private record Part(int recordStep, List<UndoAction> undos, boolean isRepeated) {}
-
     private final String run;
     private final RunState state;
     private final String host;
-    private final NavigableMap<Position, Part> parts = new TreeMap<>(Position.ORDER);
+    private final NavigableMap<Position, UndoWork> parts = new TreeMap<>(Position.ORDER);
     private final List<String> remainingChanges = new ArrayList<>();
 
     /** Whether each unit is running at the current position of the revert. */
@@ -79,15 +58,14 @@ public final class RevertScheduler {
                 : Integer.MAX_VALUE;
         // A restart that was rolled back still counts, because the service has read the files of the steps that stayed.
         var steps = new TreeMap<>(state.steps());
-        steps.values().removeIf(step -> step.roles().contains(StepExecutionRole.CHECKPOINT));
-        steps.replaceAll(RevertScheduler::reopenDuties);
-        DeferredRestartSelector.listUndos(new RunState(
-                        state.phase(), steps, Set.of(), state.plan(), Optional.empty(), 1, FailureLog.EMPTY))
-                .reversed()
-                .stream()
-                .filter(undo -> undo.position() <= lastKept)
-                .forEach(this::addStep);
-        repeatRestartsAcrossCheckpoints();
+        steps.replaceAll((_, step) -> step.withoutRestarts());
+        CleanupUndoFilter.apply(steps);
+        steps.replaceAll((number, step) -> number <= lastKept ? leaveOutChangesWithoutUndo(number, step) : step);
+        for (var work : RollbackOrder.listWork(steps, host)) {
+            if (work.position().step() <= lastKept) {
+                parts.put(work.position(), work);
+            }
+        }
     }
 
     /** Returns why the engine cannot revert a finished run, or empty if it can. */
@@ -113,18 +91,8 @@ public final class RevertScheduler {
         return remainingChanges;
     }
 
-    /** A rollback that has stopped early has performed the duties with the files that it kept. */
-    private static StepState reopenDuties(int number, StepState recorded) {
+    private StepState leaveOutChangesWithoutUndo(int number, StepState recorded) {
         var step = recorded;
-        for (var duty : RestartDuty.listIn(number, recorded)) {
-            step = duty.withStatus(step, RunState.ActionStatus.DONE);
-        }
-        return step;
-    }
-
-    private void addStep(StepUndo selected) {
-        int number = selected.number();
-        var step = selected.step();
         var actions = step.actionsOn(host);
         for (int index = 0; index < actions.size(); index++) {
             var action = actions.get(index);
@@ -136,50 +104,12 @@ public final class RevertScheduler {
                 step = step.withStatus(host, index, RunState.ActionStatus.NOT_STARTED);
             }
         }
-        for (var undo : StepRollbackActions.of(step, host).undos()) {
-            var position = actions.get(undo.index())
-                    .streamEffects(Effect.RepeatsRestart.class)
-                    .findFirst()
-                    .map(restart -> positionRestart(selected.position(), restart.step()))
-                    .orElse(new Position(number, 0, number));
-            parts.computeIfAbsent(position, _ -> new Part(number, new ArrayList<>(), false))
-                    .undos()
-                    .add(undo);
-        }
-    }
-
-    /** A rollback repeats restarts in the order of the runbook, and then starts stopped units in reverse order. */
-    private Position positionRestart(int step, int restart) {
-        return new Position(
-                step,
-                hasUnitChange(restart, DesiredState.STOPPED) ? Integer.MAX_VALUE - restart : 1 + restart,
-                restart);
-    }
-
-    /** The plan defers a restart only as far as a rollback goes, but a revert also restores the files before that. */
-    private void repeatRestartsAcrossCheckpoints() {
-        int firstChange = parts.keySet().stream().mapToInt(Position::step).min().orElse(Integer.MAX_VALUE);
-        var steps = state.plan().orElseThrow().steps();
-        for (var entry : List.copyOf(parts.entrySet()).reversed()) {
-            int source = entry.getKey().source();
-            boolean isRestart = RollbackRestartScheduler.hasOnlyRestartChanges(listActions(source))
-                    && (hasUnitChange(source, DesiredState.RESTARTED)
-                            || hasUnitChange(source, DesiredState.RELOADED)
-                            || streamActions(source, RunCommandAction.class).anyMatch(Action::changesHostState));
-            if (isRestart
-                    && steps.subList(0, source).stream()
-                            .anyMatch(step -> (step.commits() && firstChange < source)
-                                    || (step.isCheckpoint() && firstChange < step.index()))) {
-                var part = entry.getValue();
-                parts.putIfAbsent(
-                        positionRestart(firstChange, source), new Part(part.recordStep(), part.undos(), true));
-            }
-        }
+        return step;
     }
 
     private Stream<String> streamUnsupportedSteps() {
         return parts.entrySet().stream()
-                .filter(entry -> entry.getValue().undos().stream()
+                .filter(entry -> entry.getValue().actions().undos().stream()
                         .anyMatch(undo -> !isSupported(entry.getKey().source(), undo.action())))
                 .map(entry -> describeStep(entry.getKey().source()));
     }
@@ -201,7 +131,7 @@ public final class RevertScheduler {
     /** Returns whether the run has done more on the host than restart services. */
     boolean hasChanges() {
         return parts.entrySet().stream()
-                .anyMatch(entry -> entry.getValue().undos().stream().anyMatch(undo -> switch (undo.action()) {
+                .anyMatch(entry -> entry.getValue().actions().undos().stream().anyMatch(undo -> switch (undo.action()) {
                     case FileAction.RestorePath _, PluginAction _, RunCommandAction _ -> true;
                     case Action _ ->
                         hasUnitChange(entry.getKey().source(), DesiredState.STARTED)
@@ -215,8 +145,8 @@ public final class RevertScheduler {
         for (var entry : parts.entrySet()) {
             int source = entry.getKey().source();
             var actions = new ArrayList<Action>();
-            for (var undo : entry.getValue().undos()) {
-                var record = ActionSequenceNumbers.nameRecord(entry.getValue().recordStep(), undo.index());
+            for (var undo : entry.getValue().actions().undos()) {
+                var record = ActionSequenceNumbers.nameRecord(source, undo.index());
                 actions.addAll(
                         switch (undo.action()) {
                             case FileAction.RestorePath(var path, var _) ->
@@ -226,7 +156,7 @@ public final class RevertScheduler {
                                 List.of(plugin.toRevert(run, record).orElseThrow());
                             case RunCommandAction command -> revertCommand(source, command);
                             case SystemdUnitAction.RestoreUnitState restore ->
-                                revertUnit(node, entry.getKey(), entry.getValue(), restore);
+                                revertUnit(node, entry.getKey(), restore);
                             case Action other -> List.of(other);
                         });
             }
@@ -237,10 +167,18 @@ public final class RevertScheduler {
         return scheduled;
     }
 
+    /** Returns whether a step repeats a command that may be unable to succeed after the earlier steps of the revert. */
+    boolean mayHaveLostDependency(Position position, boolean removesPaths) {
+        return Objects.requireNonNull(parts.get(position)).mayHaveLostDependency(_ -> removesPaths);
+    }
+
     /** Swaps a command and its undo. */
     private List<Action> revertCommand(int source, RunCommandAction undo) {
         var original = streamActions(source, RunCommandAction.class).findFirst().orElseThrow();
-        var effect = new RunCommandAction.CommandSideEffect.ReversibleSideEffect(original.argv());
+        var units = original.streamEffects(Effect.RestartsService.class)
+                .map(Effect.RestartsService::unit)
+                .toList();
+        var effect = new RunCommandAction.CommandSideEffect.ReversibleSideEffect(original.argv(), units);
         return undo.argv().equals(RunCommandAction.NO_UNDO_COMMAND)
                 ? List.of()
                 : List.of(new RunCommandAction(
@@ -253,15 +191,15 @@ public final class RevertScheduler {
     }
 
     /** Decides from the unit's record, as {@code rb_apply_unit_record} does, so that the plan can name the result. */
-    private List<Action> revertUnit(Node node, Position position, Part part, SystemdUnitAction.RestoreUnitState restore)
+    private List<Action> revertUnit(Node node, Position position, SystemdUnitAction.RestoreUnitState restore)
             throws NodeUnreachableException {
         var unit = restore.unit();
-        var record = chooseUnitRecord(node, position, part, unit);
+        var record = chooseUnitRecord(node, position, restore);
         var original =
                 streamActions(position.source(), SetUnitState.class).findFirst().orElseThrow();
         var wanted = switch (restore.activation().kind()) {
-            case NONE -> part.isRepeated() ? original.state() : null;
-            case START -> part.isRepeated() ? original.state() : DesiredState.STARTED;
+            case NONE -> null;
+            case START -> DesiredState.STARTED;
             case RESTART -> restore.activation().required() ? DesiredState.RESTARTED : null;
             case RELOAD -> restore.activation().required() ? DesiredState.RELOADED : null;
         };
@@ -279,17 +217,14 @@ public final class RevertScheduler {
             return List.of();
         }
         runningUnits.put(unit, wanted != DesiredState.STOPPED);
-        if (wanted != DesiredState.STOPPED && part.undos().getLast().isDuty() && mayRemoveUnitBefore(position)) {
-            return List.of(activateIfStillPresent(restore, isRunning ? wanted : DesiredState.STARTED));
-        }
         var impact = wanted == original.state()
                 ? original.impact()
                 : new UnitImpact(List.of(), List.of(), original.impact().mustKeepRunning());
         // A deferred stop follows the undo of the step that may have installed the unit, so the unit may be gone.
         var actions = new ArrayList<Action>(List.of(
-                wanted == DesiredState.STOPPED && position.rank() > 0
+                wanted == DesiredState.STOPPED && position.phase() != Phase.UNDO
                         ? new SystemdUnitAction.StopUnit(unit)
-                        : new SetUnitState(unit, wanted, impact, restore.timeout(), UnitActivation.START)));
+                        : new SetUnitState(unit, wanted, impact, restore.timeout(), original.isManaged())));
         for (var line : record) {
             var other = line.replaceFirst("^running ", "");
             if (!other.equals(line) && !isRunning(node, other) && (!isRunning || wanted == DesiredState.STOPPED)) {
@@ -302,21 +237,21 @@ public final class RevertScheduler {
     /**
      * A rollback stops a unit last if a step such as a package installation has started it. The revert stops that unit first, unless a command or a check may need it. The undo of the revert then starts the unit after its files are back.
      */
-    private List<String> chooseUnitRecord(Node node, Position position, Part part, String unit)
+    private List<String> chooseUnitRecord(Node node, Position position, SystemdUnitAction.RestoreUnitState first)
             throws NodeUnreachableException {
-        var own = readUnitRecord(node, part, unit);
+        var own = readUnitRecord(node, position.source(), first);
         for (var later : parts.tailMap(position, false).entrySet()) {
-            for (var undo : later.getValue().undos()) {
+            for (var undo : later.getValue().actions().undos()) {
                 if (wasStopped(own)
                         || undo.action() instanceof RunCommandAction
                         || undo.action() instanceof WaitForProbeAction) {
                     return own;
                 }
                 if (undo.action() instanceof SystemdUnitAction.RestoreUnitState restore
-                        && restore.unit().equals(unit)) {
-                    var record = readUnitRecord(node, later.getValue(), unit);
+                        && restore.unit().equals(first.unit())) {
+                    var record = readUnitRecord(node, later.getKey().source(), restore);
                     if (wasStopped(record)) {
-                        return later.getKey().rank() > 0 ? record : own;
+                        return later.getKey().phase() != Phase.UNDO ? record : own;
                     }
                 }
             }
@@ -324,37 +259,31 @@ public final class RevertScheduler {
         return own;
     }
 
-    /** A duty has no record of the unit from before a package or a command of an earlier stage, which may have installed the unit. */
-    private boolean mayRemoveUnitBefore(Position position) {
-        return parts.headMap(position).values().stream()
-                .flatMap(part -> part.undos().stream())
-                .anyMatch(undo -> undo.action() instanceof PluginAction || undo.action() instanceof RunCommandAction);
-    }
-
-    private static Action activateIfStillPresent(SystemdUnitAction.RestoreUnitState restore, DesiredState wanted) {
-        var verb = switch (wanted) {
-            case STARTED -> "start";
-            case STOPPED -> "stop";
-            case RESTARTED -> "try-restart";
-            case RELOADED -> "try-reload-or-restart";
-        };
-        var script =
-                "[ \"$(systemctl show --property=LoadState -- \"$1\")\" != LoadState=loaded ] || systemctl \"$0\" -- \"$1\"";
-        var undo = List.of("sh", "-c", script, wanted == DesiredState.STARTED ? "stop" : verb, restore.unit());
-        return new RunCommandAction(
-                List.of("sh", "-c", script, verb, restore.unit()),
-                Optional.of("/"),
-                restore.timeout(),
-                new RunCommandAction.CommandSideEffect.ReversibleSideEffect(undo),
-                Optional.of("run `systemctl " + verb + " " + restore.unit() + "` if the unit is still installed"),
-                Optional.of(CommandOptions.of(Map.of(), List.of(0))));
-    }
-
-    private List<String> readUnitRecord(Node node, Part part, String unit) throws NodeUnreachableException {
-        return node.readRunFile(run, "unit-" + part.recordStep() + "-" + unit)
+    /** Reads the record of a unit, and corrects it as {@code rb_apply_baseline} does. */
+    private List<String> readUnitRecord(Node node, int source, SystemdUnitAction.RestoreUnitState restore)
+            throws NodeUnreachableException {
+        var record = new ArrayList<>(node.readRunFile(run, "unit-" + source + "-" + restore.unit())
                 .orElse("busy")
                 .lines()
-                .toList();
+                .toList());
+        if (restore.baseline().isEmpty() || record.contains("busy")) {
+            return record;
+        }
+        for (int step = restore.baseline().get().step(); step <= source; step++) {
+            if (listActions(step).stream().allMatch(Action::changesOnlyPaths)) {
+                continue;
+            }
+            var text = node.readRunFile(run, "running-units-" + step);
+            if (text.isPresent()) {
+                var running = text.get().lines().toList();
+                record.removeIf(line -> line.startsWith("running ") && !running.contains(line));
+                if (!running.contains("changing " + restore.unit())) {
+                    record.set(0, running.contains("running " + restore.unit()) ? "running" : "stopped");
+                }
+                break;
+            }
+        }
+        return record;
     }
 
     private static boolean wasStopped(List<String> record) {
@@ -380,12 +309,11 @@ public final class RevertScheduler {
         var original = listActions(source).reversed().stream()
                 .filter(action -> action.direction().appliesToNormalRun())
                 .takeWhile(action -> !action.changesHostState());
-        var before = Stream.concat(original, actions.stream().filter(SystemdUnitAction.ReloadUnits.class::isInstance));
         var after = actions.stream()
                 .filter(action -> action instanceof WaitForProbeAction wait
                         && wait.probe().isRollbackPrecondition());
         return Stream.of(
-                        before.flatMap(RevertScheduler::restrictToRollback),
+                        original.flatMap(RevertScheduler::restrictToRollback),
                         actions.stream(),
                         after.flatMap(RevertScheduler::restrictToRollback))
                 .flatMap(part -> part)
@@ -393,13 +321,9 @@ public final class RevertScheduler {
     }
 
     private static Stream<Action> restrictToRollback(Action action) {
-        return switch (action) {
-            case WaitForProbeAction wait ->
-                Stream.of(new WaitForProbeAction(wait.probe(), wait.deadline(), ActionExecutionPhase.BACKWARD));
-            case SystemdUnitAction.ReloadUnits _ ->
-                Stream.of(new SystemdUnitAction.ReloadUnits(ActionExecutionPhase.BACKWARD));
-            case Action _ -> Stream.empty();
-        };
+        return action instanceof WaitForProbeAction wait
+                ? Stream.of(new WaitForProbeAction(wait.probe(), wait.deadline(), ActionExecutionPhase.BACKWARD))
+                : Stream.empty();
     }
 
     private boolean hasUnitChange(int step, DesiredState wanted) {

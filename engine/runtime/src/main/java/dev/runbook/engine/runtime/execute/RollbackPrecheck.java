@@ -5,7 +5,6 @@ import dev.runbook.api.action.Probe;
 import dev.runbook.api.action.ProbeResult;
 import dev.runbook.engine.runtime.journal.RollbackObstacle;
 import dev.runbook.engine.runtime.journal.RunState;
-import dev.runbook.engine.runtime.journal.StepState;
 import dev.runbook.engine.transport.NodeSet;
 import java.time.Duration;
 import java.util.Optional;
@@ -24,15 +23,15 @@ record RollbackPrecheck(NodeSet fleet) {
 
     /** Returns why a rollback is permanently impossible, or empty if no reachable host reports such a reason. */
     Optional<String> findRollbackBlocker(RunState state) {
-        return DeferredRestartSelector.listUndos(state).stream()
-                .flatMap(undo -> undo.hosts().stream().flatMap(host -> findRollbackBlocker(undo.step(), host).stream()))
-                .findFirst();
-    }
-
-    private Optional<String> findRollbackBlocker(StepState step, String host) {
-        return StepRollbackActions.of(step, host).listPreconditions().stream()
-                .flatMap(probe -> findPermanentFailure(host, probe).stream())
-                .findFirst();
+        for (var work : RollbackOrder.listWork(state)) {
+            for (var probe : work.actions().listPreconditions()) {
+                var blocker = findPermanentFailure(work.host(), probe);
+                if (blocker.isPresent()) {
+                    return blocker;
+                }
+            }
+        }
+        return Optional.empty();
     }
 
     private Optional<String> findPermanentFailure(String host, Probe precondition) {

@@ -6,7 +6,6 @@ import dev.runbook.api.action.Probe;
 import dev.runbook.api.action.ProbeResult;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.OperationFailure;
-import dev.runbook.engine.runtime.execute.DeferredRestartSelector.StepUndo;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunState;
 import dev.runbook.engine.runtime.journal.RunState.ActionStatus;
@@ -22,6 +21,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -29,8 +29,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
- * Rolls back a run by undoing its {@link RunState#undoableSteps} in reverse order. Each step is undone on all of its
- * hosts before the preceding step, except as {@link #listUndoOrder} describes.
+ * Rolls back a run by doing the work that {@link RollbackOrder} lists.
  * If an undo fails on a host, the rollback stops on that host, because the
  * preconditions of the remaining undo actions may not hold. The other hosts continue unless {@link RollbackQuorumGuard}
  * prevents it. See also {@link UndoPostponement}.
@@ -121,37 +120,34 @@ final class RollbackRunner {
             return new RollbackResult(unresolved, unreachable, false);
         }
         boolean mayRestoredMembersServe = false;
-        for (var entry : listUndoOrder(state)) {
+        for (var turn : groupIntoTurns(RollbackOrder.listWork(state))) {
             if (isStopRequested()) {
                 return new RollbackResult(unresolved, unreachable, false);
             }
-            var step = entry.step();
             var postponement = choosePostponement(state, mayRestoredMembersServe);
-            var hosts = entry.hosts().stream()
-                    .filter(host ->
-                            !unresolved.containsKey(host) && fleet.nodes().containsKey(host))
-                    .filter(host -> StepRollbackActions.of(step, host).hasAnythingToUndo())
+            var possible = turn.stream()
+                    .filter(work -> !unresolved.containsKey(work.host())
+                            && fleet.nodes().containsKey(work.host()))
                     .toList();
             if (postponement == UndoPostponement.STARTS_AND_WAITS
-                    && hosts.stream()
-                            .anyMatch(host -> UndoPostponement.mayStartServiceAnyway(
-                                    StepRollbackActions.of(step, host).undos()))) {
+                    && possible.stream()
+                            .anyMatch(work -> UndoPostponement.mayStartServiceAnyway(
+                                    work.actions().undos()))) {
                 return new RollbackResult(unresolved, unreachable, false);
             }
-            if (!hosts.isEmpty()) {
-                log.write(new RunEvent.StepUndoBegan(clock.instant(), entry.number(), hosts));
+            boolean isFinished = true;
+            if (turn.stream().anyMatch(UndoWork::isRolling)) {
+                isFinished = undoOneHostAtATime(possible, postponement, unresolved);
+            } else if (!possible.isEmpty()) {
+                undoInParallel(possible, postponement, unresolved);
             }
-            Map<String, Optional<RunOutcome.UnresolvedAction>> results = hosts.stream()
-                            .anyMatch(host -> restartsService(step, host))
-                    ? undoOneHostAtATime(entry.number(), step, hosts, postponement)
-                    : NodeSet.runInParallel(hosts, host -> undoOnHost(entry.number(), step, host, postponement));
-            results.forEach((host, leftover) -> leftover.ifPresent(reason -> unresolved.put(host, reason)));
             unresolved.keySet().stream()
                     .filter(host -> !unreachable.contains(host))
                     .forEach(failed::add);
-            mayRestoredMembersServe |=
-                    !superseded && RollbackQuorumGuard.canRestoredMembersFormQuorum(step, unresolved.keySet());
-            if (results.size() < hosts.size() || (mayRestoredMembersServe && !isOnlyMinorityReachable(state))) {
+            mayRestoredMembersServe |= !superseded
+                    && RollbackQuorumGuard.canRestoredMembersFormQuorum(
+                            turn.getFirst().step(), unresolved.keySet());
+            if (!isFinished || (mayRestoredMembersServe && !isOnlyMinorityReachable(state))) {
                 return new RollbackResult(unresolved, unreachable, false);
             }
         }
@@ -172,46 +168,22 @@ final class RollbackRunner {
                 && RollbackQuorumGuard.isOnlyMinorityReachable(state.plan().get(), lost);
     }
 
-    /**
-     * Returns the steps in reverse order. A host whose restart failed is repaired before the deferred restarts of the
-     * other members of its cluster, even if its files come from an earlier step. Until then, those members could not
-     * stop safely, or could not start without a quorum.
-     */
-    private static List<StepUndo> listUndoOrder(RunState state) {
-        var undos = DeferredRestartSelector.listUndos(state);
-        var repaired = new HashSet<String>();
-        int afterRepairs = 0;
-        for (int index = 0; index < undos.size(); index++) {
-            var undo = undos.get(index);
-            for (var host : undo.hosts()) {
-                if (DeferredRestartSelector.repairsFailedRestart(state, undo.step(), host)
-                        && hasGuardedDeferredRestart(undo.step(), host)) {
-                    repaired.add(host);
-                    afterRepairs = index + 1;
-                }
+    /** Splits the work where all hosts wait for each other. A turn is one step, or the rolling restarts after a step. */
+    private static List<List<UndoWork>> groupIntoTurns(List<UndoWork> all) {
+        var turns = new ArrayList<List<UndoWork>>();
+        for (var work : all) {
+            if (turns.isEmpty() || !isSameTurn(turns.getLast().getLast(), work)) {
+                turns.add(new ArrayList<>());
             }
+            turns.getLast().add(work);
         }
-        var order = new ArrayList<StepUndo>();
-        var postponed = new ArrayList<StepUndo>();
-        var waiting = new HashSet<String>();
-        for (var undo : undos.subList(0, afterRepairs)) {
-            undo.hosts().stream()
-                    .filter(host -> !repaired.contains(host) && hasGuardedDeferredRestart(undo.step(), host))
-                    .forEach(waiting::add);
-            postponed.add(undo.withHosts(
-                    undo.hosts().stream().filter(waiting::contains).toList()));
-            order.add(undo.withHosts(undo.hosts().stream()
-                    .filter(host -> !waiting.contains(host))
-                    .toList()));
-        }
-        postponed.stream().filter(undo -> !undo.hosts().isEmpty()).forEach(order::add);
-        order.addAll(undos.subList(afterRepairs, undos.size()));
-        return order;
+        return turns;
     }
 
-    private static boolean hasGuardedDeferredRestart(StepState step, String host) {
-        return StepRollbackActions.of(step, host).undos().stream()
-                .anyMatch(undo -> undo.isDeferredRestart() && undo.isPrecondition());
+    private static boolean isSameTurn(UndoWork first, UndoWork second) {
+        return first.position().step() == second.position().step()
+                && first.position().phase() == second.position().phase()
+                && (first.number() == second.number() || (first.isRolling() && second.isRolling()));
     }
 
     /**
@@ -249,38 +221,66 @@ final class RollbackRunner {
                 host, step.name(), "confirm that the reboot is over", OperationFailure.of(reason));
     }
 
-    /**
-     * Undoes a step that restarts services, one host at a time. A host whose service is down goes first, because no
-     * other instance can safely be stopped until that service is running again.
-     */
-    private Map<String, Optional<RunOutcome.UnresolvedAction>> undoOneHostAtATime(
-            int number, StepState step, List<String> hosts, UndoPostponement postponement) {
-        var results = new LinkedHashMap<String, Optional<RunOutcome.UnresolvedAction>>();
-        var remaining = new ArrayList<>(hosts);
-        while (!remaining.isEmpty() && !isStopRequested()) {
-            var next = remaining.stream()
-                    .filter(host -> remaining.size() == 1
-                            || StepRollbackActions.of(step, host).listPreconditions().stream()
-                                    .allMatch(probe -> isProbeSatisfied(host, probe)))
-                    .findFirst()
-                    .orElse(remaining.getFirst());
-            remaining.remove(next);
-            results.put(next, undoOnHost(number, step, next, postponement));
-        }
-        return results;
+    private void undoInParallel(
+            List<UndoWork> turn, UndoPostponement postponement, Map<String, RunOutcome.UnresolvedAction> unresolved) {
+        var byHost = new LinkedHashMap<String, UndoWork>();
+        turn.forEach(work -> byHost.put(work.host(), work));
+        var hosts = List.copyOf(byHost.keySet());
+        announce(turn.getFirst().number(), turn);
+        NodeSet.runInParallel(hosts, host -> undoOnHost(Objects.requireNonNull(byHost.get(host)), postponement))
+                .forEach((host, leftover) -> leftover.ifPresent(reason -> unresolved.put(host, reason)));
     }
 
-    private static boolean restartsService(StepState step, String host) {
-        return StepRollbackActions.of(step, host).undos().stream().anyMatch(StepRollbackActions.UndoAction::isRolling);
+    /** Restarts services on one host at a time. Returns false if the operator has stopped the rollback meanwhile. */
+    private boolean undoOneHostAtATime(
+            List<UndoWork> turn, UndoPostponement postponement, Map<String, RunOutcome.UnresolvedAction> unresolved) {
+        var remaining = new ArrayList<>(turn);
+        var announced = new HashSet<Integer>();
+        while (!remaining.isEmpty() && !isStopRequested()) {
+            var next = remaining.remove(chooseNext(remaining));
+            if (announced.add(next.number())) {
+                announce(next.number(), turn);
+            }
+            undoOnHost(next, postponement).ifPresent(reason -> unresolved.put(next.host(), reason));
+            remaining.removeIf(work -> unresolved.containsKey(work.host()));
+        }
+        return remaining.isEmpty();
+    }
+
+    /** A host whose service is down goes first, because no other instance can safely stop until that service runs. */
+    private int chooseNext(List<UndoWork> remaining) {
+        if (remaining.stream().map(UndoWork::host).distinct().count() == 1) {
+            return 0;
+        }
+        var blockedHosts = new HashSet<String>();
+        for (int index = 0; index < remaining.size(); index++) {
+            var work = remaining.get(index);
+            if (blockedHosts.add(work.host())
+                    && work.actions().listPreconditions().stream()
+                            .allMatch(probe -> isProbeSatisfied(work.host(), probe))) {
+                return index;
+            }
+        }
+        return 0;
+    }
+
+    private void announce(int number, List<UndoWork> turn) {
+        var hosts = turn.stream()
+                .filter(work -> work.number() == number)
+                .map(UndoWork::host)
+                .toList();
+        log.write(new RunEvent.StepUndoBegan(clock.instant(), number, hosts));
     }
 
     private boolean isStopRequested() {
         return interrupt.requestedMode() == RunCancellationSignal.CancellationMode.STOP_NOW;
     }
 
-    private Optional<RunOutcome.UnresolvedAction> undoOnHost(
-            int number, StepState step, String host, UndoPostponement postponement) {
-        var undos = StepRollbackActions.of(step, host);
+    private Optional<RunOutcome.UnresolvedAction> undoOnHost(UndoWork work, UndoPostponement postponement) {
+        int number = work.number();
+        var step = work.step();
+        var host = work.host();
+        var undos = work.actions();
         var immediate =
                 superseded ? skipServiceStarts(number, host, undos) : postponement.selectImmediate(undos.undos());
         if (!superseded && immediate.size() < undos.undos().size()) {
@@ -292,7 +292,7 @@ final class RollbackRunner {
                         step, host, undos.undos().getFirst(), OperationFailure.of(e.formatMessageWithoutHost(host))));
             }
         }
-        var leftover = executeUndoActions(number, step, host, immediate);
+        var leftover = executeUndoActions(work, immediate);
         return leftover.or(() -> undos.irreversible()
                 .map(impossible -> new RunOutcome.UnresolvedAction(
                         host,
@@ -312,7 +312,10 @@ final class RollbackRunner {
     }
 
     private Optional<RunOutcome.UnresolvedAction> executeUndoActions(
-            int number, StepState step, String host, List<StepRollbackActions.UndoAction> undos) {
+            UndoWork work, List<StepRollbackActions.UndoAction> undos) {
+        int number = work.number();
+        var step = work.step();
+        var host = work.host();
         int attempts = 0;
         var pending = undos;
         while (!pending.isEmpty()) {
@@ -324,8 +327,10 @@ final class RollbackRunner {
             var activity = new HostProgressReporter(log.observer(), host, items, (index, result) -> {
                 log.throwIfLockLost(host, result);
                 var item = remaining.get(index);
-                var reconciled =
-                        reconcileUndoResult(step, host, item.index(), StepRunner.shortenOutput(item.action(), result));
+                var shortened = StepRunner.shortenOutput(item.action(), result);
+                var reconciled = item.isRestart()
+                        ? tolerateLostDependency(work, item, shortened)
+                        : reconcileUndoResult(step, host, item.index(), shortened);
                 results.add(reconciled);
                 log.write(new RunEvent.UndoEnded(clock.instant(), number, host, item.index(), reconciled));
             });
@@ -379,10 +384,6 @@ final class RollbackRunner {
         try {
             int completed = new InterruptedBatchReconciler(fleet.node(host).awaitPendingActions(batch), epoch)
                     .countCompleted(batch.numbers());
-            if (inDoubt.stream().anyMatch(StepRollbackActions.UndoAction::isDuty)) {
-                // The host's record may be that of an earlier pass.
-                return 0;
-            }
             for (var item : inDoubt.subList(0, completed)) {
                 log.write(new RunEvent.UndoEnded(
                         clock.instant(), step, host, item.index(), new ActionResult.SuccessResult(Duration.ZERO)));
@@ -430,6 +431,25 @@ final class RollbackRunner {
                                 .anyMatch(move -> isProbeSatisfied(host, new Probe.PathExistsProbe(move.path())))
                 ? new ActionResult.UnchangedResult(result.took())
                 : result;
+    }
+
+    /**
+     * Turns the failure of a repeated command into a note, if the rollback may have removed what the command needs.
+     * No later attempt could succeed then, so the failure would keep the run unfinished for good.
+     */
+    private ActionResult tolerateLostDependency(
+            UndoWork work, StepRollbackActions.UndoAction undo, ActionResult result) {
+        if ((result instanceof ActionResult.FailedResult || result instanceof ActionResult.PreconditionFailedResult)
+                && !isStopRequested()
+                && work.mayHaveLostDependency(path -> isProbeSatisfied(work.host(), new Probe.PathAbsentProbe(path)))) {
+            return new ActionResult.SuccessResult(
+                    result.took(),
+                    Optional.of("could not " + undo.action().describe() + " with the restored files: "
+                            + result.findFailure().orElseThrow().summary()
+                            + ". The rollback may have removed what the command needs. If its"
+                            + " service still runs, restart that service yourself"));
+        }
+        return result;
     }
 
     private boolean isProbeSatisfied(String host, Probe probe) {

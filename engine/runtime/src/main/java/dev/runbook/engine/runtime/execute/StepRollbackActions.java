@@ -6,14 +6,15 @@ import dev.runbook.api.action.FileAction;
 import dev.runbook.api.action.Probe;
 import dev.runbook.api.action.RollbackStrategy;
 import dev.runbook.api.action.SystemdUnitAction;
+import dev.runbook.api.action.SystemdUnitAction.RestoreUnitState.Baseline;
 import dev.runbook.api.action.UnitActivation;
 import dev.runbook.api.action.WaitForProbeAction;
-import dev.runbook.engine.runtime.journal.RestartDuty;
 import dev.runbook.engine.runtime.journal.RunState;
 import dev.runbook.engine.runtime.journal.StepState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -33,13 +34,20 @@ record StepRollbackActions(List<UndoAction> undos, Optional<IrreversibleAction> 
      *
      * @param index the index of the action that it undoes
      * @param number the sequence number, which is stable across retries because a host uses it to identify the command
-     * @param isDeferredRestart whether the action is part of a restart that follows the undo of a file change
-     * @param isDuty whether that restart is a {@link RestartDuty}
+     * @param isRestart whether the action is part of a restart that follows the undo of earlier steps
      */
-    record UndoAction(int index, int number, Action action, boolean isDeferredRestart, boolean isDuty) {
-        /** Returns whether the action restarts or reloads a service with its current files, or waits for such a restart. */
-        boolean activatesService() {
-            return !isPrecondition() && (isDeferredRestart || action instanceof SystemdUnitAction.RestoreUnitState);
+    record UndoAction(int index, int number, Action action, boolean isRestart) {
+        boolean isWait() {
+            return action.hasEffect(Effect.WaitsFor.class);
+        }
+
+        boolean reloadsUnitFiles() {
+            return action instanceof SystemdUnitAction.ReloadUnits;
+        }
+
+        boolean interruptsServiceOrRunsCommand() {
+            return action.hasEffect(Effect.RunsCommand.class)
+                    || (action.hasEffect(Effect.ServiceEffect.class) && !action.hasEffect(Effect.StartsService.class));
         }
 
         /** Returns the action to send. A new directory may hold the results of a command without an undo. */
@@ -57,7 +65,7 @@ record StepRollbackActions(List<UndoAction> undos, Optional<IrreversibleAction> 
 
         /** Returns whether this action is a safety check that must pass before the other undo actions run. */
         boolean isPrecondition() {
-            return streamProbes(action).anyMatch(Probe::isRollbackPrecondition);
+            return StepRollbackActions.isPrecondition(action);
         }
 
         /**
@@ -68,12 +76,12 @@ record StepRollbackActions(List<UndoAction> undos, Optional<IrreversibleAction> 
             boolean onlyStarts = action instanceof SystemdUnitAction.RestoreUnitState restore
                     && (restore.activation().kind() == UnitActivation.Kind.START
                             || restore.activation().kind() == UnitActivation.Kind.NONE);
-            return isPrecondition() || (isDeferredRestart && action.hasEffectToUndo() && !onlyStarts);
+            return isPrecondition() || (isRestart && action.hasEffectToUndo() && !onlyStarts);
         }
 
         /** Returns whether this action starts or restarts a service, or waits for a condition that requires a running service. */
         boolean startsOrAwaitsService() {
-            return isDeferredRestart
+            return isRestart
                     || action.hasEffect(Effect.StartsService.class)
                     || action.hasEffect(Effect.RestartsService.class)
                     || (action instanceof SystemdUnitAction.RestoreUnitState restore
@@ -86,6 +94,52 @@ record StepRollbackActions(List<UndoAction> undos, Optional<IrreversibleAction> 
 
     private static Stream<Probe> streamProbes(Action action) {
         return action.streamEffects(Effect.WaitsFor.class).map(Effect.WaitsFor::probe);
+    }
+
+    static boolean isPrecondition(Action action) {
+        return streamProbes(action).anyMatch(Probe::isRollbackPrecondition);
+    }
+
+    StepRollbackActions retain(Predicate<UndoAction> isKept) {
+        return new StepRollbackActions(undos.stream().filter(isKept).toList(), irreversible);
+    }
+
+    /** Returns the same actions, with another activation for the unit of a {@code service} step. */
+    StepRollbackActions withActivation(UnitActivation activation, Optional<Baseline> baseline) {
+        var changed = new ArrayList<>(undos);
+        changed.replaceAll(undo -> undo.action() instanceof SystemdUnitAction.RestoreUnitState restore
+                ? new UndoAction(
+                        undo.index(),
+                        undo.number(),
+                        new SystemdUnitAction.RestoreUnitState(restore.unit(), activation, restore.timeout(), baseline),
+                        undo.isRestart())
+                : undo);
+        return new StepRollbackActions(changed, irreversible);
+    }
+
+    /** Gives the actions of a restart the next indexes and numbers, so that an attempt never counts as the restart. */
+    StepRollbackActions toAttempt() {
+        var attempt = new ArrayList<>(undos);
+        attempt.replaceAll(
+                undo -> new UndoAction(undo.index() + undos.size(), undo.number() + undos.size(), undo.action(), true));
+        return new StepRollbackActions(attempt, irreversible);
+    }
+
+    /**
+     * Returns what remains of a restart. A restart that has failed begins again, because the host may have been
+     * repaired. If only the results of the final health checks are missing, only those checks are repeated.
+     */
+    StepRollbackActions selectUnfinished(StepState step, String host) {
+        if (undos.isEmpty() || step.status(host, undos.getLast().index()) == RunState.ActionStatus.UNDONE) {
+            return retain(_ -> false);
+        }
+        for (var undo : undos) {
+            var status = step.status(host, undo.index());
+            if (status == RunState.ActionStatus.FAILED || (!undo.isWait() && status != RunState.ActionStatus.UNDONE)) {
+                return this;
+            }
+        }
+        return retain(undo -> undo.isWait() && !undo.isPrecondition());
     }
 
     /** Returns the conditions that must hold before the step is undone on the host. */
@@ -121,10 +175,7 @@ record StepRollbackActions(List<UndoAction> undos, Optional<IrreversibleAction> 
             }
         }
         if (!undos.isEmpty()) {
-            possible.stream()
-                    .filter(UndoAction::isPrecondition)
-                    .filter(item -> !item.isDeferredRestart() || needsUndo(step, host, item.index()))
-                    .forEach(undos::addFirst);
+            possible.stream().filter(UndoAction::isPrecondition).forEach(undos::addFirst);
         }
         return new StepRollbackActions(undos, Optional.empty());
     }
@@ -135,12 +186,7 @@ record StepRollbackActions(List<UndoAction> undos, Optional<IrreversibleAction> 
         for (int index = actions.size() - 1; index >= 0; index--) {
             if (actions.get(index).rollbackStrategy() instanceof RollbackStrategy.CompensatingActions(var by)) {
                 for (var undo : by) {
-                    undos.add(new UndoAction(
-                            index,
-                            undos.size(),
-                            undo,
-                            actions.get(index).hasEffect(Effect.RepeatsRestart.class),
-                            RestartDuty.findPosition(actions.get(index)).isPresent()));
+                    undos.add(new UndoAction(index, undos.size(), undo, false));
                 }
             }
         }
@@ -152,9 +198,7 @@ record StepRollbackActions(List<UndoAction> undos, Optional<IrreversibleAction> 
             case ALREADY_DONE, NOT_STARTED -> false;
             case UNDONE -> hasUnitFailedToStart(step, host, index);
             case DONE, FAILED, IN_DOUBT ->
-                step.actionsOn(host).get(index).hasEffectToUndo()
-                        || step.actionsOn(host).get(index).hasEffect(Effect.RepeatsRestart.class)
-                        || hasLaterActionChangedHost(step, host, index);
+                step.actionsOn(host).get(index).hasEffectToUndo() || hasLaterActionChangedHost(step, host, index);
         };
     }
 

@@ -26,7 +26,7 @@ enum UndoPostponement {
     /** Returns whether all undo actions of the action with the given index are postponed. A rolling restart depends on its waits. */
     boolean postpones(List<UndoAction> undos, int index) {
         return this != NOTHING
-                && undos.stream().noneMatch(undo -> undo.isRolling() || undo.isDeferredRestart())
+                && undos.stream().noneMatch(undo -> undo.isRolling() || undo.isRestart())
                 && undos.stream()
                         .filter(undo -> undo.index() == index)
                         .allMatch(undo -> undo.startsOrAwaitsService() && (this == STARTS_AND_WAITS || isWait(undo)));

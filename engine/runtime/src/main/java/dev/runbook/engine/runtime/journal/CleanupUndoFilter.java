@@ -1,6 +1,5 @@
 package dev.runbook.engine.runtime.journal;
 
-import dev.runbook.api.action.Effect;
 import dev.runbook.engine.runtime.journal.RunState.ActionStatus;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -11,11 +10,11 @@ import java.util.NavigableMap;
  * Keeps a rollback from undoing the tasks of {@code always}. A cleanup step is undone only if the rollback still has to
  * restore one of its paths, because the undo of a path needs the state that its own step has left.
  */
-final class CleanupUndoFilter {
+public final class CleanupUndoFilter {
     private CleanupUndoFilter() {}
 
-    /** Marks the actions that stay as undone, and returns the given map. Deferred restarts are not affected. */
-    static NavigableMap<Integer, StepState> apply(NavigableMap<Integer, StepState> steps) {
+    /** Marks the actions that stay as undone, and returns the given map. */
+    public static NavigableMap<Integer, StepState> apply(NavigableMap<Integer, StepState> steps) {
         if (steps.isEmpty() || !steps.lastEntry().getValue().isCleanup()) {
             return steps;
         }
@@ -61,7 +60,7 @@ final class CleanupUndoFilter {
         var marked = step;
         var actions = step.actionsOn(host);
         for (int index = 0; index < actions.size(); index++) {
-            if (step.status(host, index).hasBegun() && !actions.get(index).hasEffect(Effect.RepeatsRestart.class)) {
+            if (step.status(host, index).hasBegun()) {
                 marked = marked.withStatus(host, index, ActionStatus.UNDONE);
             }
         }

@@ -316,7 +316,10 @@ public sealed interface RunEvent {
     @StoredName("rollback.began")
     record RollbackBegan(Instant at, StopCause cause) implements RunEvent {}
 
-    /** Records the result of undoing an action. {@code index} identifies the original action. */
+    /**
+     * Records the result of undoing an action. {@code index} identifies the original action. An index beyond the
+     * actions of the step identifies an action that repeats the step's restart.
+     */
     @StoredName("undo.ended")
     record UndoEnded(Instant at, int step, String host, int index, ActionResult result) implements RunEvent {}
 

@@ -22,6 +22,8 @@ import java.util.stream.IntStream;
  * @param statuses the status of each action, by host
  * @param undoing the indexes of the actions whose undo has started but has no result, by host
  * @param failures the failure that the controller has seen in the latest attempt, by host
+ * @param restarts the statuses of the actions with which a rollback repeats the step's restart, by host and index.
+ *     Their indexes follow those of the step's own actions.
  */
 public record StepState(
         String name,
@@ -30,12 +32,14 @@ public record StepState(
         Map<String, List<Action>> actions,
         Map<String, List<ActionStatus>> statuses,
         Map<String, Set<Integer>> undoing,
-        Map<String, OperationFailure> failures) {
+        Map<String, OperationFailure> failures,
+        Map<String, Map<Integer, ActionStatus>> restarts) {
     public StepState {
         actions = Map.copyOf(actions);
         statuses = Map.copyOf(statuses);
         undoing = Map.copyOf(undoing);
         failures = Map.copyOf(failures);
+        restarts = Map.copyOf(restarts);
     }
 
     static StepState fromWriteAheadEvent(RunEvent.StepIntended intended) {
@@ -44,7 +48,14 @@ public record StepState(
                 .forEach((host, actions) ->
                         statuses.put(host, Collections.nCopies(actions.size(), ActionStatus.IN_DOUBT)));
         return new StepState(
-                intended.name(), intended.type(), intended.roles(), intended.actions(), statuses, Map.of(), Map.of());
+                intended.name(),
+                intended.type(),
+                intended.roles(),
+                intended.actions(),
+                statuses,
+                Map.of(),
+                Map.of(),
+                Map.of());
     }
 
     boolean isCheckpoint() {
@@ -63,11 +74,24 @@ public record StepState(
         }
         var next = new TreeMap<>(failures);
         next.put(host, failure.get());
-        return new StepState(name, type, roles, actions, statuses, undoing, next);
+        return new StepState(name, type, roles, actions, statuses, undoing, next, restarts);
     }
 
     public ActionStatus status(String host, int index) {
+        if (isRestartIndex(host, index)) {
+            return restarts.getOrDefault(host, Map.of()).getOrDefault(index, ActionStatus.NOT_STARTED);
+        }
         return Optional.ofNullable(statuses.get(host)).orElseThrow().get(index);
+    }
+
+    /** Returns whether an index in an event refers to a restart in a rollback, instead of an action of the step. */
+    public boolean isRestartIndex(String host, int index) {
+        return index >= actionsOn(host).size();
+    }
+
+    /** Returns the step as if no rollback had repeated its restart. */
+    public StepState withoutRestarts() {
+        return new StepState(name, type, roles, actions, statuses, undoing, failures, Map.of());
     }
 
     public List<Action> actionsOn(String host) {
@@ -80,12 +104,19 @@ public record StepState(
     }
 
     public StepState withStatus(String host, int index, ActionStatus status) {
+        if (isRestartIndex(host, index)) {
+            var own = new TreeMap<>(restarts.getOrDefault(host, Map.of()));
+            own.put(index, status);
+            var next = new TreeMap<>(restarts);
+            next.put(host, Map.copyOf(own));
+            return new StepState(name, type, roles, actions, statuses, undoing, failures, next);
+        }
         var hostStatuses =
                 new ArrayList<>(Optional.ofNullable(statuses.get(host)).orElseThrow());
         hostStatuses.set(index, status);
         var next = new TreeMap<>(statuses);
         next.put(host, List.copyOf(hostStatuses));
-        return new StepState(name, type, roles, actions, next, undoing, failures);
+        return new StepState(name, type, roles, actions, next, undoing, failures, restarts);
     }
 
     StepState withActionsResumed(Map<String, List<Integer>> indexes) {
@@ -97,7 +128,7 @@ public record StepState(
         }
         var remaining = new TreeMap<>(failures);
         remaining.keySet().removeAll(indexes.keySet());
-        return new StepState(name, type, roles, actions, next.statuses, undoing, remaining);
+        return new StepState(name, type, roles, actions, next.statuses, undoing, remaining, restarts);
     }
 
     /** Returns whether the step's command could not be started on a host. */
@@ -125,10 +156,13 @@ public record StepState(
             }
             next.put(host, pending);
         }
-        return new StepState(name, type, roles, actions, statuses, next, failures);
+        return new StepState(name, type, roles, actions, statuses, next, failures, restarts);
     }
 
     StepState withUndoResult(String host, int index, ActionResult result) {
+        if (isRestartIndex(host, index)) {
+            return withStatus(host, index, result.succeeded() ? ActionStatus.UNDONE : ActionStatus.FAILED);
+        }
         if (result instanceof ActionResult.UnknownOutcomeResult) {
             return this;
         }
@@ -136,7 +170,7 @@ public record StepState(
         pending.remove(index);
         var next = new TreeMap<>(undoing);
         next.put(host, pending);
-        var updated = new StepState(name, type, roles, actions, statuses, next, failures);
+        var updated = new StepState(name, type, roles, actions, statuses, next, failures, restarts);
         return result.succeeded() ? updated.withStatus(host, index, ActionStatus.UNDONE) : updated;
     }
 

@@ -4,7 +4,6 @@ import dev.runbook.api.action.Action;
 import dev.runbook.api.action.ActionExecutionPhase;
 import dev.runbook.api.action.ActionId;
 import dev.runbook.api.action.ControllerEvaluatedAction;
-import dev.runbook.api.action.DeferredRestartAction;
 import dev.runbook.api.action.Effect;
 import dev.runbook.api.action.Execution;
 import dev.runbook.api.action.PluginAction;
@@ -66,9 +65,6 @@ public record WithheldAction(ActionExecutionPhase direction, List<Trait> traits,
 
     /** Returns an action without the content of the given action. */
     static Action of(Action action) {
-        if (action instanceof DeferredRestartAction(var restartStep, var undo, var position)) {
-            return new DeferredRestartAction(restartStep, of(undo), position);
-        }
         var strategy = action.rollbackStrategy();
         Predicate<Trait> applies = trait -> switch (trait) {
             case CHANGES_HOST -> action.changesHostState();
@@ -112,8 +108,7 @@ public record WithheldAction(ActionExecutionPhase direction, List<Trait> traits,
 
     /** Returns whether the content of an action still has to be read from its host. */
     public static boolean isWithheld(Action action) {
-        return (action instanceof WithheldAction && !isOmitted(action))
-                || (action instanceof DeferredRestartAction deferred && isWithheld(deferred.undo()));
+        return action instanceof WithheldAction && !isOmitted(action);
     }
 
     @Override

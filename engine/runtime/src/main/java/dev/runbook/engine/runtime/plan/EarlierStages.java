@@ -15,12 +15,10 @@ public final class EarlierStages {
     private final List<PlannedStep> steps = new ArrayList<>();
     private final Set<HostStateFlag> flags = new HashSet<>();
     private final Set<StageLayout.HostFile> privateFiles = new HashSet<>();
-    private final Set<StepAddition> additions = new HashSet<>();
 
     /** Adds a stage, given its steps before and after planning. */
     public void add(RunbookLoadResult.LoadedRunbook source, List<PlannedStep> planned, StageLayout layout) {
         steps.addAll(planned);
-        additions.addAll(layout.additions());
         privateFiles.addAll(layout.privateFiles());
         var placed = new HashSet<Integer>();
         layout.placements().forEach(placement -> placed.add(placement.source().step()));
@@ -55,9 +53,5 @@ public final class EarlierStages {
 
     Set<StageLayout.HostFile> privateFiles() {
         return privateFiles;
-    }
-
-    Set<StepAddition> additions() {
-        return additions;
     }
 }

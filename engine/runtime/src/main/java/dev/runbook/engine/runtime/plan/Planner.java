@@ -80,7 +80,6 @@ public final class Planner {
     private final StageContext stage;
     private final RollbackLimits limits;
     private final List<StageLayout.Placement> placements = new ArrayList<>();
-    private final Set<StepAddition> additions = new HashSet<>();
 
     /** The outputs of the current step, by executing host. */
     private final Map<String, Map<String, Object>> currentOutputs = new HashMap<>();
@@ -155,7 +154,7 @@ public final class Planner {
 
     /** Returns the layout of the stage that {@link #planStage} has planned. */
     public StageLayout layout() {
-        return new StageLayout(placements, concealer.privateFiles(), additions);
+        return new StageLayout(placements, concealer.privateFiles());
     }
 
     /** Returns the forecast within the result of {@link #planStage}, for the first stage of a run. */
@@ -250,14 +249,7 @@ public final class Planner {
         if (problems.stream().anyMatch(Problem::isError)) {
             return new PlanningResult.RejectedPlan(deduplicateProblems());
         }
-
-        var restarts = new RollbackRestartScheduler(
-                steps, firstStep, stage.earlier().additions(), facts, run, this::reportProblem);
-        if (!stage.boundaries().isEmpty() || firstStep > 0) {
-            additions.addAll(restarts.findAdditions());
-        }
-        var scheduled = restarts.deferRollbackRestarts();
-        var plan = new Plan(run, loaded.runbook().name(), scheduled, facts, problems);
+        var plan = new Plan(run, loaded.runbook().name(), steps.subList(firstStep, steps.size()), facts, problems);
         for (var rule : rules) {
             plan = rule.completePlan(plan);
         }

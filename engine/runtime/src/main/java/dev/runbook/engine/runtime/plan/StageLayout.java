@@ -11,7 +11,7 @@ import java.util.Set;
  *
  * @param privateFiles the files whose content this stage conceals
  */
-public record StageLayout(List<Placement> placements, Set<HostFile> privateFiles, Set<StepAddition> additions) {
+public record StageLayout(List<Placement> placements, Set<HostFile> privateFiles) {
 
     /**
      * The position in the plan of one step of the runbook for one host.
@@ -35,6 +35,5 @@ public record StageLayout(List<Placement> placements, Set<HostFile> privateFiles
     public StageLayout {
         placements = List.copyOf(placements);
         privateFiles = Set.copyOf(privateFiles);
-        additions = Set.copyOf(additions);
     }
 }

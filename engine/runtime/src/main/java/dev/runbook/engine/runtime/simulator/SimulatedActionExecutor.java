@@ -7,7 +7,6 @@ import static dev.runbook.engine.runtime.simulator.SimulatedActionResults.create
 
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.ControllerEvaluatedAction;
-import dev.runbook.api.action.DeferredRestartAction;
 import dev.runbook.api.action.FileAction;
 import dev.runbook.api.action.PathAction;
 import dev.runbook.api.action.PluginAction;
@@ -58,9 +57,12 @@ final class SimulatedActionExecutor {
             case TransferAction.RelayFile relay -> tree.exists(relay.path()) ? createSuccessResult() : relayFile(relay);
             case TransferAction.FetchFile fetch -> fetchFile(fetch);
             case SystemdUnitAction service -> units.apply(service, number);
-            case RunCommandAction program ->
-                recordExecution(program, number, node.commands.run(program, origin, this::simulateSystemctl));
-            case DeferredRestartAction deferred -> apply(deferred.undo(), number, partial);
+            case RunCommandAction program -> {
+                if (program.hasUndoOfAuthor()) {
+                    units.recordRunningUnits(number);
+                }
+                yield recordExecution(program, number, node.commands.run(program, origin, this::simulateSystemctl));
+            }
             case RebootHost reboot -> reboot(reboot, number);
             case ControllerEvaluatedAction _ -> createSuccessResult();
             case PluginAction plugin -> {

@@ -2,7 +2,6 @@ package dev.runbook.engine.runtime.simulator;
 
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.ControllerEvaluatedAction;
-import dev.runbook.api.action.DeferredRestartAction;
 import dev.runbook.api.action.FileAction;
 import dev.runbook.api.action.PluginAction;
 import dev.runbook.api.action.RebootHost;
@@ -42,7 +41,6 @@ final class SimulatedLatencies {
                     PluginAction _ -> FILE_ACTION;
             // The downtime of the reboot is not included here, because SimulatedServiceManager adds it.
             case RebootHost _ -> FILE_ACTION;
-            case DeferredRestartAction deferred -> estimateDuration(deferred.undo());
             case WaitForProbeAction _ -> Duration.ZERO;
         };
     }

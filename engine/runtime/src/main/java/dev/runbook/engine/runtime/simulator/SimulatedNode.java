@@ -27,9 +27,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -54,6 +56,7 @@ public final class SimulatedNode implements Node, SimulatedHost {
     private final List<String> executedActions = new ArrayList<>();
     private final List<String> undoActions = new ArrayList<>();
     final List<ExecutedCommandOrReboot> executions = new ArrayList<>();
+    private final Set<Integer> stepsWithFailedUndo = new HashSet<>();
     final List<HostModel> models = new ArrayList<>();
     final Map<String, HostQueryResult.ToolInfo> tools = new HashMap<>();
     private final Map<String, String> state = new TreeMap<>();
@@ -131,6 +134,10 @@ public final class SimulatedNode implements Node, SimulatedHost {
     /** Returns the mutating commands and the reboots that took effect, in order. */
     public List<ExecutedCommandOrReboot> executedCommandsAndReboots() {
         return Collections.unmodifiableList(executions);
+    }
+
+    public Set<Integer> stepsWithFailedUndo() {
+        return Set.copyOf(stepsWithFailedUndo);
     }
 
     public FaultInjector faultInjector() {
@@ -327,6 +334,7 @@ public final class SimulatedNode implements Node, SimulatedHost {
             var result = executeWithJournal(batch, action, number, faults.findFault(undo, index), onStatus);
             if (undo && !result.succeeded()) {
                 simulation.setServicesStoppable(name, false);
+                stepsWithFailedUndo.add(ActionSequenceNumbers.toUndoStepIndex(number));
             }
             services.setTime(now);
             models.forEach(HostModel::onActionEnd);

@@ -7,6 +7,7 @@ import static dev.runbook.engine.runtime.simulator.SimulatedActionResults.create
 
 import dev.runbook.api.action.SystemdUnitAction;
 import dev.runbook.api.action.SystemdUnitAction.DesiredState;
+import dev.runbook.api.action.SystemdUnitAction.RestoreUnitState.Baseline;
 import dev.runbook.api.action.UnitActivation;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.engine.runtime.execute.ActionSequenceNumbers;
@@ -27,6 +28,9 @@ final class SimulatedUnitActions {
     /** The units that were running, by run, step and unit. */
     private final Map<String, Set<String>> records = new HashMap<>();
 
+    /** The states of all units before a step, by run and step. */
+    private final Map<String, Map<String, Boolean>> unitLists = new HashMap<>();
+
     private final Set<String> undoneRecords = new HashSet<>();
 
     SimulatedUnitActions(SimulatedNode node) {
@@ -40,10 +44,6 @@ final class SimulatedUnitActions {
             case SystemdUnitAction.StopUnit stop -> services.stop(stop.unit());
             case SystemdUnitAction.RestartUnit restart -> services.restart(restart.unit());
             case SystemdUnitAction.ReloadUnits _ -> services.reloadUnitFiles();
-            case SystemdUnitAction.RecordUnitState(var unit) -> {
-                record(unit, number);
-                yield createSuccessResult();
-            }
             case SystemdUnitAction.SetUnitState change -> {
                 record(change.unit(), number);
                 yield setState(change);
@@ -56,7 +56,29 @@ final class SimulatedUnitActions {
         var key = buildKey(unit, ActionSequenceNumbers.toStepIndex(number));
         if (undoneRecords.remove(key) || !records.containsKey(key)) {
             records.put(key, Set.copyOf(listRunningUnits(unit)));
+            recordRunningUnits(number);
         }
+    }
+
+    void recordRunningUnits(long number) {
+        unitLists.put(
+                buildKey("", ActionSequenceNumbers.toStepIndex(number)),
+                Map.copyOf(node.services.runningStateByUnit()));
+    }
+
+    /** Corrects the record of a unit with the first list of units since the baseline. */
+    private Set<String> applyBaseline(Set<String> record, String unit, Baseline baseline, int ownStep) {
+        for (int step = baseline.step(); step <= ownStep; step++) {
+            var states = unitLists.get(buildKey("", step));
+            if (states != null) {
+                var running = new HashSet<>(record);
+                running.add(unit);
+                running.removeIf(each -> !states.getOrDefault(each, false)
+                        && !(baseline.keepsStartedUnit() && node.services.isRunning(each)));
+                return running;
+            }
+        }
+        return record;
     }
 
     private String buildKey(String unit, int step) {
@@ -92,6 +114,10 @@ final class SimulatedUnitActions {
             return createUnchangedResult();
         }
         undoneRecords.add(key);
+        if (restore.baseline().isPresent()) {
+            wereRunning = applyBaseline(
+                    wereRunning, unit, restore.baseline().get(), ActionSequenceNumbers.toUndoStepIndex(number));
+        }
         if (isKnown(unit) && !wereRunning.contains(unit)) {
             node.services.stop(unit);
             return createSuccessResult();

@@ -89,6 +89,7 @@ revert_check_change() { # kind details...
         rb_exists "$revert_original" || [ -e "$revert_record.deleted" ] || rb_refuse "the retained copy of $rb_path no longer exists"
         ;;
     esac
+    case $1 in created | directories | tree) rb_report_revert removes "$rb_path" ;; esac
     if [ "$1" = attributes ]; then
         rb_report_revert covers "$rb_path"
         # The inode may have other names.

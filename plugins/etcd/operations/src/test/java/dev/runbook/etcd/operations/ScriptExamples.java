@@ -4,7 +4,6 @@ import dev.runbook.api.action.Action;
 import dev.runbook.api.action.ActionExecutionPhase;
 import dev.runbook.api.action.CommandOptions;
 import dev.runbook.api.action.ControllerEvaluatedAction;
-import dev.runbook.api.action.DeferredRestartAction;
 import dev.runbook.api.action.ExtractionOptions;
 import dev.runbook.api.action.FileAction;
 import dev.runbook.api.action.HostQuery;
@@ -199,16 +198,18 @@ public final class ScriptExamples {
                 new SystemdUnitAction.StartUnit("etcd.service"),
                 new SystemdUnitAction.StopUnit("etcd.service"),
                 new SystemdUnitAction.RestartUnit("kubelet.service"),
-                new DeferredRestartAction(1, new SystemdUnitAction.RestartUnit("kubelet.service")),
                 new SystemdUnitAction.ReloadUnits(ActionExecutionPhase.FORWARD),
-                new SystemdUnitAction.RecordUnitState("haproxy.service"),
                 new SystemdUnitAction.SetUnitState(
                         "haproxy.service",
                         SystemdUnitAction.DesiredState.RELOADED,
                         new UnitImpact(List.of(), List.of(), List.of("etcd.service", "docker.service")),
                         Duration.ofMinutes(2),
-                        UnitActivation.START),
-                new SystemdUnitAction.RestoreUnitState("haproxy.service", UnitActivation.START, Duration.ofMinutes(2)),
+                        false),
+                new SystemdUnitAction.RestoreUnitState(
+                        "haproxy.service",
+                        UnitActivation.START,
+                        Duration.ofMinutes(2),
+                        Optional.of(new SystemdUnitAction.RestoreUnitState.Baseline(3, false))),
                 new StopContainers(
                         "kubelet.service",
                         List.of("kube-apiserver", "kube-scheduler"),

@@ -199,7 +199,8 @@ public sealed interface RunEventJsonOutput extends JsonOutputRecord {
             @Doc("The step number, starting at 1.") int step,
             String host,
 
-            @Doc("The number of the action being undone, starting at 1.")
+            @Doc(
+                    "The number of the action being undone, starting at 1. Numbers beyond the actions of the step belong to a restart with the restored files.")
             int action,
 
             JsonOutputEnums.ActionResultKind result,

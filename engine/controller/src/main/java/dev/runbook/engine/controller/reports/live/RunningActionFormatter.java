@@ -2,7 +2,6 @@ package dev.runbook.engine.controller.reports.live;
 
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.ControllerEvaluatedAction;
-import dev.runbook.api.action.DeferredRestartAction;
 import dev.runbook.api.action.FileAction;
 import dev.runbook.api.action.PluginAction;
 import dev.runbook.api.action.PluginProbe;
@@ -36,14 +35,12 @@ final class RunningActionFormatter {
                     case RESTARTED -> "restarting " + change.unit();
                     case RELOADED -> "reloading " + change.unit();
                 };
-            case SystemdUnitAction.RecordUnitState(var unit) -> "recording the state of " + unit;
             case SystemdUnitAction.RestoreUnitState restore -> "restoring the state of " + restore.unit();
             case SystemdUnitAction.ReloadUnits _ -> "reloading systemd unit files";
             case TransferAction.SendFile send -> "sending " + send.source().getFileName();
             case TransferAction.DownloadUrl download -> "downloading " + download.fileName();
             case TransferAction.RelayFile relay -> "receiving " + relay.source() + " from " + relay.sourceHost();
             case TransferAction.FetchFile fetch -> "fetching " + fetch.path();
-            case DeferredRestartAction deferred -> "in progress: " + deferred.describe();
             case RebootHost _ -> "rebooting";
             case ControllerEvaluatedAction result -> "in progress: " + result.describe();
             case RunCommandAction run ->

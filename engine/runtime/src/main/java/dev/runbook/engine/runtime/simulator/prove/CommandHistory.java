@@ -1,7 +1,7 @@
 package dev.runbook.engine.runtime.simulator.prove;
 
 import dev.runbook.api.action.Action;
-import dev.runbook.api.action.DeferredRestartAction;
+import dev.runbook.api.action.Effect;
 import dev.runbook.api.action.RebootHost;
 import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.engine.runtime.plan.Plan;
@@ -13,36 +13,23 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /**
  * The commands and reboots that have taken effect on each host. The simulator cannot run a runbook's commands, so it
  * assumes that each command makes a change and that the step's undo command reverts it.
  */
-record CommandHistory(Map<String, List<SimulatedNode.ExecutedCommandOrReboot>> byHost) {
-    static CommandHistory of(SimulatedNodeSet nodes, Plan plan) {
+record CommandHistory(
+        Map<String, List<SimulatedNode.ExecutedCommandOrReboot>> byHost, Map<String, Set<Integer>> failedUndos) {
+    static CommandHistory of(SimulatedNodeSet nodes) {
         var byHost = new TreeMap<String, List<SimulatedNode.ExecutedCommandOrReboot>>();
-        nodes.nodes()
-                .forEach((host, node) -> byHost.put(
-                        host,
-                        node.executedCommandsAndReboots().stream()
-                                .flatMap(execution -> attributeToUndoneSteps(execution, plan, host))
-                                .toList()));
-        return new CommandHistory(byHost);
-    }
-
-    /** Attributes a deferred undo command to the steps that it undoes, instead of the step in which it runs. */
-    private static Stream<SimulatedNode.ExecutedCommandOrReboot> attributeToUndoneSteps(
-            SimulatedNode.ExecutedCommandOrReboot execution, Plan plan, String host) {
-        var attributed = plan.steps().get(execution.step()).actionsOn(host).stream()
-                .flatMap(action -> action instanceof DeferredRestartAction(var step, var undo, var _)
-                                && execution.undo()
-                                && undo.equals(execution.action())
-                        ? Stream.of(new SimulatedNode.ExecutedCommandOrReboot(step, true, undo))
-                        : Stream.empty())
-                .toList();
-        return attributed.isEmpty() ? Stream.of(execution) : attributed.stream();
+        var failedUndos = new TreeMap<String, Set<Integer>>();
+        nodes.nodes().forEach((host, node) -> {
+            byHost.put(host, List.copyOf(node.executedCommandsAndReboots()));
+            failedUndos.put(host, node.stepsWithFailedUndo());
+        });
+        return new CommandHistory(byHost, failedUndos);
     }
 
     /** Returns whether the command has run and its step has not been undone since. */
@@ -80,7 +67,11 @@ record CommandHistory(Map<String, List<SimulatedNode.ExecutedCommandOrReboot>> b
                                 && Objects.requireNonNull(step.hosts().get(host))
                                         .triggers()
                                         .isPresent();
-                        if (count != expected && !isSkippedHandler) {
+                        // A rollback may only report the failure of a command that it repeats as a restart.
+                        boolean isReported = expected == 0
+                                && (command.isOwnUndo() || command.hasEffect(Effect.RestartsService.class))
+                                && failedUndos.getOrDefault(host, Set.of()).contains(step.index());
+                        if (count != expected && !isSkippedHandler && !isReported) {
                             var problem =
                                     count == 0 ? " did not run" : expected == 0 ? " was not undone" : " ran twice";
                             violations.add(new Violation("the command of " + Violation.formatStep(plan, step.index())

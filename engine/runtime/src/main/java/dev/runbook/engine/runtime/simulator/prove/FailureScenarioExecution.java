@@ -116,7 +116,7 @@ public final class FailureScenarioExecution {
         }
         if (outcome.get() instanceof RunOutcome.CheckpointOutcome stopped) {
             checkpointStops.add(new RollbackToCheckpoint(
-                    stopped.checkpoint(), checkpointState, captureState(), CommandHistory.of(nodes, plan)));
+                    stopped.checkpoint(), checkpointState, captureState(), CommandHistory.of(nodes)));
             // The simulated crash has not happened yet, so carry it over to the runbook process that retries the batch.
             kill.ifPresent(
                     pending -> kills.addFirst(pending.withRecordsAlreadyWritten(records.size() - recordsBefore)));
@@ -158,7 +158,7 @@ public final class FailureScenarioExecution {
         if (!(outcome instanceof RunOutcome.DecisionRequiredOutcome || outcome instanceof RunOutcome.StoppedOutcome)) {
             return List.of();
         }
-        var history = CommandHistory.of(nodes, plan);
+        var history = CommandHistory.of(nodes);
         return UnknownOutcomeAction.findAll(replayState()).stream()
                 .map(action -> new UnknownOutcomeAction.UserDecision(
                         action.step(),

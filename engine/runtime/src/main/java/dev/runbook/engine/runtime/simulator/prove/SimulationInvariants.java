@@ -85,7 +85,7 @@ public final class SimulationInvariants {
         // A run is retried only after a rollback, so the number of attempts is at most the number of rollbacks plus
         // one.
         int attempts = 1 + run.statesAtRollback().size();
-        violations.addAll(CommandHistory.of(run.nodes(), run.plan()).checkReboots(run.plan(), attempts));
+        violations.addAll(CommandHistory.of(run.nodes()).checkReboots(run.plan(), attempts));
         if (run.outcomes().getFirst() instanceof RunOutcome.ManualInterventionOutcome stuck
                 && !stuck.committed()
                 && isRollbackRequiredToSucceed(run)) {
@@ -128,15 +128,14 @@ public final class SimulationInvariants {
     private List<Violation> checkStateAfterSuccessfulRun(FailureScenarioExecution run) {
         var view = withoutInodes(run.captureState());
         return view.equals(applied)
-                ? CommandHistory.of(run.nodes(), run.plan())
+                ? CommandHistory.of(run.nodes())
                         .checkCommandExecutions(run.plan(), run.plan().steps().size())
                 : List.of(new Violation("the run reports success, but " + describeDifferences(applied, view)));
     }
 
     private static List<Violation> checkStateAfterRollback(
             FailureScenarioExecution run, RunOutcome.RolledBackOutcome rolledBack) {
-        var violations =
-                new ArrayList<>(CommandHistory.of(run.nodes(), run.plan()).checkCommandExecutions(run.plan(), 0));
+        var violations = new ArrayList<>(CommandHistory.of(run.nodes()).checkCommandExecutions(run.plan(), 0));
         var view = run.captureState();
         if (!isRestored(run, run.initialState(), view)) {
             violations.add(new Violation(

@@ -3,7 +3,6 @@ package dev.runbook.engine.transport.shell.script;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.ActionId;
 import dev.runbook.api.action.ControllerEvaluatedAction;
-import dev.runbook.api.action.DeferredRestartAction;
 import dev.runbook.api.action.Execution;
 import dev.runbook.api.action.FileAction;
 import dev.runbook.api.action.PathAction;
@@ -50,7 +49,6 @@ public sealed interface ActionExecution {
             when change.goal() instanceof PathAction.Edit edit && !(edit.edit() instanceof HostSideReplacement) ->
                 new FileEditExecution(change, edit);
             case TransferAction.RelayFile relay -> new FileRelayExecution(relay);
-            case DeferredRestartAction deferred -> of(deferred.undo(), id);
             case RebootHost reboot -> new RebootExecution(reboot);
             case ControllerEvaluatedAction.PrintMessage(var message) -> new MessageExecution(message);
             case WaitForProbeAction await ->

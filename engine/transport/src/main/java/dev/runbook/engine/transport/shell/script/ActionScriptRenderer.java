@@ -8,7 +8,6 @@ import static dev.runbook.engine.transport.shell.script.ScriptArguments.normaliz
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.ActionId;
 import dev.runbook.api.action.ControllerEvaluatedAction;
-import dev.runbook.api.action.DeferredRestartAction;
 import dev.runbook.api.action.FileAction;
 import dev.runbook.api.action.PathAction;
 import dev.runbook.api.action.PluginAction;
@@ -33,7 +32,6 @@ public record ActionScriptRenderer(ActionId id, Secrets secrets) {
             case FileAction file -> renderFileAction(file);
             case TransferAction transfer -> renderTransferAction(transfer);
             case SystemdUnitAction service -> renderSystemdUnitAction(service);
-            case DeferredRestartAction deferred -> render(deferred.undo());
             case RebootHost reboot -> concatArguments(List.of("rb_reboot"), reboot.command());
             case RunCommandAction program -> CommandScriptRenderer.render(program, secrets);
             case ControllerEvaluatedAction _ ->
@@ -49,9 +47,6 @@ public record ActionScriptRenderer(ActionId id, Secrets secrets) {
 
     /** Returns the call of a plugin's shell function that the rendered action contains, if any. */
     public Optional<ShellCall> findPluginCall(Action action) {
-        if (action instanceof DeferredRestartAction deferred) {
-            return findPluginCall(deferred.undo());
-        }
         if (action instanceof WaitForProbeAction await) {
             return await.probe().findShellCall();
         }
@@ -104,7 +99,6 @@ public record ActionScriptRenderer(ActionId id, Secrets secrets) {
             case SystemdUnitAction.StopUnit stop -> List.of("rb_stop_unit", stop.unit(), seconds);
             case SystemdUnitAction.RestartUnit restart -> List.of("rb_restart_unit", restart.unit(), seconds);
             case SystemdUnitAction.ReloadUnits _ -> List.of("rb_reload_units", seconds);
-            case SystemdUnitAction.RecordUnitState(var unit) -> List.of("rb_record_unit_state", unit);
             case SystemdUnitAction.SetUnitState change ->
                 List.of(
                         "rb_set_unit_state",
@@ -112,13 +106,15 @@ public record ActionScriptRenderer(ActionId id, Secrets secrets) {
                         change.state().name().toLowerCase(Locale.ROOT),
                         formatSeconds(change.timeout()),
                         String.join(" ", change.impact().mustKeepRunning()));
-            case SystemdUnitAction.RestoreUnitState(var unit, var activation, var timeout) ->
+            case SystemdUnitAction.RestoreUnitState(var unit, var activation, var timeout, var baseline) ->
                 List.of(
                         "rb_restore_unit_state",
                         unit,
                         activation.kind().name().toLowerCase(Locale.ROOT),
                         formatSeconds(timeout),
-                        activation.required() ? "required" : "optional");
+                        activation.required() ? "required" : "optional",
+                        baseline.isPresent() ? String.valueOf(baseline.get().step()) : "",
+                        baseline.isPresent() && baseline.get().keepsStartedUnit() ? "keep" : "");
         };
     }
 

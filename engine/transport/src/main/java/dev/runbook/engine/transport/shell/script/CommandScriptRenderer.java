@@ -61,6 +61,9 @@ final class CommandScriptRenderer {
                 renderEnvironment(environment, secrets),
                 options.request().isPresent() ? "request" : "command",
                 ShellQuoter.quote(input) + " " + ShellQuoter.quoteAll(argv)));
+        if (command.hasUndoOfAuthor()) {
+            words.addFirst("rb_after_listing_units");
+        }
         words.addAll(call);
         // Messages show this name. It must be neither a private value nor the shell of a wrapper.
         boolean isExpanded = argv.subList(0, argv.size() - 1).equals(CommandWrappers.EXPANSION);

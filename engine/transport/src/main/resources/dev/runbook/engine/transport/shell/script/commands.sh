@@ -149,7 +149,7 @@ rb_run_command() { # seconds directory command...
     fi
     rb_previous_status=
     [ -z "$rb_run" ] || rb_find_status || :
-    if [ "$rb_previous_status" = 0 ] && [ "$rb_effect" != read-only ] && ! rb_is_duty; then rb_exit_already_done; fi
+    if [ "$rb_previous_status" = 0 ] && [ "$rb_effect" != read-only ]; then rb_exit_already_done; fi
     if rb_is_undo || [ "$rb_effect" = read-only ]; then
         # Undo commands are safe to repeat. The result of a read-only command goes stale.
         if [ -n "$rb_previous_status" ]; then rb_clear_status; fi
@@ -164,11 +164,6 @@ rb_run_command() { # seconds directory command...
 # the first time.
 rb_is_undo() {
     [ $((rb_number % 10000000000000)) -ge 1000000000000 ]
-}
-
-# A duty is an undo action that restarts a service after the undo of an earlier stage. Each pass of a rollback repeats it.
-rb_is_duty() {
-    [ $((rb_number % 10000000000000)) -ge 2000000000000 ]
 }
 
 # Waits for a command that kept running after the connection was lost. The exit status is written shortly after the

@@ -178,9 +178,38 @@ rb_find_related_units() { # unit
     rb_fail "systemd did not report the dependencies of $1"
 }
 
-# Sets rb_unit_record to the path of a unit's record in the current step. See ActionSequenceNumbers.
+# Sets rb_step to the index of the current action's step. See ActionSequenceNumbers.
+rb_find_step() {
+    rb_step=$((rb_number % 1000000000000 / 100000))
+}
+
+# Sets rb_unit_record to the path of a unit's record in the current step.
 rb_locate_unit_record() { # unit
-    rb_unit_record=$rb_run/unit-$((rb_number % 1000000000000 / 100000))-$1
+    rb_find_step
+    rb_unit_record=$rb_run/unit-$rb_step-$1
+}
+
+# Lists the units that run before an action that may start or stop any of them. Only a later stage may tell which
+# units matter. The first line is the number of the action, so that an action that is sent again keeps its list.
+rb_record_running_units() {
+    [ -n "$rb_run" ] && rb_has_systemd || return 0
+    (
+        rb_find_step
+        rb_file=$rb_run/running-units-$rb_step
+        if read -r rb_item <"$rb_file" && [ "$rb_item" = "$rb_number" ]; then exit 0; fi
+        rm -f -- "$rb_file"
+        rb_output=$(systemctl list-units --plain --no-legend --full) && [ -n "$rb_output" ] || exit 0
+        printf '%s\n' "$rb_number" "$rb_output" |
+            sed -nE -e 1p -e '/^[^ ]+ +[^ ]+ +(inactive|failed) /d' \
+                -e 's/^([^ ]+) +[^ ]+ +(de)?activating .*/changing \1/p; t' \
+                -e 's/^([^ ]+) .*/running \1/p' >"$rb_file.part" &&
+            sync "$rb_file.part" && mv -T -- "$rb_file.part" "$rb_file"
+    ) 2>/dev/null || :
+}
+
+rb_after_listing_units() { # function argument...
+    rb_record_running_units
+    "$@"
 }
 
 rb_record_unit_state() { # unit
@@ -191,6 +220,7 @@ rb_record_unit_state() { # unit
     rb_locate_unit_record "$1"
     # A repeated action must keep the record from before its first attempt.
     [ ! -e "$rb_unit_record" ] || return 0
+    rb_record_running_units
     rb_classify_unit
     # A timer, socket or path unit starts its service later, and stopping the unit does not stop that service. What a
     # unit triggers that is already running is not the work of this run.
@@ -401,13 +431,10 @@ rb_deactivate_unit() { # unit seconds
     systemctl reset-failed -- "$1" 2>/dev/null || :
 }
 
-rb_restore_unit_state() { # unit none|start|restart|reload seconds required|optional
+rb_restore_unit_state() { # unit none|start|restart|reload seconds required|optional [first-undone-step] [keep]
     rb_locate_unit_record "$1"
     # Renaming the record lets a retry of the step record the state anew, and needs no free disk space.
-    if [ -e "$rb_unit_record" ]; then
-        rm -f -- "$rb_unit_record.undone.settled"
-        mv -T -- "$rb_unit_record" "$rb_unit_record.undone"
-    fi
+    [ ! -e "$rb_unit_record" ] || mv -T -- "$rb_unit_record" "$rb_unit_record.undone"
     rb_unit_record=$rb_unit_record.undone
     [ -e "$rb_unit_record" ] || rb_exit_already_done
     if [ "$4" = required ]; then
@@ -417,21 +444,15 @@ rb_restore_unit_state() { # unit none|start|restart|reload seconds required|opti
     fi
 }
 
-rb_apply_unit_record() { # unit none|start|restart|reload seconds required|optional
+rb_apply_unit_record() { # unit none|start|restart|reload seconds required|optional [first-undone-step] [keep]
     read -r rb_recorded_condition <"$rb_unit_record"
     rb_await_systemd
     rb_inspect_unit "$1"
-    if rb_is_duty; then
-        rb_reload_restored_units
-        rb_inspect_unit "$1"
-        rb_is_duty_needed || return 0
-    elif [ "$rb_state" = active ]; then
-        rb_settle_unit_records "$rb_unit_record"
-    fi
+    rb_baseline=
+    [ -z "$5" ] || rb_apply_baseline "$1" "$5" "$6"
     case $rb_recorded_condition/$2 in
         stopped/* | failed/*)
             case $rb_recorded_condition/$rb_state in */inactive | failed/failed) ;; *) rb_deactivate_unit "$1" "$3" ;; esac
-            (set +f && rb_settle_unit_records "$rb_run"/unit-*[0-9]-"$1".undone)
             rb_restore_related_units stopped running stop "$3"
             rb_reload_restored_units
             rb_restart_returned_services "$rb_run/stopped-for-$1" "$3"
@@ -454,7 +475,7 @@ rb_apply_unit_record() { # unit none|start|restart|reload seconds required|optio
             [ "$2" != start ] || rb_restart_returned_services "$rb_run/stopped-with-$1" "$3"
             [ "$2/$rb_state" = start/active ] || rb_activate_unit "$1" "$2" "$3"
             if [ "$4" = required ]; then
-                rb_is_duty || rm -f -- "$rb_run/stopped-with-$1"
+                rm -f -- "$rb_run/stopped-with-$1"
                 # A start or restart also starts the dependencies that were stopped on their own.
                 rb_restore_related_units stopped running 'stop --job-mode=ignore-dependencies' "$3"
             fi
@@ -463,24 +484,32 @@ rb_apply_unit_record() { # unit none|start|restart|reload seconds required|optio
     rb_restore_related_units running stopped start "$3"
 }
 
-# A duty has only the record of its restart step, so it respects what the undo of earlier steps has done to the unit since.
-# The file ".settled" says that a stopped unit is the work of such an undo: the unit was still running when the rollback
-# passed the restart step, or the rollback has since taken back its start.
-rb_is_duty_needed() {
-    case $rb_unit_load_state in not-found | masked) return 1 ;; esac
-    case $rb_recorded_condition/$rb_state in
-        stopped/active | failed/active)
-            rb_recorded_condition=running
-            rb_unit_record=/dev/null
-            ;;
-        stopped/* | failed/*) return 1 ;;
-        */inactive) [ ! -e "$rb_unit_record.settled" ] ;;
+# Corrects rb_recorded_condition with the first list of running units since a step, because a command or a package may
+# have started or stopped the unit before its own record was made. Sets rb_baseline to that list.
+rb_apply_baseline() { # unit first-undone-step [keep]
+    if [ "$3/$rb_state/$rb_unit_load_state" = keep/active/loaded ]; then
+        # The work of `always` stays, including the units that started with this unit.
+        rb_recorded_condition=running rb_unit_record=/dev/null
+        return 0
+    fi
+    rb_item=$2
+    until [ -f "$rb_run/running-units-$rb_item" ]; do
+        [ "$rb_item" -lt "$rb_step" ] || return 0
+        rb_item=$((rb_item + 1))
+    done
+    rb_baseline=$rb_run/running-units-$rb_item
+    rb_unit_id=$(rb_print_related_units Id "$1") || rb_fail "systemd did not report the name of $1"
+    rb_read_baseline "$rb_unit_id"
+    case $rb_recorded_condition/$rb_baseline_state in
+        stopped/running | failed/running) rb_recorded_condition=running ;;
+        running/stopped | unstable/stopped) rb_recorded_condition=stopped ;;
     esac
 }
 
-# A full disk must not stop the rollback. A duty then starts the unit.
-rb_settle_unit_records() { # record...
-    for rb_item; do { true >"$rb_item.settled"; } 2>/dev/null || :; done
+# Sets rb_baseline_state to running, changing or stopped.
+rb_read_baseline() { # unit-id
+    rb_baseline_state=$(grep -xF -e "running $1" -e "changing $1" -- "$rb_baseline") || rb_baseline_state=stopped
+    rb_baseline_state=${rb_baseline_state%% *}
 }
 
 # Restarts the services that the run has stopped and that are running again, because a timer, a dependency or an
@@ -503,6 +532,10 @@ rb_reload_restored_units() {
 # shellcheck disable=SC2086 # unit names contain neither spaces nor wildcards
 rb_restore_related_units() { # recorded-state current-state systemctl-command seconds
     rb_units=$(sed -n "s/^$1 //p" "$rb_unit_record")
+    [ -z "$rb_baseline" ] || rb_units=$(for rb_unit in $rb_units; do
+        rb_read_baseline "$rb_unit"
+        [ "$rb_baseline_state" != "$1" ] || printf '%s\n' "$rb_unit"
+    done)
     rb_units=$(rb_print_units_in_state "$2" $rb_units) || rb_fail "systemd did not report the state of its units"
     [ -n "$rb_units" ] || return 0
     systemctl reset-failed -- $rb_units 2>/dev/null || :

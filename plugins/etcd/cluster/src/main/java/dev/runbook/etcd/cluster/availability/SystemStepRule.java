@@ -36,10 +36,10 @@ import dev.runbook.system.SystemdServiceStep;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -190,12 +190,14 @@ public final class SystemStepRule implements PlanRule {
     }
 
     private static Set<ControlPlaneService> listRestartedServices(CommandStep.Parameters command) {
-        return command.restarts().stream()
-                .map(service -> switch (service) {
-                    case ETCD -> ControlPlaneService.ETCD;
-                    case API_SERVER -> ControlPlaneService.API_SERVER;
-                })
-                .collect(Collectors.toSet());
+        var services = EnumSet.noneOf(ControlPlaneService.class);
+        if (command.restarts().contains(CommandStep.ETCD)) {
+            services.add(ControlPlaneService.ETCD);
+        }
+        if (command.restarts().contains(CommandStep.API_SERVER)) {
+            services.add(ControlPlaneService.API_SERVER);
+        }
+        return services;
     }
 
     /** Returns the plan that replaces actions which would remove a running member's data or rewrite an unchanged manifest. */
@@ -233,13 +235,15 @@ public final class SystemStepRule implements PlanRule {
 
     /** Extends the default timeout of an action on etcd's unit, because a member loads its database when it starts. */
     private static Action addDatabaseLoadTime(Action action, ControlPlaneContext context) {
-        if (action instanceof SystemdUnitAction.SetUnitState(var unit, var state, var impact, var timeout, var undo)
+        if (action
+                        instanceof
+                        SystemdUnitAction.SetUnitState(var unit, var state, var impact, var timeout, var isManaged)
                 && ControlPlaneService.ETCD
                         .findUnit(context.facts())
                         .filter(etcd -> etcd.equals(unit) || impact.restarts().contains(etcd))
                         .isPresent()) {
             return new SystemdUnitAction.SetUnitState(
-                    unit, state, impact, context.computeTimeoutForDatabaseSize(timeout), undo);
+                    unit, state, impact, context.computeTimeoutForDatabaseSize(timeout), isManaged);
         }
         return action;
     }

@@ -2,7 +2,6 @@ package dev.runbook.etcd.cluster.downtime;
 
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.ControllerEvaluatedAction;
-import dev.runbook.api.action.DeferredRestartAction;
 import dev.runbook.api.action.FileAction;
 import dev.runbook.api.action.PluginAction;
 import dev.runbook.api.action.PluginProbe;
@@ -175,11 +174,9 @@ final class StepDurationEstimator {
             case SystemdUnitAction.StartUnit _, SystemdUnitAction.RestartUnit _, SystemdUnitAction.ReloadUnits _ ->
                 FILE_ACTION.multipliedBy(8);
             case FileAction _,
-                    SystemdUnitAction.RecordUnitState _,
                     SystemdUnitAction.RestoreUnitState _,
                     ControllerEvaluatedAction _,
                     RebootHost _,
-                    DeferredRestartAction _,
                     RunCommandAction _,
                     TransferAction _,
                     PluginAction _,

@@ -35,6 +35,7 @@ class RollbackRestartTest {
     private static final String RESTORE_FILE = "restore the earlier state of /etc/settings";
     private static final String FAIL = "- command: {argv: ['false'], read_only: true}\n";
     private static final String RESTART_HAPROXY = "restart haproxy.service if it was running before";
+    private static final String RELOAD_UNITS = "reload the systemd unit files";
     private static final String RELOAD = "- command: {argv: [apply], undo: [apply]}\n";
     private static final String STOP_API_SERVER = "stop container.*kube-apiserver.*";
 
@@ -85,10 +86,20 @@ class RollbackRestartTest {
     }
 
     @Test
+    void plansTheSameActionsForFileWhetherOrNotRestartFollows() throws IOException {
+        var alone = plan(STACKED, COPY).steps().getFirst();
+
+        var followed =
+                plan(STACKED, COPY + "- restart-etcd:\n" + RELOAD).steps().getFirst();
+
+        assertThat(followed.actionsByHost()).isEqualTo(alone.actionsByHost());
+    }
+
+    @Test
     void rollbackRunsUndoCommandBeforeRestartingKubelet() throws IOException {
         var undos = rollBack("cp2", "- command: {argv: [edit], undo: [revert]}\n- restart-kubelet:\n" + FAIL);
 
-        assertThat(undos).containsExactly("run `revert`", "restart kubelet.service");
+        assertThat(undos).containsExactly("run `revert`", RELOAD_UNITS, "restart kubelet.service");
     }
 
     @Test
@@ -98,15 +109,14 @@ class RollbackRestartTest {
             - service: {name: haproxy, state: restarted}
             """ + FAIL);
 
-        assertThat(undos).endsWith("reload the systemd unit files", RESTART_HAPROXY);
+        assertThat(undos).endsWith(RELOAD_UNITS, RESTART_HAPROXY);
     }
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
         argv: [apply], undo: [apply]                                | run `apply`
         argv: [apply], undo: [apply], restarts: [api-server]        | run `apply`
-        argv: [sh, -c, 'check && reload'], undo: [nginx, -s, reload] | run `nginx -s reload`
-        argv: [signal], undo: [sh, -c, 'pkill -HUP app']            | run `sh -c 'pkill -HUP app'`
+        argv: [signal], undo: [again], restarts: [haproxy]          | run `again`
         """)
     void runsUndoCommandThatReloadsOnlyAfterRestoringFile(String command, String undo) throws IOException {
         var undos = rollBack("cp2", COPY + "- command: {" + command + "}\n" + FAIL);
@@ -116,34 +126,21 @@ class RollbackRestartTest {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
-        argv: [migrate, up], undo: [migrate, down]                      | false
-        argv: [sh, /etc/settings], undo: [sh, /etc/settings]            | true
-        argv: [sh, settings], undo: [sh, settings], chdir: /etc         | true
-        argv: [edit], undo: [sh, -c, 'revert && systemctl reload app']  | true
-        """)
-    void runsOtherUndoCommandsWhileNewFileExists(String command, boolean warns) throws IOException {
-        var steps = COPY + "- command: {" + command + "}\n" + FAIL;
+    @ValueSource(strings = {"[migrate, down]", "[systemctl, reload, app]"})
+    void runsOtherUndoCommandsWhileNewFileExists(String undo) throws IOException {
+        var undos = rollBack("cp2", COPY + "- command: {argv: [apply], undo: " + undo + "}\n" + FAIL);
 
-        assertThat(rollBack("cp2", steps).getFirst()).startsWith("run ");
-        assertThat(plan(STACKED, steps).warnings().stream()
-                        .anyMatch(warning -> warning.code().equals("undo-order")))
-                .isEqualTo(warns);
+        assertThat(undos).filteredOn(each -> each.startsWith("run ")).containsExactly(undos.getFirst());
     }
 
     @Test
-    void reloadsAfterRestoringConfigurationAndBeforeRemovingScript() throws IOException {
-        var undos = rollBack("cp2", "- copy: {content: script, dest: /usr/local/bin/apply}\n" + COPY + RELOAD + FAIL);
+    void givesServiceItsFilesBackBeforeUndoCommandThatMayNeedIt() throws IOException {
+        var undos = rollBack(
+                "cp2",
+                "- command: {argv: [drain], undo: [resume]}\n" + COPY + "- service: {name: haproxy, state: restarted}\n"
+                        + FAIL);
 
-        assertThat(listActionsAfter(RESTORE_FILE, undos)).contains("run `apply`");
-        assertThat(listActionsAfter("run `apply`", undos)).anyMatch(undo -> undo.endsWith("/usr/local/bin/apply"));
-    }
-
-    @Test
-    void reloadsBeforeUninstallingService() throws IOException {
-        var undos = rollBack("cp2", "- command: {argv: [install], undo: [purge]}\n" + COPY + RELOAD + FAIL);
-
-        assertThat(listActionsAfter(RESTORE_FILE, undos)).containsSubsequence("run `apply`", "run `purge`");
+        assertThat(undos).containsSubsequence(RESTORE_FILE, RESTART_HAPROXY, "run `resume`", RESTART_HAPROXY);
     }
 
     @Test
@@ -155,6 +152,7 @@ class RollbackRestartTest {
             """ + FAIL);
 
         assertThat(listActionsAfter(RESTORE_FILE, undos))
+                .filteredOn(undo -> !undo.equals(RELOAD_UNITS))
                 .endsWith(
                         RESTART_HAPROXY,
                         "return cache.service to its previous state",

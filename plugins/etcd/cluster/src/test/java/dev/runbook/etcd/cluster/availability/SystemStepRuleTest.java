@@ -3,15 +3,12 @@ package dev.runbook.etcd.cluster.availability;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.api.action.Action;
-import dev.runbook.api.action.ActionExecutionPhase;
 import dev.runbook.api.action.ActionId;
-import dev.runbook.api.action.DeferredRestartAction;
 import dev.runbook.api.action.Effect;
 import dev.runbook.api.action.Execution;
 import dev.runbook.api.action.PluginAction;
 import dev.runbook.api.action.RollbackStrategy;
 import dev.runbook.api.action.SimulatedHost;
-import dev.runbook.api.action.SystemdUnitAction;
 import dev.runbook.api.action.WaitForProbeAction;
 import dev.runbook.api.facts.PathFacts;
 import dev.runbook.api.model.ActionResult;
@@ -25,6 +22,9 @@ import dev.runbook.api.step.StepContext;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.engine.runtime.plan.PlannedStep;
 import dev.runbook.engine.runtime.plan.Planner;
+import dev.runbook.engine.runtime.simulator.SimulationContext;
+import dev.runbook.engine.runtime.simulator.prove.FailureScenario;
+import dev.runbook.engine.runtime.simulator.prove.FailureScenarioExecution;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.FactEdits;
 import dev.runbook.etcd.cluster.facts.SampleFacts;
@@ -32,6 +32,7 @@ import dev.runbook.etcd.cluster.testing.SamplePlans;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -66,7 +67,7 @@ class SystemStepRuleTest {
 
         @Override
         public ActionResult simulate(SimulatedHost host) {
-            throw new UnsupportedOperationException();
+            return new ActionResult.SuccessResult(Duration.ZERO);
         }
     }
 
@@ -125,20 +126,19 @@ class SystemStepRuleTest {
     @ParameterizedTest
     @ValueSource(strings = {"foreign: {}", "service: {daemon_reload: true}"})
     void reloadsUnitFilesAfterRollbackHasRestoredOne(String step) throws IOException {
-        var steps = planSteps(
+        var undos = rollBack(
                 "copy: {content: x, dest: /etc/systemd/system/app.service}, " + step, new Effect.ReloadsUnitFiles());
 
-        assertThat(steps.getFirst().actionsOn("cp1"))
-                .startsWith(new SystemdUnitAction.ReloadUnits(ActionExecutionPhase.BACKWARD));
+        assertThat(undos).endsWith("reload the systemd unit files");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"foreign: {}", "copy: {content: x, dest: /etc/app.conf}"})
     void restartsServiceAfterRollbackHasRestoredFile(String step) throws IOException {
-        var steps = planSteps(
-                step + ", service: {name: app, state: restarted}", new Effect.OverwritesPath("/etc/app.conf"));
+        var undos =
+                rollBack(step + ", service: {name: app, state: restarted}", new Effect.OverwritesPath("/etc/app.conf"));
 
-        assertThat(steps.getFirst().actionsOn("cp1")).hasAtLeastOneElementOfType(DeferredRestartAction.class);
+        assertThat(undos).endsWith("restart app.service if it was running before");
     }
 
     @Test
@@ -146,12 +146,10 @@ class SystemStepRuleTest {
         var steps = "copy: {content: x, dest: /etc/app.conf}, foreign: {}";
         var restart = new Effect.RestartsService("app.service");
 
-        assertThat(planSteps(steps, restart).getFirst().actionsOn("cp1"))
-                .hasAtLeastOneElementOfType(DeferredRestartAction.class);
-        assertThat(planSteps(steps, restart, new Effect.OverwritesPath("/etc/other"))
-                        .getFirst()
-                        .actionsOn("cp1"))
-                .noneMatch(DeferredRestartAction.class::isInstance);
+        assertThat(rollBack(steps, restart)).endsWith("act");
+        assertThat(rollBack(steps, restart, new Effect.OverwritesPath("/etc/other")))
+                .startsWith("act")
+                .containsOnlyOnce("act");
     }
 
     @Test
@@ -191,6 +189,16 @@ class SystemStepRuleTest {
                         rejected -> assertThat(rejected.problems())
                                 .extracting(Problem::code)
                                 .containsOnly(code));
+    }
+
+    /** Returns the undo actions of one host after a failure that follows the steps. */
+    private List<String> rollBack(String steps, Effect... effects) throws IOException {
+        var plan = SamplePlans.requirePlan(plan(steps + ", command: {argv: ['false'], read_only: true}", effects));
+        return new FailureScenarioExecution(plan, FailureScenario.FAULT_FREE, SimulationContext.createForDryRun())
+                .run()
+                .nodes()
+                .node("cp1")
+                .executedUndoActions();
     }
 
     private List<PlannedStep> planSteps(String steps, Effect... effects) throws IOException {
