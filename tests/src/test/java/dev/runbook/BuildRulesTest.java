@@ -21,8 +21,8 @@ class BuildRulesTest {
     private static final Pattern MODULE = Pattern.compile("<module>(.+)</module>");
     private static final Pattern THOROUGH = Pattern.compile("@Tag\\(\"thorough\"\\)");
 
-    /** The part "ansible" checks the recorded answers of the classes with that tag. */
-    private static final Pattern NEEDS_PART = Pattern.compile("@Tag\\(\"(thorough|ansible)\"\\)");
+    /** The parts "ansible" and "sweeps" run the classes with the other two tags in another mode. */
+    private static final Pattern NEEDS_PART = Pattern.compile("@Tag\\(\"(thorough|ansible|sweep)\"\\)");
 
     private static final Pattern TEST = Pattern.compile("@(Test|ParameterizedTest|TestFactory)\\b");
     private static final Pattern SUPERCLASS = Pattern.compile("(?m)^[a-z ]*class \\w+ extends (\\w+)");

@@ -3,6 +3,7 @@ package dev.runbook.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.runbook.Sweep;
 import dev.runbook.api.model.Problem;
 import dev.runbook.engine.controller.Engine;
 import dev.runbook.engine.controller.PreviousRun;
@@ -38,10 +39,11 @@ import org.junit.jupiter.api.TestFactory;
  * Kills the controller of a playbook with several stages, and then resumes, rolls back or takes over the run. Commands
  * append to a log on their host, and a "service" has loaded the configuration that is in its file {@code loaded}.
  *
- * <p>By default, every recovery is tried before and after each stage boundary, and one of them at each other event. With {@code
- * -Dcrash.points=every}, every recovery is tried at every event.
+ * <p>By default, every recovery is tried before and after each stage boundary, and one of them at the other events that {@link Sweep}
+ * selects. With {@code -Dcrash.points=every}, every recovery is tried at every event.
  */
 @Tag("slow")
+@Tag("sweep")
 class StageCrashTest extends LocalShellsTestBase implements RecoveryListener {
     private static final List<String> HOSTS = List.of("a", "b");
 
@@ -297,10 +299,13 @@ class StageCrashTest extends LocalShellsTestBase implements RecoveryListener {
                 number++) {
             var event = events.get(number - 1);
             boolean triesAll = isBoundary(event) || "every".equals(System.getProperty("crash.points"));
+            if (!triesAll && !Sweep.includes(number)) {
+                continue;
+            }
 
             for (boolean isBefore : isBoundary(event) ? List.of(true, false) : List.of(false)) {
                 var crash = new Crash(number, isBefore);
-                for (var recovery : triesAll ? List.of(Recovery.values()) : List.of(Recovery.values()[number % 3])) {
+                for (var recovery : triesAll ? List.of(Recovery.values()) : List.of(Recovery.values()[number / Sweep.STRIDE % 3])) {
                     var name = recovery + (isBefore ? "-before-" : "-after-") + number + "-"
                             + event.getClass().getSimpleName();
                     tests.add(DynamicTest.dynamicTest(name, () -> {

@@ -3,6 +3,7 @@ package dev.runbook.system;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.runbook.Sweep;
 import dev.runbook.api.model.Problem;
 import dev.runbook.engine.controller.PlanResult;
 import dev.runbook.engine.controller.PreviousRun;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests consecutive writes that a host commits together. */
 @Tag("slow")
 @Tag("root")
+@Tag("sweep")
 class GroupCommitTest extends LocalShellsTestBase {
     private static final String PROCESS = "^\\d+ +(clone3?|v?fork)\\(";
     private static final String FAIL = "{command: {argv: ['false'], read_only: true}},";
@@ -140,8 +142,8 @@ class GroupCommitTest extends LocalShellsTestBase {
 
     /** The shell of the host is killed before each program with which a group writes. */
     @ParameterizedTest
-    @CsvSource({"ROLLBACK, true", "RESUME, false", "RECONNECT, true"})
-    void recoversFromKillAtEveryPoint(Recovery recovery, boolean isOtherMount) throws Exception {
+    @CsvSource({"ROLLBACK, true, 0", "RESUME, false, 1", "RECONNECT, true, 2"})
+    void recoversFromKillAtEveryPoint(Recovery recovery, boolean isOtherMount, int offset) throws Exception {
         mountIf(isOtherMount);
         intercept("dd mkdir mktemp mv cp touch chmod ln sync", """
                 case "$*" in *iflag=fullblock*seek=*) isJournal=yes ;; *) isJournal= ;; esac
@@ -158,7 +160,7 @@ class GroupCommitTest extends LocalShellsTestBase {
         int points = Integer.parseInt(runShell("cat points").strip());
         assertThat(points).isGreaterThan(12);
 
-        for (int point = 1; point <= points; point++) {
+        for (int point = 1 + offset % Sweep.STRIDE; point <= points; point += Sweep.STRIDE) {
             resetFiles();
             runShell("echo 0 " + point + " >count");
             var original = runShell(IDENTIFY);

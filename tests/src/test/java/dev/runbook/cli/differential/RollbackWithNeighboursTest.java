@@ -2,6 +2,7 @@ package dev.runbook.cli.differential;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.runbook.Sweep;
 import dev.runbook.cli.differential.NeighbourCheck.Observation;
 import dev.runbook.cli.differential.NeighbourCheck.Report;
 import dev.runbook.cli.differential.NeighbourOracle.Property;
@@ -22,12 +23,13 @@ import org.junit.jupiter.api.io.TempDir;
  * sequence and print its history, pass its seed and {@code -Dsequences=1}.
  */
 @Tag("slow")
+@Tag("sweep")
 class RollbackWithNeighboursTest {
     private static final long FIRST_SEED = Long.getLong("seed", 1);
-    private static final int SEQUENCES = Integer.getInteger("sequences", 120);
+    private static final int SEQUENCES = Integer.getInteger("sequences", Sweep.count(120));
 
     /** The smallest sample to which the minimum shares apply. */
-    private static final int SAMPLE_SIZE = 120;
+    private static final int SAMPLE_SIZE = 40;
 
     /** The minimum share of the sequences, in percent. An engine that refuses or stops too often misses these. */
     private static final Map<Observation, Integer> MINIMUM_SHARES = Map.of(

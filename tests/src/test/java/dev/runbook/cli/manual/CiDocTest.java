@@ -82,8 +82,12 @@ class CiDocTest {
                 "GITHUB_STEP_SUMMARY", summary.toString());
     }
 
+    /** The inventory has one host, because {@code ProverTest} runs the failure scenarios of three hosts. */
     @Test
     void runsExampleGithubJobWithShippedRunbooks() throws Exception {
+        var inventory = checkout.resolve("inventory/stacked.yml");
+        Files.writeString(inventory, Files.readString(inventory).replaceAll("(?m)^ +cp[23]: .*\n", ""));
+
         var commandResults = run(readJobCommands("GitHub Actions"), githubEnvironment());
 
         assertThat(commandResults).hasSize(5).allSatisfy(each -> each.expect(ExitCode.DONE));

@@ -2,6 +2,7 @@ package dev.runbook.engine.runtime.execute;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.runbook.Sweep;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunState;
 import dev.runbook.engine.transport.local.NamespacedHost;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * all of the changes or none.
  */
 @Tag("slow")
+@Tag("sweep")
 class CrashAtEveryRecordTest {
     private static final List<String> ALL_DIRECTORIES = List.of("one", "two", "three");
 
@@ -114,9 +116,13 @@ class CrashAtEveryRecordTest {
 
     @ParameterizedTest
     @EnumSource
+    @SuppressWarnings("EnumOrdinal") // any numbering selects each fault for some records
     void leavesEveryHostFullyChangedOrUnchangedAfterCrash(RecordType kind) throws IOException {
         for (var fault : HostFault.values()) {
             for (boolean forward : List.of(true, false)) {
+                if (!Sweep.includes(kind.ordinal() + fault.ordinal() + (forward ? 0 : 1))) {
+                    continue;
+                }
                 var description = fault + (forward ? ", resumed" : ", rolled back");
                 var scenarioDirectory = Files.createDirectory(directory.resolve(description));
                 try (var a = NamespacedHost.start(scenarioDirectory, "a");

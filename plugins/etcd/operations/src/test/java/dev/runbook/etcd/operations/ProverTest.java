@@ -2,6 +2,7 @@ package dev.runbook.etcd.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.runbook.Sweep;
 import dev.runbook.engine.runtime.simulator.prove.ScenarioResult;
 import dev.runbook.engine.runtime.simulator.prove.ScenarioRunner;
 import dev.runbook.engine.runtime.simulator.prove.SimulationResults;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that the shipped runbooks satisfy the invariants in every failure scenario. */
 @Tag("slow")
+@Tag("sweep")
 class ProverTest {
     @TempDir
     private Path directory;
@@ -28,10 +30,13 @@ class ProverTest {
                 "to=" + directory.resolve("backup.db"));
     }
 
-    /**
-     * In the full suite, {@code CiDocTest} proves the restore of a stacked cluster, and the tests of the package {@code
-     * restore} inject faults and crashes into this one.
-     */
+    @Test
+    void satisfiesInvariantsForRestoreOfStackedCluster() throws IOException {
+        var plans = new SamplePlans(directory, SampleFacts.stacked());
+        assertInvariantsHold(plans, "restore.yml", plans.snapshotInput());
+    }
+
+    /** In the full suite, the tests of the package {@code restore} inject faults and crashes into this restore. */
     @Test
     @Tag("thorough")
     void satisfiesInvariantsForRestoreOfExternalCluster() throws IOException {
@@ -40,12 +45,13 @@ class ProverTest {
     }
 
     private static void assertInvariantsHold(SamplePlans plans, String runbook, String input) throws IOException {
-        var proof = prove(SamplePlans.requirePlan(plans.planBundled(runbook, input)));
+        var plan = SamplePlans.requirePlan(plans.planBundled(runbook, input));
+        var proof = new ScenarioRunner(2).runSelectedScenarios(plan, Sweep::select);
 
         assertThat(proof.groupFailuresByCause().keySet())
                 .flatMap(ScenarioResult::trace)
                 .isEmpty();
-        assertThat(proof.scenarioCount()).isGreaterThanOrEqualTo(1_000);
+        assertThat(proof.scenarioCount()).isGreaterThanOrEqualTo(Sweep.count(1_000));
     }
 
     /** The injected faults include a user who answers "no" at the confirmation prompt. */

@@ -12,6 +12,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
+import java.util.function.UnaryOperator;
 
 /** Runs a plan in every single-fault scenario and in a sample of scenarios with two faults. */
 public final class ScenarioRunner {
@@ -30,15 +31,20 @@ public final class ScenarioRunner {
 
     /** Runs the plan in all failure scenarios. Reports the number of finished scenarios on the calling thread. */
     public SimulationResults runAllScenarios(Plan plan, IntConsumer progress) {
-        return run(plan, ScenarioGenerator.MIN_SCENARIOS, progress);
+        return run(plan, ScenarioGenerator.MIN_SCENARIOS, UnaryOperator.identity(), progress);
+    }
+
+    /** Runs the plan in those failure scenarios that {@code selection} returns for the list of all scenarios. */
+    public SimulationResults runSelectedScenarios(Plan plan, UnaryOperator<List<FailureScenario>> selection) {
+        return run(plan, ScenarioGenerator.MIN_SCENARIOS, selection, _ -> {});
     }
 
     /** Runs the plan in the failure scenarios except the random pairs of faults, which take most of a small plan's time. */
     public SimulationResults runSystematicScenarios(Plan plan) {
-        return run(plan, 0, _ -> {});
+        return run(plan, 0, UnaryOperator.identity(), _ -> {});
     }
 
-    private SimulationResults run(Plan reviewed, int minimum, IntConsumer progress) {
+    private SimulationResults run(Plan reviewed, int minimum, UnaryOperator<List<FailureScenario>> selection, IntConsumer progress) {
         // Masking the diffs for the journal of each scenario would take a third of the time.
         var plan = reviewed.withoutDiffs();
         var context = SimulationContext.createForDryRun(hostSetUp);
@@ -53,7 +59,7 @@ public final class ScenarioRunner {
         }
         try (var pool = Executors.newFixedThreadPool(threads)) {
             var running = new ArrayList<Future<ScenarioResult>>();
-            for (var scenario : ScenarioGenerator.generate(plan, faultFree, context, minimum)) {
+            for (var scenario : selection.apply(ScenarioGenerator.generate(plan, faultFree, context, minimum))) {
                 running.add(pool.submit(
                         () -> invariants.check(new FailureScenarioExecution(plan, scenario, context).run())));
             }

@@ -2,6 +2,7 @@ package dev.runbook.etcd.cluster.availability;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.runbook.Sweep;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.FileAction;
 import dev.runbook.api.action.WaitForProbeAction;
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests that the failure simulation reports an undeclared outage if a plan's health checks are removed, and none
  * otherwise.
  */
+@Tag("sweep")
 class AvailabilityInvariantTest {
     private static final String PATCH_ETCD = "- {patch-manifest: {flags: {snapshot-count: \"5000\"}}, hosts: etcd}\n";
     private static final String PATCH_API =
@@ -139,7 +141,7 @@ class AvailabilityInvariantTest {
 
     private static void assertInvariantsHold(Plan plan) {
         assertThat(new ScenarioRunner(2)
-                        .runAllScenarios(plan, _ -> {})
+                        .runSelectedScenarios(plan, Sweep::select)
                         .groupFailuresByCause()
                         .keySet())
                 .flatMap(ScenarioResult::trace)

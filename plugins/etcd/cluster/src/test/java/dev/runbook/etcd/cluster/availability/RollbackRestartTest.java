@@ -2,6 +2,7 @@ package dev.runbook.etcd.cluster.availability;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.runbook.Sweep;
 import dev.runbook.engine.runtime.execute.RunOutcome;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.plan.Plan;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a rollback restarts a service after it has restored the files that the service read. */
+@Tag("sweep")
 class RollbackRestartTest {
     private static final String COPY = "- copy: {content: new, dest: /etc/settings}\n";
     private static final String RESTORE_FILE = "restore the earlier state of /etc/settings";
@@ -170,7 +172,7 @@ class RollbackRestartTest {
             """);
 
         assertThat(new ScenarioRunner(2)
-                        .runAllScenarios(plan, _ -> {})
+                        .runSelectedScenarios(plan, Sweep::select)
                         .groupFailuresByCause()
                         .keySet())
                 .flatMap(ScenarioResult::trace)
@@ -218,7 +220,7 @@ class RollbackRestartTest {
         var plan = plan(STACKED, COPY + "- restart-etcd:\n- restart-apiserver:\n");
 
         assertThat(new ScenarioRunner(2)
-                        .runAllScenarios(plan, _ -> {})
+                        .runSelectedScenarios(plan, Sweep::select)
                         .groupFailuresByCause()
                         .keySet())
                 .flatMap(ScenarioResult::trace)

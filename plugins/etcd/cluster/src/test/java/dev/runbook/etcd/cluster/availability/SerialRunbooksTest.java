@@ -2,6 +2,7 @@ package dev.runbook.etcd.cluster.availability;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.runbook.Sweep;
 import dev.runbook.api.action.Action;
 import dev.runbook.engine.runtime.execute.RunOutcome;
 import dev.runbook.engine.runtime.journal.RunEvent;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests serial blocks with checkpoints and reboots on simulated hosts, and the runbook mistakes that {@code runbook
  * prove} reports for them.
  */
+@Tag("sweep")
 class SerialRunbooksTest {
     private static final String PATCH = """
         - serial: 1
@@ -133,7 +135,7 @@ class SerialRunbooksTest {
     @Test
     @Tag("slow")
     void reportsNoViolationForCorrectRunbook() throws IOException {
-        var results = new ScenarioRunner(2).runAllScenarios(plan(PATCH), _ -> {});
+        var results = new ScenarioRunner(2).runSelectedScenarios(plan(PATCH), Sweep::select);
 
         assertThat(results.groupFailuresByCause().keySet())
                 .flatMap(ScenarioResult::trace)
@@ -154,7 +156,7 @@ class SerialRunbooksTest {
             """);
 
         assertThat(new ScenarioRunner(2)
-                        .runAllScenarios(plan, _ -> {})
+                        .runSelectedScenarios(plan, Sweep::select)
                         .groupFailuresByCause()
                         .keySet())
                 .flatMap(ScenarioResult::trace)

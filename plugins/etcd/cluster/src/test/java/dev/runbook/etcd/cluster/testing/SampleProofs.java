@@ -2,6 +2,7 @@ package dev.runbook.etcd.cluster.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.runbook.Sweep;
 import dev.runbook.engine.runtime.simulator.prove.ScenarioResult;
 import dev.runbook.engine.runtime.simulator.prove.ScenarioRunner;
 import dev.runbook.engine.transport.NodeSet;
@@ -21,11 +22,11 @@ public final class SampleProofs {
     public static void assertInvariantsHold(Path directory, ClusterFacts facts, String runbook, String... inputs)
             throws Exception {
         var plan = SamplePlans.requirePlan(new SamplePlans(directory, facts).planBundled(runbook, inputs));
-        var proof = new ScenarioRunner(2).runAllScenarios(plan, _ -> {});
+        var proof = new ScenarioRunner(2).runSelectedScenarios(plan, Sweep::select);
         assertThat(proof.groupFailuresByCause().keySet())
                 .flatMap(ScenarioResult::trace)
                 .isEmpty();
-        assertThat(proof.scenarioCount()).isGreaterThanOrEqualTo(1_000);
+        assertThat(proof.scenarioCount()).isGreaterThanOrEqualTo(Sweep.count(1_000));
     }
 
     public static ClusterFacts external() {

@@ -5,6 +5,7 @@ import static dev.runbook.etcd.cluster.testing.SampleProofs.external;
 import static dev.runbook.etcd.cluster.testing.SampleProofs.stacked;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.runbook.Sweep;
 import dev.runbook.engine.runtime.simulator.SimulatedNodeSet;
 import dev.runbook.engine.runtime.simulator.SimulationContext;
 import dev.runbook.engine.runtime.simulator.prove.ScenarioResult;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that runbooks that change members of a running cluster satisfy the invariants in every scenario. */
 @Tag("slow")
+@Tag("sweep")
 class MemberRunbooksTest {
     @TempDir
     private Path directory;
@@ -66,7 +68,7 @@ class MemberRunbooksTest {
 
         var plan = SamplePlans.requirePlan(plans.plan(runbook, "member=etcd3"));
 
-        assertThat(new ScenarioRunner(2).runAllScenarios(plan, _ -> {}).failed())
+        assertThat(new ScenarioRunner(2).runSelectedScenarios(plan, Sweep::select).failed())
                 .flatMap(ScenarioResult::trace)
                 .anyMatch(line -> line.startsWith("VIOLATION: "));
     }

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Injects every kind of fault into every action of a restore on every host, one fault at a time. */
 @Tag("slow")
+@Tag("sweep")
 class FaultInjectionTest {
     private static final Set<InjectedFaultType> FAULTS =
             EnumSet.range(InjectedFaultType.REFUSED, InjectedFaultType.FAILED_AFTER);
@@ -56,29 +57,13 @@ class FaultInjectionTest {
         return new ActionCounts(before, all);
     }
 
-    /** Returns at least one fault. With a stride above 1, neighbouring hosts get different faults for the same action. */
-    private static List<InjectedFaultType> selectFaults(Plan plan, String host, int action, int stride) {
-        int position = List.copyOf(plan.hosts()).indexOf(host) + action;
-        var selected = new ArrayList<InjectedFaultType>();
-        for (var fault : FAULTS) {
-            if (position++ % stride == 0) {
-                selected.add(fault);
-            }
-        }
-        return selected;
-    }
-
     @ParameterizedTest
     @EnumSource
     void rollsBackRunWhenActionFailsBeforeCommit(RestoreScenario setting) throws IOException {
-        checkFaultsBeforeCommit(setting, setting.stride());
-    }
-
-    private void checkFaultsBeforeCommit(RestoreScenario setting, int stride) throws IOException {
         var plan = setting.plan(directory);
         countActions(setting, plan).beforeCommit().forEach((host, actions) -> {
             for (int number = 0; number < actions; number++) {
-                for (var fault : selectFaults(plan, host, number, stride)) {
+                for (var fault : setting.selectFaults(FAULTS, plan, host, number)) {
                     var fleet = new MemoryFleet(setting.facts());
                     var before = fleet.view();
                     fleet.node(host).faultInjector().injectFaultAt(number, fault);
@@ -140,7 +125,7 @@ class FaultInjectionTest {
         var reference = ReferenceRun.of(setting, plan);
         countActions(setting, plan).total().forEach((host, actions) -> {
             for (int number = 0; number < actions; number++) {
-                for (var fault : CONNECTION_FAULTS) {
+                for (var fault : setting.selectFaults(CONNECTION_FAULTS, plan, host, number)) {
                     var fleet = new MemoryFleet(setting.facts());
                     fleet.node(host).faultInjector().injectFaultAt(number, fault);
                     var outcome = fleet.apply(plan);
@@ -185,17 +170,13 @@ class FaultInjectionTest {
     @ParameterizedTest
     @EnumSource
     void continuesOnOtherHostsWhenOneHostFailsAfterCommit(RestoreScenario setting) throws IOException {
-        checkFaultsAfterCommit(setting, setting.stride());
-    }
-
-    private void checkFaultsAfterCommit(RestoreScenario setting, int stride) throws IOException {
         var plan = setting.plan(directory);
         var counts = countActions(setting, plan);
         var done = new MemoryFleet(setting.facts());
         done.apply(plan);
         counts.total().forEach((host, actions) -> {
             for (int number = counts.beforeCommit().getOrDefault(host, 0); number < actions; number++) {
-                for (var fault : selectFaults(plan, host, number, stride)) {
+                for (var fault : setting.selectFaults(FAULTS, plan, host, number)) {
                     var fleet = new MemoryFleet(setting.facts());
                     int actionNumber = number;
                     if (fault == InjectedFaultType.FAILED_BEFORE) {
@@ -241,16 +222,6 @@ class FaultInjectionTest {
                 }
             }
         });
-    }
-
-    @ParameterizedTest
-    @EnumSource(
-            mode = EnumSource.Mode.EXCLUDE,
-            names = {"STACKED", "EXTERNAL", "FILES"})
-    @Tag("thorough")
-    void handlesEveryFaultInVariant(RestoreScenario setting) throws IOException {
-        checkFaultsBeforeCommit(setting, 1);
-        checkFaultsAfterCommit(setting, 1);
     }
 
     @ParameterizedTest

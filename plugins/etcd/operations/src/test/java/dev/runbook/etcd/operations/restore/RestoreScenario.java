@@ -1,12 +1,17 @@
 package dev.runbook.etcd.operations.restore;
 
+import dev.runbook.Sweep;
 import dev.runbook.engine.runtime.plan.Plan;
+import dev.runbook.engine.runtime.simulator.InjectedFaultType;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.FactEdits;
 import dev.runbook.etcd.cluster.facts.SampleFacts;
 import dev.runbook.etcd.cluster.testing.SamplePlans;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
 
 /** Test scenarios, each consisting of a cluster layout and its restore with a shipped runbook. */
 enum RestoreScenario {
@@ -34,12 +39,23 @@ enum RestoreScenario {
         """;
 
     /**
-     * Returns the distance between the cases of this scenario that the full suite runs. A variant differs from a basic
-     * scenario in a few actions, so it runs every third case. Little is left out, because three members execute the
-     * same actions. The tests with the tag {@code thorough} run every case.
+     * Returns the distance between the cases of this scenario that run. A sample of a restore leaves out little, because
+     * three members execute the same actions.
      */
     int stride() {
-        return this == STACKED || this == EXTERNAL || this == FILES ? 1 : 3;
+        return this == FILES ? 1 : Sweep.STRIDE;
+    }
+
+    /** Returns the faults to inject at an action. In a sample, neighbouring hosts get different faults for the same action. */
+    List<InjectedFaultType> selectFaults(Collection<InjectedFaultType> faults, Plan plan, String host, int action) {
+        int position = List.copyOf(plan.hosts()).indexOf(host) + action;
+        var selected = new ArrayList<InjectedFaultType>();
+        for (var fault : faults) {
+            if (position++ % stride() == 0) {
+                selected.add(fault);
+            }
+        }
+        return selected;
     }
 
     ClusterFacts facts() {

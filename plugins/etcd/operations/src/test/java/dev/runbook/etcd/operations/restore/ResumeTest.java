@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Checks that a run resumed after a crash at any point has the same result as an uninterrupted run. */
 @Tag("slow")
+@Tag("sweep")
 class ResumeTest {
     @TempDir
     private Path directory;
@@ -26,15 +27,11 @@ class ResumeTest {
     @ParameterizedTest
     @EnumSource
     void resumesRunAfterControllerCrashesAtAnyPoint(RestoreScenario setting) throws IOException {
-        checkResumeAfterCrashes(setting, setting.stride());
-    }
-
-    private void checkResumeAfterCrashes(RestoreScenario setting, int stride) throws IOException {
         var plan = setting.plan(directory);
         var reference = ReferenceRun.of(setting, plan);
         for (int prefix = 1; prefix < reference.events().size(); prefix++) {
             for (boolean nodesContinue : List.of(true, false)) {
-                if ((prefix + (nodesContinue ? 0 : 1)) % stride != 0) {
+                if ((prefix + (nodesContinue ? 0 : 1)) % setting.stride() != 0) {
                     continue;
                 }
                 var fleet = new MemoryFleet(setting.facts());
@@ -49,15 +46,6 @@ class ResumeTest {
         }
     }
 
-    @ParameterizedTest
-    @EnumSource(
-            mode = EnumSource.Mode.EXCLUDE,
-            names = {"STACKED", "EXTERNAL", "FILES"})
-    @Tag("thorough")
-    void resumesVariantAfterEveryCrash(RestoreScenario setting) throws IOException {
-        checkResumeAfterCrashes(setting, 1);
-    }
-
     /** The second controller also crashes at various points, and a third controller finishes the run. */
     @ParameterizedTest
     @EnumSource(names = {"STACKED", "EXTERNAL", "FILES"})
@@ -67,7 +55,7 @@ class ResumeTest {
         int size = reference.events().size();
         for (int first = 2; first < size; first += Math.max(1, size / 4)) {
             boolean crashed = true;
-            for (int second = 1; crashed; second += 2) {
+            for (int second = 1 + first % setting.stride(); crashed; second += 2 * setting.stride()) {
                 var fleet = new MemoryFleet(setting.facts());
                 var journal = new MemoryJournal();
                 int eventsBeforeCrash = first;

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests rollbacks that a new controller runs from the journal alone, and retries of failed rollbacks. */
 @Tag("slow")
+@Tag("sweep")
 class RollbackTest {
     private static final Set<InjectedFaultType> CONNECTION_FAULTS =
             EnumSet.range(InjectedFaultType.LOST_BEFORE, InjectedFaultType.LOST_WHILE_NODE_CONTINUES);
@@ -47,15 +48,11 @@ class RollbackTest {
     @ParameterizedTest
     @EnumSource
     void rollsBackRunAfterControllerCrashesAtAnyPoint(RestoreScenario setting) throws IOException {
-        checkRollbackAfterCrashes(setting, setting.stride());
-    }
-
-    private void checkRollbackAfterCrashes(RestoreScenario setting, int stride) throws IOException {
         var plan = setting.plan(directory);
         int events = countEventsBeforeCommit(setting, plan);
         for (int prefix = 1; prefix <= events; prefix++) {
             for (boolean nodesContinue : List.of(true, false)) {
-                if ((prefix + (nodesContinue ? 0 : 1)) % stride != 0) {
+                if ((prefix + (nodesContinue ? 0 : 1)) % setting.stride() != 0) {
                     continue;
                 }
                 var fleet = new MemoryFleet(setting.facts());
@@ -73,15 +70,6 @@ class RollbackTest {
                 assertThat(fleet.isLocked()).as(description).isFalse();
             }
         }
-    }
-
-    @ParameterizedTest
-    @EnumSource(
-            mode = EnumSource.Mode.EXCLUDE,
-            names = {"STACKED", "EXTERNAL", "FILES"})
-    @Tag("thorough")
-    void rollsBackVariantAfterEveryCrash(RestoreScenario setting) throws IOException {
-        checkRollbackAfterCrashes(setting, 1);
     }
 
     /**
@@ -122,7 +110,7 @@ class RollbackTest {
         for (var host : plan.hosts()) {
             int undos = countUndoActions(setting, plan, failing, host);
             for (int number = 0; number < undos; number++) {
-                for (var fault : FAULTS) {
+                for (var fault : setting.selectFaults(FAULTS, plan, host, number)) {
                     var fleet = new MemoryFleet(setting.facts());
                     var before = fleet.view();
                     fleet.node(failing)

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that the recovery of a member's data satisfies the invariants in every scenario. */
 @Tag("slow")
+@Tag("sweep")
 class SalvageRunbookTest {
     @TempDir
     private Path directory;

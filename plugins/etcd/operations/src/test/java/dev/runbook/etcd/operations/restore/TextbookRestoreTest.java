@@ -4,6 +4,7 @@ import static dev.runbook.etcd.operations.restore.TextbookPlans.DATA_DIR;
 import static dev.runbook.etcd.operations.restore.TextbookPlans.readExample;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.runbook.Sweep;
 import dev.runbook.api.model.Problem;
 import dev.runbook.engine.controller.reports.ReportExtension;
 import dev.runbook.engine.formats.text.OutputStyle;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the restore into a new data directory. {@link RestoreScenario#TEXTBOOK} covers faults and crashes on three hosts. */
+@Tag("sweep")
 class TextbookRestoreTest {
     private static final String PATCH = "  - patch-manifest:\n.*\n.*\n";
 
@@ -166,12 +168,12 @@ class TextbookRestoreTest {
     @Tag("slow")
     void satisfiesInvariantsInEveryFailureScenarioOnOneHost() throws IOException {
         var plan = SamplePlans.requirePlan(new TextbookPlans(directory, SampleFacts.stacked(1)).plan(readExample()));
-        var proof = new ScenarioRunner(2).runAllScenarios(plan, _ -> {});
+        var proof = new ScenarioRunner(2).runSelectedScenarios(plan, Sweep::select);
 
         assertThat(proof.groupFailuresByCause().keySet())
                 .flatMap(ScenarioResult::trace)
                 .isEmpty();
-        assertThat(proof.scenarioCount()).isGreaterThan(500);
+        assertThat(proof.scenarioCount()).isGreaterThan(Sweep.count(500));
     }
 
     private TextbookPlans createStackedPlans() {

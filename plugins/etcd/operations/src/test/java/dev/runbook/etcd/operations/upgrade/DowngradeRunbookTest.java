@@ -10,6 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a downgrade satisfies the invariants in every scenario. */
 @Tag("slow")
+@Tag("sweep")
 class DowngradeRunbookTest {
     @TempDir
     private Path directory;
