@@ -23,10 +23,15 @@ record GoSettings(Map<String, String> variables) {
         return new GoSettings(variables);
     }
 
+    /** Returns whether the caller has asked for settings that save CPU time, in place of the defaults of real hosts. */
+    boolean savesCpuTime() {
+        return !variables.isEmpty();
+    }
+
     /** Returns the files that pass the settings to the services and the pods of a host, by absolute path. */
     Map<String, NodeFile> renderFiles(ContainerPrivileges privileges) {
         var files = new TreeMap<String, NodeFile>();
-        if (variables.isEmpty()) {
+        if (!savesCpuTime()) {
             return files;
         }
         var assignments = new ArrayList<String>();
@@ -34,12 +39,10 @@ record GoSettings(Map<String, String> variables) {
         files.put(
                 "/etc/systemd/system.conf.d/go.conf",
                 new NodeFile("[Manager]\nDefaultEnvironment=" + String.join(" ", assignments) + "\n", 0644));
+        // After each wake-up, the monitor thread of a Go program polls every 20 microseconds. Every process
+        // inherits this timer slack, which saves a quarter of the CPU time of an idle kubeadm cluster.
+        files.put("/etc/systemd/system.conf.d/timer-slack.conf", new NodeFile("[Manager]\nTimerSlackNSec=1ms\n", 0644));
         if (privileges == ContainerPrivileges.NESTED_CONTAINERS) {
-            // After each wake-up, the monitor thread of a Go program polls every 20 microseconds. Every process
-            // inherits this timer slack, which saves a quarter of the CPU time of an idle kubeadm cluster.
-            files.put(
-                    "/etc/systemd/system.conf.d/timer-slack.conf",
-                    new NodeFile("[Manager]\nTimerSlackNSec=1ms\n", 0644));
             // containerd has no default environment. This script edits the specification that runc gets.
             files.put("/usr/local/sbin/runc", new NodeFile("""
                 #!/bin/sh

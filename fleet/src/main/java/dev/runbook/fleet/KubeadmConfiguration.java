@@ -1,9 +1,20 @@
 package dev.runbook.fleet;
 
-/** Generates the kubeadm configuration for a test host. Defaults are changed only where containers require it. */
+import dev.runbook.fleet.TestNodeSpec.NodeFile;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Generates the kubeadm configuration for a test host. Defaults are changed only where containers require it, or to save CPU time. */
 final class KubeadmConfiguration {
     /** The control-plane endpoint. It resolves to all control-plane nodes, so no load balancer is needed. */
     static final String ENDPOINT_NAME = "api.example";
+
+    /** The directory of the patches that kubeadm applies to the static pods. */
+    static final String PATCH_DIRECTORY = "/root/kubeadm-patches";
+
+    /** The first Kubernetes minor version in which etcd and the scheduler have readiness probes. */
+    private static final int READINESS_PROBES_MINOR = 31;
 
     /** The first Kubernetes minor version that supports kubeadm's v1beta4 configuration format. */
     private static final int V1BETA4_MINOR = 31;
@@ -27,6 +38,8 @@ final class KubeadmConfiguration {
             bootstrapTokens:
             - token: %3$s
             certificateKey: "%4$s"
+            patches:
+              directory: %9$s
             ---
             apiVersion: kubeadm.k8s.io/%1$s
             kind: ClusterConfiguration
@@ -57,7 +70,24 @@ final class KubeadmConfiguration {
                         kubernetes,
                         ENDPOINT_NAME,
                         etcd.etcdVersion(),
-                        kubernetes.minor() >= FAIL_CGROUP_V1_MINOR ? "failCgroupV1: false\n" : "");
+                        kubernetes.minor() >= FAIL_CGROUP_V1_MINOR ? "failCgroupV1: false\n" : "",
+                        PATCH_DIRECTORY);
+    }
+
+    /**
+     * Returns patches that run the readiness probes every 5 s instead of every second, by absolute path. Each probe opens
+     * a new connection. These probes restart nothing, and a pod already waits up to 10 s for its startup probe.
+     */
+    static Map<String, NodeFile> renderReadinessPatches(KubernetesVersion kubernetes) {
+        var patches = new TreeMap<String, NodeFile>();
+        if (kubernetes.minor() >= READINESS_PROBES_MINOR) {
+            for (var component : List.of("etcd", "kube-apiserver", "kube-scheduler")) {
+                var patch =
+                        "spec: {containers: [{name: %s, readinessProbe: {periodSeconds: 5}}]}\n".formatted(component);
+                patches.put(PATCH_DIRECTORY + "/" + component + ".yaml", new NodeFile(patch, 0644));
+            }
+        }
+        return patches;
     }
 
     /** Returns a node's CNI configuration. Its 16 pod addresses are in the test cluster's subnet and need no routes. */

@@ -52,9 +52,15 @@ record StackedEtcdTopology(KubernetesVersion kubernetes, DebianSuite etcd, int m
                         INIT_CONFIGURATION,
                         new NodeFile(KubeadmConfiguration.renderInitConfig(plan, kubernetes, etcd, secrets), 0600));
             }
-            // The third host has no crictl, so that every three-host test covers both crictl and ctr.
-            prepared.add(plan.withAdditionalSetup(files, index == NODE_WITHOUT_CRICTL ? "rm /usr/bin/crictl\n" : "")
-                    .withEtcHostsEntries(endpoints));
+            if (GoSettings.inherit().savesCpuTime()) {
+                files.putAll(KubeadmConfiguration.renderReadinessPatches(kubernetes));
+            }
+            String setup = "mkdir -p " + KubeadmConfiguration.PATCH_DIRECTORY + "\n";
+            if (index == NODE_WITHOUT_CRICTL) {
+                // The third host has no crictl, so that every three-host test covers both crictl and ctr.
+                setup += "rm /usr/bin/crictl\n";
+            }
+            prepared.add(plan.withAdditionalSetup(files, setup).withEtcHostsEntries(endpoints));
         }
         return prepared;
     }
@@ -98,8 +104,8 @@ record StackedEtcdTopology(KubernetesVersion kubernetes, DebianSuite etcd, int m
     private void joinHostToCluster(TestClusterNode node, boolean controlPlane) {
         String join = "join %s:6443 --token %s --discovery-token-unsafe-skip-ca-verification --skip-phases=preflight"
                 .formatted(KubeadmConfiguration.ENDPOINT_NAME, secrets.token());
-        String asControlPlane = " --control-plane --certificate-key %s --apiserver-advertise-address %s"
-                .formatted(secrets.certificateKey(), node.address());
+        String asControlPlane = " --control-plane --certificate-key %s --apiserver-advertise-address %s --patches %s"
+                .formatted(secrets.certificateKey(), node.address(), KubeadmConfiguration.PATCH_DIRECTORY);
         runKubeadm(node, controlPlane ? join + asControlPlane : join);
     }
 
