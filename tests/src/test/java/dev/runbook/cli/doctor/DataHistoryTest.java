@@ -2,6 +2,7 @@ package dev.runbook.cli.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.runbook.Sweep;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlane;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * acknowledged write is lost silently. {@code -Dseed} and {@code -Dhistories} select the generated histories.
  */
 @Tag("fleet")
+@Tag("sweep")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init")
 class DataHistoryTest {
@@ -35,9 +37,10 @@ class DataHistoryTest {
     private CliRunner cli;
 
     @BeforeAll
-    void startHosts(@TempDir Path directory) {
+    void startHosts(@TempDir Path directory) throws IOException {
         cli = new CliRunner(directory.resolve("state"));
         cluster = ControlPlane.external(ControlPlanes.leaseExternal(DebianSuite.TRIXIE, 3));
+        cluster.installZstd();
     }
 
     @AfterAll
@@ -47,7 +50,7 @@ class DataHistoryTest {
 
     static LongStream listSeeds() {
         long first = Long.getLong("seed", 1);
-        return LongStream.range(first, first + Long.getLong("histories", 2));
+        return LongStream.range(first, first + Long.getLong("histories", Sweep.count(2)));
     }
 
     @ParameterizedTest(name = "seed {0}")

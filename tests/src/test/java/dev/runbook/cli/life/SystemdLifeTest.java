@@ -73,10 +73,11 @@ class SystemdLifeTest implements CompletionCheck.Subject {
     private boolean intact = true;
 
     @BeforeAll
-    void startCluster(@TempDir Path temporary) {
+    void startCluster(@TempDir Path temporary) throws IOException {
         directory = temporary;
         fleet = ControlPlanes.leaseExternal(DebianSuite.BOOKWORM, 3);
         members = ControlPlane.external(fleet);
+        members.installZstd();
         first = fleet.nodes().getFirst();
         last = fleet.nodes().getLast();
         ledger = WriteLedger.startOnMembers(fleet.nodes());

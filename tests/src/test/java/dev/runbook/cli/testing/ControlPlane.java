@@ -5,6 +5,7 @@ import dev.runbook.fleet.LoginAccount;
 import dev.runbook.fleet.ParallelTasks;
 import dev.runbook.fleet.TestCluster;
 import dev.runbook.fleet.TestClusterNode;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -65,6 +66,19 @@ public record ControlPlane(TestCluster fleet, boolean isStacked) {
         program.run(applyArguments(CliRunner.shippedRunbook("backup.yml"), login, "to=" + file))
                 .expect(ExitCode.DONE);
         return file;
+    }
+
+    /**
+     * Copies this machine's zstd to every host. The images have only gzip, which needs several times the CPU time for
+     * binaries and logs. A host whose libraries are too old for this zstd continues to use gzip.
+     */
+    public void installZstd() throws IOException {
+        var shell = new ClusterShell(fleet.directory(), Map.of());
+        for (var node : fleet.nodes()) {
+            shell.run("docker cp -qL \"$(command -v zstd)\" " + node.containerId() + ":/usr/local/bin/zstd");
+            node.exec("/usr/local/bin/zstd --version || rm /usr/local/bin/zstd")
+                    .requireSuccess("check zstd on " + node.name());
+        }
     }
 
     public void awaitHealthy() {
