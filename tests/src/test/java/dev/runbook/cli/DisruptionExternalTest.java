@@ -76,8 +76,12 @@ class DisruptionExternalTest {
                 CrashPoint.selectByProperty(harness.points(), "crash.points", 2), Successor.WITH_LOCAL_JOURNAL);
     }
 
-    /** {@code -Dcrash.taken} takes the same values as {@code -Dcrash.points}. */
+    /**
+     * {@code -Dcrash.taken} takes the same values as {@code -Dcrash.points}. In the full suite, {@code
+     * KubeadmOperationsTest} resumes a killed restore from another machine.
+     */
     @TestFactory
+    @Tag("thorough")
     Stream<DynamicTest> recoversCrashedRunUsingNodeJournal() {
         var stored = harness.points().stream().filter(CrashPoint::isAfterPlan).toList();
         return createCrashTests(CrashPoint.selectByProperty(stored, "crash.taken", 1), Successor.WITH_NODE_JOURNAL);

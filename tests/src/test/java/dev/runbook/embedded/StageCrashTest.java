@@ -305,7 +305,8 @@ class StageCrashTest extends LocalShellsTestBase implements RecoveryListener {
 
             for (boolean isBefore : isBoundary(event) ? List.of(true, false) : List.of(false)) {
                 var crash = new Crash(number, isBefore);
-                for (var recovery : triesAll ? List.of(Recovery.values()) : List.of(Recovery.values()[number / Sweep.STRIDE % 3])) {
+                for (var recovery :
+                        triesAll ? List.of(Recovery.values()) : List.of(Recovery.values()[number / Sweep.STRIDE % 3])) {
                     var name = recovery + (isBefore ? "-before-" : "-after-") + number + "-"
                             + event.getClass().getSimpleName();
                     tests.add(DynamicTest.dynamicTest(name, () -> {

@@ -44,7 +44,8 @@ public final class ScenarioRunner {
         return run(plan, 0, UnaryOperator.identity(), _ -> {});
     }
 
-    private SimulationResults run(Plan reviewed, int minimum, UnaryOperator<List<FailureScenario>> selection, IntConsumer progress) {
+    private SimulationResults run(
+            Plan reviewed, int minimum, UnaryOperator<List<FailureScenario>> selection, IntConsumer progress) {
         // Masking the diffs for the journal of each scenario would take a third of the time.
         var plan = reviewed.withoutDiffs();
         var context = SimulationContext.createForDryRun(hostSetUp);

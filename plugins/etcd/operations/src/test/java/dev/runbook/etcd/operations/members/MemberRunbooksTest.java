@@ -68,7 +68,9 @@ class MemberRunbooksTest {
 
         var plan = SamplePlans.requirePlan(plans.plan(runbook, "member=etcd3"));
 
-        assertThat(new ScenarioRunner(2).runSelectedScenarios(plan, Sweep::select).failed())
+        assertThat(new ScenarioRunner(2)
+                        .runSelectedScenarios(plan, Sweep::select)
+                        .failed())
                 .flatMap(ScenarioResult::trace)
                 .anyMatch(line -> line.startsWith("VIOLATION: "));
     }

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * reaches an API server, so a run must never wait for such a removal.
  */
 @Tag("slow")
+@Tag("sweep")
 class KubeletRestartTest {
     @TempDir
     private Path directory;
@@ -92,6 +93,9 @@ class KubeletRestartTest {
         int size = ReferenceRun.of(setting, plan).events().size();
         for (int prefix = 4; prefix < size; prefix++) {
             for (boolean forward : List.of(true, false)) {
+                if ((prefix + (forward ? 0 : 1)) % setting.stride() != 0) {
+                    continue;
+                }
                 var fleet = new MemoryFleet(setting.facts());
                 var before = fleet.view();
                 var journal = new MemoryJournal();

@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Checks that a controller without local state can take over a run from its nodes after any crash. */
 @Tag("slow")
+@Tag("sweep")
 class TakeoverTest {
     @TempDir
     private Path directory;
@@ -53,6 +54,9 @@ class TakeoverTest {
                 prefix < reference.events().size() - 1;
                 prefix++) {
             for (boolean nodesContinue : List.of(true, false)) {
+                if ((prefix + (nodesContinue ? 0 : 1)) % setting.stride() != 0) {
+                    continue;
+                }
                 var description = prefix + " events, nodes continue: " + nodesContinue;
                 var fleet = fleetAfterCrash(setting, plan, prefix, nodesContinue);
                 var host = plan.hosts().getLast();
@@ -129,6 +133,9 @@ class TakeoverTest {
                 .orElseThrow();
         for (int prefix = countEventsUntilPlanIsStored(reference); prefix <= committed; prefix++) {
             for (boolean nodesContinue : List.of(true, false)) {
+                if ((prefix + (nodesContinue ? 0 : 1)) % setting.stride() != 0) {
+                    continue;
+                }
                 var description = prefix + " events, nodes continue: " + nodesContinue;
                 var fleet = fleetAfterCrash(setting, plan, prefix, nodesContinue);
                 var before = new MemoryFleet(setting.facts()).view();
