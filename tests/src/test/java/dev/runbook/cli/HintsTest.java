@@ -295,8 +295,9 @@ class HintsTest {
                 "vip_interface",
                 // Not a runbook variable: kms_key is a query parameter in S3 store URLs.
                 "kms_key",
-                // A variable of Ansible tasks.
+                // Variables of Ansible tasks.
                 "runbook_undo",
+                "runbook_checkpoint",
                 // Keywords of Ansible tasks.
                 "changed_when",
                 "check_mode",

@@ -216,7 +216,7 @@ class PlaybooksTest extends LocalShellsTestBase {
             assertThat(engine.apply(plan, listener).outcome()).isInstanceOf(RunOutcome.SuccessOutcome.class);
 
             assertThat(plan.plan().withForecastSteps().steps().getLast().name())
-                    .isEqualTo("drew " + Files.readString(directory.resolve("number")));
+                    .isEqualTo("Forecast: drew " + Files.readString(directory.resolve("number")));
         }
     }
 
@@ -276,7 +276,7 @@ class PlaybooksTest extends LocalShellsTestBase {
     }
 
     @Test
-    void runsAlwaysOnEveryHostAfterItsBlockIsRolledBack() throws Exception {
+    void runsAlwaysOnEveryHostBeforeItsBlockIsRolledBack() throws Exception {
         var result = apply(PLAY.replace("hosts: a", "hosts: all") + """
                     - file: {path: 'DIR/{{ inventory_hostname }}/before', state: directory}
                     - block:
@@ -291,8 +291,8 @@ class PlaybooksTest extends LocalShellsTestBase {
                 .isInstanceOf(RunOutcome.RolledBackOutcome.class)
                 .asString()
                 .contains("broken");
-        assertThat(directory.resolve("a.log")).hasContent("before");
-        assertThat(directory.resolve("b.log")).hasContent("before\nsecond");
+        assertThat(directory.resolve("a.log")).hasContent("before\ninside");
+        assertThat(directory.resolve("b.log")).hasContent("before\ninside\nsecond");
         assertThat(directory.resolve("b")).doesNotExist();
     }
 
