@@ -123,7 +123,7 @@ class SystemStepsTest {
     }
 
     @Test
-    void endsRollbackAtIrreversibleStepOnlyIfItHasChangedTheHost() throws Exception {
+    void undoesNothingAfterIrreversibleStepAndNamesOnlyOneThatHasChangedTheHost() throws Exception {
         run("reset; dpkg -i /root/old.deb");
         var tasks = """
                 - copy: {dest: /etc/demo.before, content: text}
@@ -140,7 +140,7 @@ class SystemStepsTest {
                 .doesNotContain("purge demo");
         assertThat(run("test ! -e /var/lib/runbook/lock; ls /etc/demo.*; cat /usr/bin/demo-lib")
                         .lines())
-                .containsExactly("/etc/demo.before", "1");
+                .containsExactly("/etc/demo.after", "/etc/demo.before", "1");
     }
 
     @Test
