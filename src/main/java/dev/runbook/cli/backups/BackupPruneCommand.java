@@ -88,8 +88,8 @@ final class BackupPruneCommand implements Callable<Integer> {
             names = "--max-total-gb",
             paramLabel = "N",
             description =
-                    "Delete the oldest backups until the total size is at most N GB, even if other options would keep"
-                            + " them.")
+                    "Delete corrupt backups and then the oldest backups until the total size is at most N GB, even if"
+                            + " other options would keep them.")
     @Nullable
     Long gigabytes;
 

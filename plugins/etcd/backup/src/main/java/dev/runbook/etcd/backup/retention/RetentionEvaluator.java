@@ -4,6 +4,7 @@ import dev.runbook.etcd.backup.BackupName;
 import dev.runbook.etcd.backup.retention.StoredBackup.IntegrityStatus;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
@@ -156,14 +157,19 @@ public final class RetentionEvaluator {
         }
     }
 
-    /** Returns the backups that must be deleted to stay within the total size limit, oldest first. */
+    /**
+     * Returns the backups that must be deleted to stay within the total size limit. Backups that failed verification go
+     * first, so that they cannot displace good backups. Otherwise, the oldest go first.
+     */
     private Set<StoredBackup> findBackupsOverSizeLimit() {
         var removed = new LinkedHashSet<StoredBackup>();
         long total = newestFirst.stream()
                 .filter(backup -> safeguards.containsKey(backup) || rules.containsKey(backup))
                 .mapToLong(StoredBackup::size)
                 .sum();
-        for (var backup : newestFirst.reversed()) {
+        var candidates = new ArrayList<>(newestFirst.reversed());
+        candidates.sort(Comparator.comparing(StoredBackup::isCompleteWithoutFailedCheck));
+        for (var backup : candidates) {
             if (policy.maxTotalSize().orElse(Long.MAX_VALUE) >= total) {
                 break;
             }

@@ -11,8 +11,8 @@ import java.util.Optional;
  * @param intervalCounts the number of intervals of each type for which the newest backup is kept. Intervals without a
  *     backup are not counted.
  * @param keepWithin keeps every backup taken within this duration before the newest backup
- * @param maxTotalSize the maximum total size in bytes. The oldest backups are deleted until the rest fit, even if a
- *     rule would keep them.
+ * @param maxTotalSize the maximum total size in bytes. Corrupt backups and then the oldest backups are deleted until
+ *     the rest fit, even if a rule would keep them.
  */
 public record RetentionPolicy(
         Map<RetentionInterval, Integer> intervalCounts, Optional<Duration> keepWithin, Optional<Long> maxTotalSize) {

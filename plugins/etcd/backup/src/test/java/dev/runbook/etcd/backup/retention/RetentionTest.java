@@ -90,6 +90,20 @@ class RetentionTest {
         assertThat(formatRetained(policy, HISTORY)).isEqualTo("2025-12-31T22:00 12-18T02:30");
     }
 
+    @Test
+    void deletesCorruptBackupsBeforeOlderGoodBackupsToMeetSizeLimit() {
+        var policy = new RetentionPolicy(Map.of(), Optional.empty(), Optional.of(300L));
+        var history = List.of(
+                backup("2026-12-13T02:00", IntegrityStatus.COMPLETE),
+                backup("2026-12-14T02:00", IntegrityStatus.VERIFIED),
+                backup("2026-12-15T02:00", IntegrityStatus.COMPLETE),
+                backup("2026-12-16T02:00", IntegrityStatus.CHECK_FAILED),
+                backup("2026-12-17T02:00", IntegrityStatus.CHECK_FAILED),
+                backup("2026-12-18T02:00", IntegrityStatus.VERIFIED));
+
+        assertThat(formatRetained(policy, history)).isEqualTo("12-14T02:00 12-15T02:00 12-18T02:00");
+    }
+
     /**
      * A corrupt backup must not displace a good backup, and a check that failed by mistake must not cause a deletion.
      */
