@@ -5,12 +5,13 @@ import dev.runbook.engine.runtime.execute.RunCancellationSignal.CancellationMode
 import dev.runbook.engine.runtime.journal.RunState;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 /**
- * Handles Ctrl-C and SIGTERM. The first signal rolls back a run that has not reached its commit step. The
- * second signal stops the run immediately. SIGHUP is not a request to stop, see {@link TerminalLossGuard}.
+ * Handles signals during a run. Ctrl-C or SIGTERM rolls back a run that has not reached its commit step. Only a second
+ * Ctrl-C stops the run immediately, because CI systems and service managers send further signals without knowing that a
+ * rollback is in progress. SIGHUP is not a request to stop, see {@link TerminalLossGuard}.
  */
 public final class SignalWatcher implements AutoCloseable {
     private final List<SignalHandler> handlers = new ArrayList<>();
@@ -23,16 +24,18 @@ public final class SignalWatcher implements AutoCloseable {
         if (!terminal.environment().ownsProcess()) {
             return signals;
         }
-        var times = new AtomicInteger();
+        SignalHandler.ignore("HUP");
+        var hasSeenCtrlC = new AtomicBoolean();
         for (var name : List.of("INT", "TERM")) {
+            boolean isCtrlC = name.equals("INT");
             var handler = SignalHandler.install(name, () -> {
-                if (times.incrementAndGet() == 1) {
-                    terminal.printNote(describeResponseToFirstInterrupt(phase.get())
-                            + " Send the signal again to stop immediately.");
-                    interrupt.requestStop(CancellationMode.ROLL_BACK);
-                } else {
+                if (isCtrlC && hasSeenCtrlC.getAndSet(true)) {
                     terminal.printNote("Stopping immediately.");
                     interrupt.requestStop(CancellationMode.STOP_NOW);
+                } else {
+                    terminal.printNote(describeResponse(phase.get()) + " Press Ctrl-C "
+                            + (hasSeenCtrlC.get() ? "again" : "twice") + " to stop immediately.");
+                    interrupt.requestStop(CancellationMode.ROLL_BACK);
                 }
             });
             signals.handlers.add(handler);
@@ -40,15 +43,15 @@ public final class SignalWatcher implements AutoCloseable {
                 terminal.printNote("SIG" + name
                         + " has no effect on this run because the process was started with that signal ignored, which"
                         + " is normal for background jobs in shell scripts. To stop the run, send "
-                        + (name.equals("INT") ? "SIGTERM" : "SIGINT") + " with `kill -"
-                        + (name.equals("INT") ? "TERM" : "INT") + " "
+                        + (isCtrlC ? "SIGTERM" : "SIGINT") + " with `kill -"
+                        + (isCtrlC ? "TERM" : "INT") + " "
                         + ProcessHandle.current().pid() + "`.");
             }
         }
         return signals;
     }
 
-    private static String describeResponseToFirstInterrupt(RunState.RunPhase phase) {
+    private static String describeResponse(RunState.RunPhase phase) {
         return switch (phase) {
             case NEW, FORWARD, PAUSED -> "Stopping and rolling back the run.";
             case COMMITTING -> "The run is executing its commit step and will continue if that step succeeds.";

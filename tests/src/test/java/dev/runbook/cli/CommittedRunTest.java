@@ -107,9 +107,7 @@ class CommittedRunTest {
                         "-y")
                 .expect(ExitCode.BAD_INPUT);
 
-        running.interrupt()
-                .awaitLine(CliRunner.TIMEOUT, "Send the signal again")
-                .interrupt();
+        running.interrupt().awaitLine(CliRunner.TIMEOUT, "Press Ctrl-C again").interrupt();
         var stopped = running.awaitResult(CliRunner.TIMEOUT).expect(ExitCode.INTERRUPTED);
         assertThat(stopped.stderr())
                 .contains("stopped after the commit", "No hosts are locked.", "next: runbook resume " + run)

@@ -54,8 +54,17 @@ public final class CliProcess extends RunningCommand {
     }
 
     public CliProcess signal(String name) {
+        return kill(name, process.pid());
+    }
+
+    /** Sends a signal to the process group of a command from {@link CliRunner#startInOwnProcessGroup}. */
+    public CliProcess signalGroup(String name) {
+        return kill(name, -process.pid());
+    }
+
+    private CliProcess kill(String name, long target) {
         try {
-            var kill = new ProcessBuilder("kill", "-" + name, Long.toString(process.pid()))
+            var kill = new ProcessBuilder("kill", "-s", name, "--", Long.toString(target))
                     .inheritIO()
                     .start();
             assertThat(kill.waitFor()).as("exit code of kill").isZero();

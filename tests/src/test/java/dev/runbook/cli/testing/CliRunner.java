@@ -179,6 +179,11 @@ public record CliRunner(Path state) {
         });
     }
 
+    /** Starts the CLI as the leader of a new process group. */
+    public CliProcess startInOwnProcessGroup(List<String> arguments) {
+        return start(Main.class, arguments, builder -> builder.command().addFirst("setsid"));
+    }
+
     /** Runs the CLI through a wrapper command that execs it. */
     public CliResult runUnder(List<String> wrapper, List<String> arguments) {
         return start(Main.class, arguments, builder -> {

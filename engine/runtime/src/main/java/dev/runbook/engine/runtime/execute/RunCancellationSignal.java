@@ -21,13 +21,18 @@ public final class RunCancellationSignal {
         return request.get();
     }
 
-    /** Requests that the run stop. A request to stop immediately takes precedence over a request to roll back. */
+    /**
+     * Requests that the run stop. A request to stop immediately takes precedence over a request to roll back. A repeated
+     * request to roll back has no effect, because it would cancel the work that the first request has caused.
+     */
     public void requestStop(CancellationMode requested) {
-        request.updateAndGet(before -> requested.compareTo(before) > 0 ? requested : before);
-        listeners.forEach(Runnable::run);
+        var earlier = request.getAndUpdate(before -> requested.compareTo(before) > 0 ? requested : before);
+        if (earlier == CancellationMode.NONE || requested == CancellationMode.STOP_NOW) {
+            listeners.forEach(Runnable::run);
+        }
     }
 
-    /** Adds a listener that runs on the thread of each request. */
+    /** Adds a listener that runs on the thread of each request that has an effect. */
     public void addListener(Runnable listener) {
         listeners.add(listener);
     }
