@@ -51,7 +51,10 @@ final class CleanRunsCommand implements Callable<Integer> {
     @Nullable
     String olderThan;
 
-    @Option(names = "--keep", paramLabel = "N", description = "Skip the newest N finished runs.")
+    @Option(
+            names = "--keep",
+            paramLabel = "N",
+            description = "Skip the newest N finished runs, and the newest N that left a change or a backup.")
     @Nullable
     Integer keep;
 

@@ -123,6 +123,16 @@ sealed interface SystemChangeAction extends PluginAction {
         }
 
         @Override
+        public List<String> listSubjects() {
+            var subjects = new ArrayList<String>();
+            for (var name : change.getOption("name").split(" ", -1)) {
+                // The name of a package may be followed by its version.
+                subjects.add(change.kind() + " " + name.split("=", 2)[0]);
+            }
+            return subjects;
+        }
+
+        @Override
         public Execution execution(ActionId id) {
             return change.call("system_undo", Optional.of("system-" + id.record()), timeout);
         }

@@ -107,6 +107,11 @@ sealed interface UnitEnablementAction extends PluginAction {
         }
 
         @Override
+        public List<String> listSubjects() {
+            return List.of("links of " + unit);
+        }
+
+        @Override
         public Execution execution(ActionId id) {
             return SystemChange.SCRIPT.call("system_undo", "enablement", "system-links-" + id.record(), "timeout=90");
         }

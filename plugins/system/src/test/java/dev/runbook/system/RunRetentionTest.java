@@ -3,6 +3,7 @@ package dev.runbook.system;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.api.model.Problem;
+import dev.runbook.engine.controller.CleanupPlan;
 import dev.runbook.engine.controller.DefaultHostConnector;
 import dev.runbook.engine.controller.Engine;
 import dev.runbook.engine.controller.PlanResult;
@@ -166,8 +167,9 @@ class RunRetentionTest {
 
     @Test
     void limitsRunsThatRotateDatedFiles() throws Exception {
-        Files.createFile(work.resolve("dump-2026-01-10.sql"));
-        for (int day = 11; day <= 11 + LIMIT; day++) {
+        Files.createDirectory(work.resolve("dump-2025"));
+        var withRemoval = apply("state", WRITE, "file: {path: WORK/dump-2025, state: absent}");
+        for (int day = 11; day <= 12 + LIMIT; day++) {
             var dump = Files.writeString(work.resolve("dump-2026-01-" + day + ".sql"), "rows");
             apply(
                     "state",
@@ -176,8 +178,39 @@ class RunRetentionTest {
                     "file: {path: WORK/dump-2026-01-" + (day - 1) + ".sql, state: absent}");
         }
 
+        assertKept(withRemoval);
+        assertThat(listRuns("host")).hasSize(LIMIT + 1);
+        assertThat(listRuns("state")).hasSize(LIMIT + 1);
+    }
+
+    @Test
+    void limitsRunsOfOneRunbookThatRemovesAnotherLogEachTime() throws Exception {
+        for (char letter = 'a'; letter <= 'a' + LIMIT; letter++) {
+            Files.createFile(work.resolve("log-" + letter));
+            Files.writeString(
+                    directory.resolve("inventory.yml"),
+                    "all: {hosts: {local: {ansible_connection: local, oldest: log-" + letter + "}}}");
+            apply("state", "file: {path: 'WORK/{{ oldest }}', state: absent}");
+        }
+
         assertThat(listRuns("host")).hasSize(LIMIT);
-        assertThat(listRuns("state")).hasSize(LIMIT);
+    }
+
+    @Test
+    void doesNotCountIdleRunsAmongTheRunsThatCleanupKeeps() throws Exception {
+        var oldest = apply("state", WRITE);
+        apply("state", "copy: {dest: WORK/file, content: new}");
+        var idle = apply("state", "copy: {dest: WORK/file, content: new}");
+        apply("state", FAIL);
+
+        var selection = new CleanupPlan.Selection(List.of(), Optional.empty(), 1);
+        try (var plan = createEngine("state")
+                .planCleanup(selection, createRequest("state"), problems::addAll)
+                .orElseThrow()) {
+            assertThat(plan.runs())
+                    .extracting(each -> each.run().runId())
+                    .containsExactlyInAnyOrder(oldest.run(), idle.run());
+        }
     }
 
     @Test

@@ -2,6 +2,7 @@ package dev.runbook.api.action;
 
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.PredictedHostState;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -63,5 +64,13 @@ public non-sealed interface PluginAction extends Action {
     @Override
     default PredictedHostState applyToPredictedState(PredictedHostState before) {
         return hasEffect(Effect.PathEffect.class) ? before.withStaleFiles() : before;
+    }
+
+    /**
+     * Names the things that this action restores when it serves as an undo, such as paths or packages. The files of a
+     * finished run are kept until enough later runs have changed the same things. The default is the affected paths.
+     */
+    default List<String> listSubjects() {
+        return streamAffectedPaths().toList();
     }
 }

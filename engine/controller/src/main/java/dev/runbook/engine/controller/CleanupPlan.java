@@ -27,7 +27,7 @@ public record CleanupPlan(List<RunArtifacts> runs, List<PreviousRun> keptRuns, b
      *
      * @param named the IDs of the runs to select, or empty for all finished runs
      * @param age the minimum time since a run finished
-     * @param keep the number of most recent finished runs to skip, at least 0
+     * @param keep the number of most recent finished runs to skip, and of those with a change or a backup; at least 0
      */
     public record Selection(List<String> named, Optional<Duration> age, int keep) {
         public Selection {

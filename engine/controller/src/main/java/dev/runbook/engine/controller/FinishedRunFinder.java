@@ -1,17 +1,19 @@
 package dev.runbook.engine.controller;
 
 import dev.runbook.engine.controller.reports.FollowUpCommandSuggester;
+import dev.runbook.engine.language.catalog.Catalog;
 import dev.runbook.engine.runtime.journal.JournalFile;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunState;
 import java.io.IOException;
 import java.time.Clock;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
 /** Finds the finished runs on the local machine that still have retained artifacts. */
-record FinishedRunFinder(RunStore store, Clock clock) {
+record FinishedRunFinder(Catalog catalog, RunStore store, Clock clock) {
     /**
      * Selects the runs whose artifacts are to be removed, newest first.
      *
@@ -33,13 +35,31 @@ record FinishedRunFinder(RunStore store, Clock clock) {
                 finished.add(PreviousRun.of(run, events));
             }
         }
+        // The IDs of runs that start within the same second are in random order.
+        finished.sort(
+                Comparator.comparing((PreviousRun run) -> run.startEvent().at()).reversed());
         var cutoff = selection.age().map(clock.instant()::minus);
-        return finished.stream()
-                .skip(selection.keep())
+        return skipNewestRuns(finished, selection.keep()).stream()
                 .filter(run -> named.isEmpty() || named.contains(run.runId()))
                 .filter(run -> cutoff.isEmpty() || run.events().getLast().at().isBefore(cutoff.get()))
                 .filter(run -> !store.areArtifactsRemoved(run.runId()))
                 .toList();
+    }
+
+    /** Leaves out the newest runs, and as many of the newest runs with a way back, which idle runs must not displace. */
+    private List<PreviousRun> skipNewestRuns(List<PreviousRun> newestFirst, int count) {
+        var retention = new RunRetention(catalog, store, clock);
+        var remaining = new ArrayList<PreviousRun>();
+        int keptWithWayBack = 0;
+        for (int index = 0; index < newestFirst.size(); index++) {
+            var run = newestFirst.get(index);
+            if (keptWithWayBack < count && store.hasArtifacts(run.runId()) && retention.hasWayBack(run)) {
+                keptWithWayBack++;
+            } else if (index >= count) {
+                remaining.add(run);
+            }
+        }
+        return remaining;
     }
 
     /**

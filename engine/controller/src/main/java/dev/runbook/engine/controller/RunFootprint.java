@@ -7,39 +7,33 @@ import dev.runbook.api.action.RollbackStrategy;
 import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.action.SystemdUnitAction;
 import dev.runbook.engine.transport.RetentionRecords;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 
 /** Collects the changes of a finished run that are still in effect and have an undo, on one host or on several. */
 final class RunFootprint {
-    /** The end of a name, from its first word with a digit. That is usually a version, a commit or a time. */
-    private static final Pattern NUMBERED_SUFFIX = Pattern.compile("[A-Za-z]*\\d[^/ ]*");
-
-    /** The end of a name, from a date or a Unix time. */
-    private static final Pattern DATED_SUFFIX = Pattern.compile("(\\d{8}|\\d{4}-\\d\\d-\\d\\d)[^/]*");
+    /** A thing whose earlier state the run retains: a path, or a package, an account or the like. */
+    record Original(SeriesEntry.Change change, String subject) {}
 
     private final SortedSet<String> kinds = new TreeSet<>();
     private final Set<String> subjects = new HashSet<>();
-    private final Set<String> originals = new HashSet<>();
+    private final Set<Original> originals = new HashSet<>();
 
     /** Returns the kinds of change, such as a change of a path or the restart of a service. */
     SortedSet<String> kinds() {
         return kinds;
     }
 
-    /** Returns the changed paths, and descriptions of the other changes. */
+    /** Returns the changed paths, and the names of the other things that changed. */
     Set<String> subjects() {
         return subjects;
     }
 
-    /**
-     * Returns the things whose earlier state the run retains. Names that differ in every run, such as those of releases,
-     * count as one thing, because the runs of a schedule would otherwise not expire.
-     */
-    Set<String> originals() {
+    Set<Original> originals() {
         return originals;
     }
 
@@ -53,13 +47,13 @@ final class RunFootprint {
             var actions = step.actionsOn(host);
             for (int index = 0; index < actions.size(); index++) {
                 if (step.status(host, index).hasBegun()) {
-                    addAction(actions.get(index));
+                    addAction(actions.get(index), run.runId());
                 }
             }
         }
     }
 
-    void addAction(Action action) {
+    void addAction(Action action, String run) {
         if (!action.hasEffectToUndo()
                 || action.isTransfer()
                 || !(action.rollbackStrategy() instanceof RollbackStrategy.CompensatingActions(var undos))) {
@@ -76,14 +70,33 @@ final class RunFootprint {
                 continue;
             }
             kinds.add(undo.kind());
-            if (undo instanceof PluginAction) {
-                originals.add(maskNumbers(undo.describe()));
-            }
-            // The path of an action may be a directory that several projects write to. The host knows the exact paths.
-            if (!action.hasEffect(Effect.WritesIntoDirectory.class)) {
-                subjects.add(undo.describe());
+            for (var name : listSubjects(action, undo)) {
+                // The working directories of a run contain its ID.
+                var subject = name.replace(run, "");
+                subjects.add(subject);
+                if (undo instanceof PluginAction) {
+                    // The kind keeps a path that a plugin may have changed apart from one that the host has recorded.
+                    originals.add(new Original(SeriesEntry.Change.MODIFIED, undo.kind() + " " + subject));
+                }
             }
         }
+    }
+
+    private static List<String> listSubjects(Action action, Action undo) {
+        if (undo instanceof PluginAction plugin) {
+            return plugin.listSubjects();
+        }
+        if (undo instanceof RunCommandAction command) {
+            return List.of(command.argv().toString());
+        }
+        var names = new ArrayList<String>();
+        action.streamEffects(Effect.StartsService.class).forEach(start -> names.add(start.unit()));
+        action.streamEffects(Effect.StopsService.class).forEach(stop -> names.add(stop.unit()));
+        // The path of an action may be a directory that several projects write to. The host knows the exact paths.
+        if (!action.hasEffect(Effect.WritesIntoDirectory.class)) {
+            action.streamAffectedPaths().forEach(names::add);
+        }
+        return names;
     }
 
     private static boolean restartsOrReloads(Action action) {
@@ -98,26 +111,23 @@ final class RunFootprint {
         subjects.addAll(records.modified());
         subjects.addAll(records.removed());
         for (var path : records.created()) {
-            var parent = path.substring(0, Math.max(0, path.lastIndexOf('/')));
-            if (!isAtOrBelow(parent, records.created())) {
-                originals.add(maskNumbers(path));
+            if (!isAtOrBelow(findParent(path), records.created())) {
+                originals.add(new Original(SeriesEntry.Change.CREATED, path));
             }
         }
         for (var path : records.modified()) {
             if (!isAtOrBelow(path, records.created())) {
-                // The first name keeps node1.conf apart from node2.conf. The second matches the run that created it.
-                originals.add("modified " + DATED_SUFFIX.matcher(path).replaceAll("*"));
-                originals.add(maskNumbers(path));
+                originals.add(new Original(SeriesEntry.Change.MODIFIED, path));
             }
         }
         for (var path : records.removed()) {
             // A path that was also created may have been removed first, so it counts too.
-            originals.add("removed " + maskNumbers(path));
+            originals.add(new Original(SeriesEntry.Change.REMOVED, path));
         }
     }
 
-    private static String maskNumbers(String text) {
-        return NUMBERED_SUFFIX.matcher(text).replaceAll("*");
+    static String findParent(String path) {
+        return path.substring(0, Math.max(0, path.lastIndexOf('/')));
     }
 
     private static boolean isAtOrBelow(String path, Set<String> roots) {
@@ -134,6 +144,6 @@ final class RunFootprint {
         kinds.addAll(footprint.kinds);
         subjects.addAll(footprint.subjects);
         originals.addAll(footprint.originals);
-        originals.add(host + " " + footprint.kinds);
+        originals.add(new Original(SeriesEntry.Change.MODIFIED, host + " " + footprint.kinds));
     }
 }

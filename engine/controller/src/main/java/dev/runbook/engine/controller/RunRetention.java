@@ -76,17 +76,9 @@ record RunRetention(Catalog catalog, RunStore store, Clock clock) {
     private void addEverywhere(PreviousRun run, NodeSet fleet, Consumer<String> notices)
             throws IOException, UsageException {
         var overall = new RunFootprint();
-        var changed = new HashMap<String, RunFootprint>();
-        if (!hasEndedAs(run, RunEvent.ExitState.ROLLED_BACK)) {
-            for (var host : run.startEvent().hosts()) {
-                var footprint = new RunFootprint();
-                footprint.addActions(run, host);
-                if (!footprint.isEmpty()) {
-                    changed.put(host, footprint);
-                    overall.addHost(host, footprint);
-                }
-            }
-        }
+        Map<String, RunFootprint> changed =
+                hasEndedAs(run, RunEvent.ExitState.ROLLED_BACK) ? Map.of() : findChangedHosts(run);
+        changed.forEach(overall::addHost);
         var records = new ConcurrentHashMap<String, RetentionRecords>();
         runOnHosts(fleet.nodes().keySet(), notices, host -> {
             if (fleet.node(host).hasPersistentLockAndJournal()) {
@@ -155,7 +147,8 @@ record RunRetention(Catalog catalog, RunStore store, Clock clock) {
     private SeriesEntry createEntry(
             PreviousRun run, String series, RunFootprint footprint, String defaultSubject, List<SeriesEntry> earlier) {
         var subjects = new HashSet<>(footprint.subjects());
-        subjects.add(describeSource(run.startEvent().call()));
+        var source = describeSource(run.startEvent().call());
+        subjects.add(source);
         if (footprint.isEmpty()) {
             subjects.add(defaultSubject);
         }
@@ -164,8 +157,30 @@ record RunRetention(Catalog catalog, RunStore store, Clock clock) {
         }
         long position =
                 1 + earlier.stream().mapToLong(SeriesEntry::position).max().orElse(0);
-        return new SeriesEntry(
-                run.runId(), series, position, clock.instant(), hashAll(subjects), hashAll(footprint.originals()));
+        var originals = new HashSet<SeriesEntry.Original>();
+        for (var original : footprint.originals()) {
+            var group = nameGroup(original, source, earlier);
+            originals.add(new SeriesEntry.Original(original.change(), hash(original.subject()), hash(group)));
+        }
+        return new SeriesEntry(run.runId(), series, position, clock.instant(), hashAll(subjects), originals);
+    }
+
+    /**
+     * Names the changes that can stand for each other. A schedule that rotates releases creates and removes another path
+     * in every run, and must expire nevertheless. Data that no earlier run has written may be the only copy, so only the
+     * same runbook can push out its removal.
+     */
+    private static String nameGroup(RunFootprint.Original original, String source, List<SeriesEntry> earlier) {
+        var subject = original.subject();
+        return switch (original.change()) {
+            case CREATED -> "created";
+            case MODIFIED -> "modified " + subject;
+            case REMOVED -> {
+                var hashed = hash(subject);
+                boolean isOwn = earlier.stream().anyMatch(entry -> entry.hasWritten(hashed));
+                yield "removed from " + RunFootprint.findParent(subject) + (isOwn ? "" : " by " + source);
+            }
+        };
     }
 
     /** Identifies a runbook by its content, which is the same in every checkout. A revert has only the path. */
@@ -176,6 +191,24 @@ record RunRetention(Catalog catalog, RunStore store, Clock clock) {
 
     private static boolean hasEndedAs(PreviousRun run, RunEvent.ExitState state) {
         return RunHistoryFormatter.findFinalRunState(run.events()).equals(Optional.of(state));
+    }
+
+    /** Returns whether a finished run has saved a backup, or has left a change that a revert can take back. */
+    boolean hasWayBack(PreviousRun run) {
+        return !hasEndedAs(run, RunEvent.ExitState.ROLLED_BACK)
+                && (findBackupKind(run).isPresent() || !findChangedHosts(run).isEmpty());
+    }
+
+    private static Map<String, RunFootprint> findChangedHosts(PreviousRun run) {
+        var changed = new HashMap<String, RunFootprint>();
+        for (var host : run.startEvent().hosts()) {
+            var footprint = new RunFootprint();
+            footprint.addActions(run, host);
+            if (!footprint.isEmpty()) {
+                changed.put(host, footprint);
+            }
+        }
+        return changed;
     }
 
     /** Returns whether a run has succeeded without changing a host or saving anything. */
@@ -246,7 +279,11 @@ record RunRetention(Catalog catalog, RunStore store, Clock clock) {
     boolean mayHaveExpired(Plan plan, RunEvent.RunInvocation call) throws IOException {
         var footprint = new RunFootprint();
         for (var step : plan.steps()) {
-            step.hosts().values().forEach(host -> host.actions().forEach(footprint::addAction));
+            for (var host : step.hosts().values()) {
+                host.actions()
+                        .forEach(
+                                action -> footprint.addAction(action, plan.run().id()));
+            }
         }
         var subjects = new HashSet<>(hashAll(footprint.subjects()));
         subjects.addAll(hashAll(List.of(describeSource(call), plan.runbook())));

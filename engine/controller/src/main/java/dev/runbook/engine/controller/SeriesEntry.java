@@ -5,6 +5,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -17,10 +19,10 @@ import java.util.regex.Pattern;
  *
  * @param position increases with each run of the series, regardless of the clock
  * @param subjects the hashes of what the run was about, such as a path. Runs with a common subject are related.
- * @param originals the hashes of the things whose earlier state the run retains
+ * @param originals the things whose earlier state the run retains
  */
 record SeriesEntry(
-        String run, String series, long position, Instant ended, Set<String> subjects, Set<String> originals) {
+        String run, String series, long position, Instant ended, Set<String> subjects, Set<Original> originals) {
     /** Helm and Deployments keep the same number of revisions. */
     static final int RUNS_TO_KEEP = 10;
 
@@ -28,6 +30,21 @@ record SeriesEntry(
     private static final Duration PROTECTION_PERIOD = Duration.ofDays(365);
 
     private static final Pattern LINE = Pattern.compile("(\\S+) (\\d{1,18}) (\\d{1,15}) \\[(\\S*)] \\[(\\S*)]\n?");
+    private static final Pattern ORIGINAL = Pattern.compile("(CREATED|MODIFIED|REMOVED):(\\w+):(\\w+)");
+
+    enum Change {
+        CREATED,
+        MODIFIED,
+        REMOVED
+    }
+
+    /**
+     * One change of a run.
+     *
+     * @param subject the hash of the path, or of the name of another thing
+     * @param group the hash that is common to the changes that can stand for each other
+     */
+    record Original(Change change, String subject, String group) {}
 
     /** Returns empty for an incomplete line, so that the run is kept. */
     static Optional<SeriesEntry> parse(String run, String line) {
@@ -35,13 +52,21 @@ record SeriesEntry(
         if (!fields.matches()) {
             return Optional.empty();
         }
+        var originals = new HashSet<Original>();
+        for (var text : parseSet(fields.group(5))) {
+            var parts = ORIGINAL.matcher(text);
+            if (!parts.matches()) {
+                return Optional.empty();
+            }
+            originals.add(new Original(Change.valueOf(parts.group(1)), parts.group(2), parts.group(3)));
+        }
         return Optional.of(new SeriesEntry(
                 run,
                 fields.group(1),
                 Long.parseLong(fields.group(2)),
                 Instant.ofEpochMilli(Long.parseLong(fields.group(3))),
                 parseSet(fields.group(4)),
-                parseSet(fields.group(5))));
+                originals));
     }
 
     private static Set<String> parseSet(String text) {
@@ -49,8 +74,10 @@ record SeriesEntry(
     }
 
     String format() {
+        var texts = new TreeSet<String>();
+        originals.forEach(original -> texts.add(original.change() + ":" + original.subject() + ":" + original.group()));
         return series + " " + position + " " + ended.toEpochMilli() + " [" + String.join(",", new TreeSet<>(subjects))
-                + "] [" + String.join(",", new TreeSet<>(originals)) + "]";
+                + "] [" + String.join(",", texts) + "]";
     }
 
     /** Returns the IDs of the earlier runs that expire when this run joins their series. */
@@ -71,12 +98,48 @@ record SeriesEntry(
         if (ended.plus(PROTECTION_PERIOD).isBefore(now)) {
             return later.size() >= RUNS_TO_KEEP;
         }
+        if (!hasEnough(later, other -> !Collections.disjoint(subjects, other.subjects))) {
+            return false;
+        }
+        var isGroupReplaced = new HashMap<String, Boolean>();
         for (var original : originals) {
-            if (!hasEnough(later, other -> other.originals.contains(original))) {
+            if (!isSuperseded(original, later)
+                    && !isGroupReplaced.computeIfAbsent(original.group(), group -> isReplaced(group, later))) {
                 return false;
             }
         }
-        return hasEnough(later, other -> !Collections.disjoint(subjects, other.subjects));
+        return true;
+    }
+
+    private static boolean isSuperseded(Original original, List<SeriesEntry> later) {
+        Predicate<SeriesEntry> hasRemoved = other -> other.hasRemoved(original.subject());
+        if (original.change() == Change.REMOVED) {
+            return hasEnough(later, hasRemoved);
+        }
+        return later.stream().anyMatch(hasRemoved) || hasEnough(later, other -> other.hasWritten(original.subject()));
+    }
+
+    /** Compares the numbers of changes, so that a routine change cannot stand for itself and for a rare one as well. */
+    private boolean isReplaced(String group, List<SeriesEntry> later) {
+        long count = countChanges(group);
+        return hasEnough(later, other -> other.countChanges(group) >= count);
+    }
+
+    private long countChanges(String group) {
+        return originals.stream().filter(each -> each.group().equals(group)).count();
+    }
+
+    /** Returns whether the run has created or modified the thing with the given hash. */
+    boolean hasWritten(String subject) {
+        return originals.stream()
+                .anyMatch(each ->
+                        each.change() != Change.REMOVED && each.subject().equals(subject));
+    }
+
+    private boolean hasRemoved(String subject) {
+        return originals.stream()
+                .anyMatch(each ->
+                        each.change() == Change.REMOVED && each.subject().equals(subject));
     }
 
     private static boolean hasEnough(List<SeriesEntry> entries, Predicate<SeriesEntry> condition) {
