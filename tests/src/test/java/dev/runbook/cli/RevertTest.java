@@ -94,11 +94,16 @@ class RevertTest {
     }
 
     @Test
-    void warnsThatRevertOfOlderRestoreSkipsLaterRestore() {
+    void warnsThatRevertOfOlderRestoreSkipsLaterRestore() throws IOException {
         var older = apply("site.yml", "snapshot=" + backup);
         var later = apply("site.yml", "snapshot=" + backup);
+        var copy = Files.copy(CliRunner.home().resolve("inventory/simulated.yml"), directory.resolve("copy.yml"));
+        var site = directory.resolve("site.yml").toString();
+        var withCopy = program.run("apply", site, "-i", copy.toString(), "-e", "snapshot=" + backup, "-y")
+                .expect(ExitCode.DONE);
 
-        assertThat(revert(older).expect(ExitCode.DONE).stderr()).contains("use `runbook revert " + later + "`");
+        assertThat(revert(older).expect(ExitCode.DONE).stderr())
+                .contains("use `runbook revert " + later + "`", withCopy.runId() + "-sim is a later restore");
     }
 
     @Test
@@ -111,7 +116,7 @@ class RevertTest {
 
         var applied = applyAndCapture("fixed.yml", "snapshot=" + backup);
 
-        assertThat(applied.stdout()).contains("`data_dir` is not an input", "to print the commands");
+        assertThat(applied.stdout()).contains("`data_dir` is not an input", "way back: these commands", "apply salvage");
         assertRefused(
                 revert(applied.runId() + "-sim"),
                 "has no input named data_dir",
@@ -210,12 +215,12 @@ class RevertTest {
         Files.writeString(
                 directory.resolve("fixed.yml"),
                 Files.readString(CliRunner.shippedRunbook("examples/textbook-restore.yml"))
-                        .replace("  snapshot: path\n", "")
+                        .replace("  snapshot: path\n", "  report: path\n")
                         .replace("{{ inputs.snapshot }}", backup.toString()));
 
-        var applied = applyAndCapture("fixed.yml");
+        var applied = applyAndCapture("fixed.yml", "report=" + directory.resolve("report.txt"));
 
-        assertThat(applied.stdout()).contains("`snapshot` is not an input", "to print the commands");
+        assertThat(applied.stdout()).contains("`snapshot` is not an input", "way back: these commands", "apply salvage");
         assertRefused(revert(applied.runId() + "-sim"), "apply salvage", "apply restore");
         assertThat(applyAndCapture("renamed-input.yml", "backup=" + backup).stdout())
                 .contains("`runbook revert` restores the old data", "to restore the data from before");

@@ -1,14 +1,21 @@
 package dev.runbook.engine.controller;
 
 import dev.runbook.api.model.SuggestedCommand;
+import dev.runbook.engine.formats.ssh.HostConnectionConfig;
 import dev.runbook.engine.language.RunbookLoadRequest;
+import dev.runbook.engine.language.RunbookLoader;
 import dev.runbook.engine.language.catalog.Catalog;
+import dev.runbook.engine.language.inventory.ConnectionSettingsResult;
+import dev.runbook.engine.language.inventory.InventoryHost;
 import dev.runbook.engine.runtime.execute.RevertScheduler;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Decides how to revert a run that has passed its commit step. Clients have already seen the run's result, so the revert
@@ -72,15 +79,45 @@ record RevertPlanner(Engine engine, PreviousRun earlier, RunbookLoadRequest give
             if (!events.isEmpty()
                     && events.getFirst() instanceof RunEvent.RunBegan other
                     && other.at().isAfter(began.at())
-                    && other.call().inventories().equals(began.call().inventories())
                     && RunIdentityGenerator.isSimulatedRunId(run)
                             == RunIdentityGenerator.isSimulatedRunId(earlier.runId())) {
-                var history = PreviousRun.of(run, events).createCommandSuggester();
-                if (history.isRunCommitted() && history.canRevert()) {
+                var candidate = PreviousRun.of(run, events);
+                if (candidate.createCommandSuggester().canRevert() && sharesMachine(candidate)) {
                     later.add(run);
                 }
             }
         }
         return later;
+    }
+
+    /** Compares addresses, because one cluster can have several inventories, and two can have the same host names. */
+    private boolean sharesMachine(PreviousRun other) {
+        if (other.inventoryPaths().equals(earlier.inventoryPaths())) {
+            return true;
+        }
+        var ours = listMachines(earlier, given);
+        var theirs = listMachines(other, given.withInventories(List.of()));
+        if (ours.isEmpty() || theirs.isEmpty()) {
+            // Without addresses, for example because an inventory is gone, a needless warning is the smaller harm.
+            return !Collections.disjoint(
+                    earlier.startEvent().hosts(), other.startEvent().hosts());
+        }
+        return !Collections.disjoint(ours, theirs);
+    }
+
+    private record Machine(String address, int port) {}
+
+    private static Set<Machine> listMachines(PreviousRun run, RunbookLoadRequest request) {
+        var inventory = RunbookLoader.loadInventory(run.completeInventories(request.withValues(List.of())))
+                .inventory();
+        var machines = new HashSet<Machine>();
+        for (var name : run.startEvent().hosts()) {
+            var settings = inventory.findHost(name).map(InventoryHost::connectionSettings);
+            if (settings.orElse(null) instanceof ConnectionSettingsResult.ValidSettings valid
+                    && valid.connection() instanceof HostConnectionConfig.SshConnection ssh) {
+                machines.add(new Machine(ssh.address(), ssh.port()));
+            }
+        }
+        return machines;
     }
 }

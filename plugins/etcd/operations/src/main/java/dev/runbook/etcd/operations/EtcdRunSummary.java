@@ -4,6 +4,8 @@ import dev.runbook.api.action.Action;
 import dev.runbook.api.action.TransferAction;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.SuggestedCommand;
+import dev.runbook.engine.controller.PreviousRun;
+import dev.runbook.engine.controller.UsageException;
 import dev.runbook.engine.controller.reports.FollowUpCommandSuggester;
 import dev.runbook.engine.formats.text.ByteSizeFormatter;
 import dev.runbook.engine.runtime.journal.RunEvent;
@@ -13,6 +15,7 @@ import dev.runbook.etcd.cluster.model.ControlPlaneRoles;
 import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.core.snapshot.SnapshotFile;
 import dev.runbook.etcd.operations.restore.ReplacedDataFinder;
+import dev.runbook.etcd.operations.restore.RestoreReversal;
 import dev.runbook.etcd.operations.restore.VerifyReplayAction;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -62,8 +65,28 @@ public final class EtcdRunSummary {
             }
         }
         if (run.canRevert()) {
-            lines.add("way back: " + SuggestedCommand.of("revert", run.run()).inBackticks() + " "
+            lines.addAll(describeWayBack(run));
+        }
+        return lines;
+    }
+
+    private static List<String> describeWayBack(FollowUpCommandSuggester run) {
+        boolean isRevertRefused = run.hasStepWithExecutionRole(ControlPlaneRoles.RESTORES_DATA)
+                && run.findInputs()
+                        .flatMap(inputs -> RestoreReversal.findFixedParameter(run.plan(), inputs))
+                        .isPresent();
+        if (!isRevertRefused) {
+            return List.of("way back: " + SuggestedCommand.of("revert", run.run()).inBackticks() + " "
                     + run.describeEffectOfRevertCommand());
+        }
+        var lines = new ArrayList<>(List.of("way back: these commands restore the old data and lose all later writes:"));
+        try {
+            var finished = PreviousRun.of(run.run(), run.events());
+            for (var command : RestoreReversal.listAlternativeCommands(finished, SuggestedCommand::withInventory)) {
+                lines.add("  " + command);
+            }
+        } catch (UsageException e) {
+            throw new IllegalStateException("a committed run has no start record", e);
         }
         return lines;
     }

@@ -255,7 +255,10 @@ final class RestorePlanner {
                 // copy. The check of the restore tool would hash the same bytes a third time.
                 parameters.skipHashCheck() || !remoteOnly,
                 context.timeoutOrDefault(Duration.ofMinutes(10), snapshot.size()),
-                layout.findCurrentData()));
+                layout.findCurrentData(),
+                snapshot.path().equals(parameters.snapshot())
+                        ? Optional.empty()
+                        : Optional.of(parameters.snapshot().toString())));
         layout.copyDataDirectoryAttributes(actions);
         if (target.isPresent()) {
             // An existing directory may be a mount point, which cannot be replaced.

@@ -20,11 +20,14 @@ import dev.runbook.etcd.cluster.model.ControlPlaneRoles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -96,15 +99,23 @@ public final class RestoreReversal {
                 store, new RunRepetition(earlier, repetition.given(), derived, repetition.alternative()), inputs);
     }
 
-    /** Returns the name of the input that takes the snapshot: {@code snapshot}, or else the only path input. */
+    /**
+     * Returns the name of the input that took the snapshot, or else {@code snapshot}. The journal of a takeover has no
+     * inputs, so in that case the only path input is accepted too.
+     */
     public String findSnapshotInput() throws UsageException {
+        var recorded = findInputWithSnapshot(
+                earlier.plan(), earlier.startEvent().call().inputs());
+        if (recorded.isPresent()) {
+            return recorded.get();
+        }
         if (isDeclared(USUAL_SNAPSHOT_INPUT)) {
             return USUAL_SNAPSHOT_INPUT;
         }
         var paths = inputs.declared().stream()
                 .filter(input -> input.type() == ValueType.PATH)
                 .toList();
-        if (paths.size() != 1) {
+        if (paths.size() != 1 || earlier.createCommandSuggester().findInputs().isPresent()) {
             throw repetition.createRefusal("the runbook has no input named " + USUAL_SNAPSHOT_INPUT, "");
         }
         return paths.getFirst().name();
@@ -116,18 +127,23 @@ public final class RestoreReversal {
      * @param inputs the recorded inputs of the run, by name
      */
     public static Optional<String> findFixedParameter(RunPlan plan, Map<String, String> inputs) {
-        // The journal does not record the types of inputs. Any path or URL may therefore be the snapshot under another
-        // name. Comparing it with the uploaded file would miss a snapshot that was downloaded or decompressed.
-        boolean hasPathInput = inputs.entrySet().stream()
-                .anyMatch(input -> !input.getKey().equals(DATA_DIR_INPUT)
-                        && input.getValue().contains("/"));
-        if (!hasPathInput && !inputs.containsKey(USUAL_SNAPSHOT_INPUT)) {
+        if (findInputWithSnapshot(plan, inputs).isEmpty()) {
             return Optional.of(USUAL_SNAPSHOT_INPUT);
         }
         if (!ReplacedDataFinder.findFormerDataDirectories(plan).isEmpty() && !inputs.containsKey(DATA_DIR_INPUT)) {
             return Optional.of(DATA_DIR_INPUT);
         }
         return Optional.empty();
+    }
+
+    /** Returns the input whose value is the snapshot that the plan restores. */
+    private static Optional<String> findInputWithSnapshot(RunPlan plan, Map<String, String> inputs) {
+        var names = new TreeSet<>(inputs.keySet());
+        var snapshots = listRestoredSnapshots(plan.steps());
+        names.removeIf(name -> !snapshots.contains(inputs.get(name)));
+        return names.contains(USUAL_SNAPSHOT_INPUT)
+                ? Optional.of(USUAL_SNAPSHOT_INPUT)
+                : names.stream().findFirst();
     }
 
     private boolean isDeclared(String name) {
@@ -225,18 +241,21 @@ public final class RestoreReversal {
     }
 
     private static boolean restoresSnapshot(List<RunPlan.Step> steps, String snapshot) {
-        var actions = steps.stream().flatMap(RestoreReversal::streamActions).toList();
-        var uploads = actions.stream()
-                .flatMap(action -> action instanceof TransferAction.SendFile send
-                                && send.source().equals(Path.of(snapshot))
-                        ? Stream.of(send.path())
-                        : Stream.empty())
-                .collect(Collectors.toSet());
-        var restored = actions.stream()
-                .flatMap(action ->
-                        action instanceof RestoreSnapshot restore ? Stream.of(restore.snapshot()) : Stream.empty())
-                .toList();
-        return !restored.isEmpty() && uploads.containsAll(restored);
+        return listRestoredSnapshots(steps).equals(Set.of(snapshot));
+    }
+
+    /** Returns the files on the controller that the steps restore, as their parameters name them. */
+    private static Set<String> listRestoredSnapshots(List<RunPlan.Step> steps) {
+        var uploads = new HashMap<String, String>();
+        var snapshots = new HashSet<String>();
+        for (var action : steps.stream().flatMap(RestoreReversal::streamActions).toList()) {
+            if (action instanceof TransferAction.SendFile send) {
+                uploads.put(send.path(), send.source().toString());
+            } else if (action instanceof RestoreSnapshot restore) {
+                snapshots.add(restore.origin().orElse(uploads.getOrDefault(restore.snapshot(), restore.snapshot())));
+            }
+        }
+        return snapshots;
     }
 
     private static boolean startsMembers(List<RunPlan.Step> steps) {
@@ -252,23 +271,28 @@ public final class RestoreReversal {
 
     /** Explains how to get the data back without the original runbook. */
     public static String describeAlternative(PreviousRun earlier, RunbookLoadRequest given) {
+        return "To restore the previous data with the shipped runbooks instead, run:\n  "
+                + String.join("\n  ", listAlternativeCommands(earlier, command -> addTarget(command, given)));
+    }
+
+    /** Returns the commands that get the data back. {@code target} adds the options that select the hosts. */
+    public static List<String> listAlternativeCommands(PreviousRun earlier, UnaryOperator<SuggestedCommand> target) {
         var history = earlier.createCommandSuggester();
 
         var commands = new ArrayList<String>();
         var snapshot = resolveSafetySnapshot(earlier);
         if (!ReplacedDataFinder.findReplacedData(earlier.plan()).isEmpty()) {
             snapshot = Path.of("before-" + earlier.runId() + ".db");
-            commands.add(addTarget(SuggestedCommand.of("apply", "salvage"), given)
+            commands.add(target.apply(SuggestedCommand.of("apply", "salvage"))
                     .withInputs(listSalvageInputs(earlier, snapshot))
                     .inBackticks());
         }
         var restore = history.hasStepWithExecutionRole(ControlPlaneRoles.SWITCHES_MANIFESTS)
-                ? addTarget(SuggestedCommand.of("apply", "restore-before-upgrade"), given)
+                ? target.apply(SuggestedCommand.of("apply", "restore-before-upgrade"))
                         .withInputs("snapshot=" + snapshot, "manifests=" + earlier.runId())
-                : addTarget(SuggestedCommand.of("apply", "restore"), given).withInputs("snapshot=" + snapshot);
+                : target.apply(SuggestedCommand.of("apply", "restore")).withInputs("snapshot=" + snapshot);
         commands.add(restore.inBackticks());
-        return "To restore the previous data with the shipped runbooks instead, run:\n  "
-                + String.join("\n  ", commands);
+        return commands;
     }
 
     private static SuggestedCommand addTarget(SuggestedCommand command, RunbookLoadRequest given) {

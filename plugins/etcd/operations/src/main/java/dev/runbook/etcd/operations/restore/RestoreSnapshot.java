@@ -43,6 +43,7 @@ import java.util.Optional;
  *
  * @param replaces the location, before the run, of the data that the new directory will replace. Empty if the
  *     member has no data. The action does not touch this data, but {@code runbook revert} needs the location.
+ * @param origin the file on the controller that the step has named, if a decompressed copy is uploaded in its place
  */
 @StoredName("data.restore")
 public record RestoreSnapshot(
@@ -54,10 +55,24 @@ public record RestoreSnapshot(
         PathAttributes attributes,
         boolean skipHashCheck,
         Duration deadline,
-        Optional<MemberDataLocation> replaces)
+        Optional<MemberDataLocation> replaces,
+        Optional<String> origin)
         implements ControlPlaneAction, TimedAction, MemberDataRestore {
     /** The suffix of the file next to the data directory that records a completed restore. */
     static final String RESTORE_MARKER_SUFFIX = ".restored";
+
+    public RestoreSnapshot(
+            EtcdTool tool,
+            String snapshot,
+            String dataDir,
+            Optional<String> walDir,
+            RestoredMemberSpec member,
+            PathAttributes attributes,
+            boolean skipHashCheck,
+            Duration deadline,
+            Optional<MemberDataLocation> replaces) {
+        this(tool, snapshot, dataDir, walDir, member, attributes, skipHashCheck, deadline, replaces, Optional.empty());
+    }
 
     @Override
     public String describe() {

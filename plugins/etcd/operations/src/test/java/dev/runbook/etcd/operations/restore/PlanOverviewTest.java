@@ -29,7 +29,10 @@ class PlanOverviewTest {
         var plan = SamplePlans.requirePlan(plans.planBundled("restore.yml", plans.snapshotInput()));
 
         var lines = new PlanOverview(plan, OutputStyle.PLAIN, false)
-                .render(Map.of("snapshot", "backup.db"), List.of(), List.of());
+                .render(
+                        Map.of("snapshot", plans.snapshotInput().substring("snapshot=".length())),
+                        List.of(),
+                        List.of());
 
         assertThat(lines).hasSizeLessThanOrEqualTo(25);
         GoldenFiles.assertMatches(
