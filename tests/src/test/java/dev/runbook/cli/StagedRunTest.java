@@ -2,6 +2,7 @@ package dev.runbook.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.runbook.api.action.Action;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.CliResult;
 import dev.runbook.cli.testing.CliRunner;
@@ -16,9 +17,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -137,6 +140,64 @@ class StagedRunTest {
     }
 
     @Test
+    void resumesHiddenCommandsButKeepsTheirTextOutOfJournals() throws IOException {
+        write("run.sh", "echo \"$1\" >>/var/lib/out");
+        writeTasks("""
+    - no_log: true
+      block:
+        - {script: run.sh zq-42, args: {executable: sh}}
+        - {shell: "echo zq-42 $VALUE $(cat) >>/var/lib/out", environment: {VALUE: zq-42}, args: {stdin: zq-42}}
+    """);
+        var killed = new CliRunner(directory.resolve("state"))
+                .runAndKillAfter(3, List.of("apply", path("site.yml"), "-i", path("inventory.yml"), "-y", "--json"));
+        assertThat(findFilesWithSecret()).containsExactly("state/runs/" + killed.runId() + "/hidden");
+
+        var takeover = new CliRunner(directory.resolve("other"))
+                .run("resume", killed.runId(), "--from-node", "a", "-i", path("inventory.yml"), "-y");
+        assertThat(takeover.expect(ExitCode.BAD_INPUT).stderr()).contains("has `no_log`", "rollback");
+        run("resume", killed.runId(), "-y").expect(ExitCode.DONE);
+
+        assertThat(directory.resolve("disk/out")).hasContent("zq-42\nzq-42 zq-42 zq-42");
+        assertThat(findFilesWithSecret()).isEmpty();
+    }
+
+    @Test
+    void keepsHiddenTextOfLaterStageOutOfJournalsWithoutMaskingIt() throws IOException {
+        writeTasks("""
+    - {command: echo first, register: first, changed_when: false}
+    - {command: "echo zq-42 {{ first.stdout }}", environment: {WORD: plain}, no_log: true}
+    - {command: echo plain, register: word, changed_when: false}
+    - copy: {dest: /var/lib/out, content: "{{ word.stdout }}"}
+    """);
+
+        runPlaybook("apply", "-y").expect(ExitCode.DONE);
+
+        assertThat(directory.resolve("disk/out")).hasContent("plain");
+        assertThat(findFilesWithSecret()).isEmpty();
+    }
+
+    @Test
+    void limitsTimeOfCommandOnlyIfTaskSetsLimit() throws IOException {
+        write("run.sh", "true");
+        writeTasks("""
+    - script: run.sh
+    - {command: "true", vars: {runbook_undo: "true"}}
+    - shell: "true"
+    - raw: "true"
+    - {command: "true", timeout: 7}
+    """);
+
+        runPlaybook("plan", "-o", path("saved")).expect(ExitCode.DONE);
+
+        var none = Action.NO_DEADLINE;
+        assertThat(Pattern.compile("\"deadline\" : \"(\\w+)\"")
+                        .matcher(Files.readString(directory.resolve("saved")))
+                        .results()
+                        .map(match -> Duration.parse(match.group(1))))
+                .containsExactly(none, none, none, none, Duration.ofSeconds(7));
+    }
+
+    @Test
     void neverWritesMaskInPlaceOfSecret() throws IOException {
         writeTasks("""
     - {shell: echo zq-$((6 * 7)), register: hidden, no_log: true, changed_when: false}
@@ -146,6 +207,8 @@ class StagedRunTest {
     - {copy: {dest: /var/lib/wrong, content: "{{ item }}"}, loop: "{{ masked.stdout_lines }}", ignore_errors: true}
     - {command: cat /var/lib/key, register: real, no_log: true, changed_when: false}
     - copy: {dest: /var/lib/right, content: "{{ real.stdout }}"}
+    - {command: "echo ********", register: banner, changed_when: false}
+    - copy: {dest: /var/lib/banner, content: "{{ banner.stdout }}"}
     """);
 
         assertThat(runPlaybook("apply", "-y").expect(ExitCode.DONE).toString())
@@ -153,6 +216,7 @@ class StagedRunTest {
                 .doesNotContain("zq-42");
         assertThat(directory.resolve("disk/wrong")).doesNotExist();
         assertThat(directory.resolve("disk/right")).hasContent("zq-42");
+        assertThat(directory.resolve("disk/banner")).hasContent("********");
     }
 
     @Test

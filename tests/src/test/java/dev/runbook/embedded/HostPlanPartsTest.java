@@ -118,12 +118,16 @@ class HostPlanPartsTest extends LocalShellsTestBase implements RecoveryListener 
     }
 
     @Test
-    void namesQuestionAndAnnouncesOmittedFinallySectionBeforeResuming() throws Exception {
-        stopAndLoseController(STOP + "{name: Ask the team, confirm: canary}", "finally: [{debug: {msg: done}}]");
+    void namesQuestionAndOmitsFinallySectionOnlyIfOperatorAgrees() throws Exception {
+        stopAndLoseController(
+                STOP + "{name: Ask the team, confirm: canary}", "finally: [{name: Notify, debug: {msg: done}}]");
 
-        var _ = find(Optional.of("a"), Optional.empty());
+        assertThat(find(RecoveryRequest.Purpose.RESUME, Optional.of("a"), Optional.empty()))
+                .isEqualTo(new TakeoverResult.RefusedTakeover());
+        assertThat(messages).contains("  finally: Notify");
 
-        assertThat(messages).anyMatch(line -> line.startsWith("Hosts do not store the `finally` section"));
+        var _ = find(Optional.of("a"), findOfferedToken());
+
         assertThat(engine.findRun(run).plan().steps().getLast().name()).isEqualTo("Ask the team");
         assertThat(planOn("a")).content().doesNotContain("canary");
     }

@@ -24,6 +24,12 @@ public sealed interface Action
                 ControllerEvaluatedAction,
                 WaitForProbeAction,
                 PluginAction {
+    /**
+     * The deadline of an action that has no time limit. Ten years fit into the timers of the controller and of a host,
+     * so that only the display of a limit has to treat this value specially.
+     */
+    Duration NO_DEADLINE = Duration.ofDays(3650);
+
     /** Returns a one-line description of the action for plans, progress output and messages. */
     String describe();
 

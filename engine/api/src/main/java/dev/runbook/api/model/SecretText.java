@@ -13,6 +13,9 @@ public record SecretText(List<SecretTextPart> parts) {
     /** The start of the name of a secret that a run derives from the hidden result of a task. */
     public static final String DERIVED_PREFIX = "runbook_secret_";
 
+    /** The start of the name of a text that {@code no_log} keeps out of the journal. Output is not masked for it. */
+    public static final String HIDDEN_PREFIX = DERIVED_PREFIX + "hidden_";
+
     /**
      * One segment of a string that may contain secrets.
      *
@@ -56,6 +59,11 @@ public record SecretText(List<SecretTextPart> parts) {
      */
     public static boolean requiresPrivateFile(String name) {
         return !name.startsWith(DERIVED_PREFIX);
+    }
+
+    /** Returns whether a name stands for the text of a task with {@code no_log}. */
+    public static boolean isHiddenText(String name) {
+        return name.startsWith(HIDDEN_PREFIX);
     }
 
     /** Returns the names of the secret inputs in the text. */

@@ -95,7 +95,6 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
      * commit step, rolls back every host or stops the run. Afterwards, removes the files of the runs that have expired.
      */
     public RunResult apply(PlanResult.PreparedPlan prepared, RunListener listener) throws UsageException, IOException {
-        RunSecrets.of(prepared.plan(), prepared.call()).distribute(prepared.secrets(), prepared.fleet());
         var events = new ArrayList<RunEvent>();
         var result = executePlan(prepared, events, listener);
         new AbandonedRunTracker(store).markRunsOverwrittenBy(result, events, prepared.fleet(), listener::onNotice);
@@ -145,6 +144,8 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
         var superseded =
                 new SupersededRunTracker(store, UnreachableHostPolicy.findHostsDeclaredUnreachable(plan.warnings()));
         store.create(plan.run());
+        var journaled = prepared.moveHiddenText(HiddenText.load(store, run));
+        RunSecrets.of(journaled.plan(), journaled.call()).distribute(journaled.secrets(), fleet);
         try (var lock = RunLock.acquire(store, run, clock);
                 var journal = JournalFile.open(store.journalPath(run));
                 var _ = listener.onRunStarted(fleet, interrupt)) {
@@ -161,15 +162,15 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
                     superseded::canReleaseLock,
                     listener::confirm);
             executor.setLocalJournalCheck(store::hasJournalOf);
-            var first = StageSource.NextStage.only(plan);
+            var first = StageSource.NextStage.only(journaled.plan());
             if (prepared.driver().isPresent()) {
                 var driver = prepared.driver().get();
-                driver.attach(fleet, prepared.call(), prepared.secrets(), interrupt, listener);
-                first = driver.begin(plan);
+                driver.attach(fleet, prepared.call(), journaled.secrets(), interrupt, listener);
+                first = driver.begin(journaled.plan());
                 executor.setStageSource(driver);
             }
             var outcome = lock.adjustForTakeover(executor.applyStages(
-                    first, prepared.call(), new PreApplyDriftCheck(catalog, prepared, time, listener)));
+                    first, prepared.call(), new PreApplyDriftCheck(catalog, journaled, time, listener)));
             deleteUnusableResults(run, events);
             var unfinishedRuns =
                     events.isEmpty() ? List.<String>of() : superseded.recordEndOf(PreviousRun.of(run, events));
@@ -183,9 +184,11 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
 
     /** Deletes the results of a run unless they are still needed, because they can hold secrets. */
     private void deleteUnusableResults(String run, List<RunEvent> events) throws IOException, UsageException {
-        if (Files.exists(store.resultsPath(run))
-                && (events.isEmpty() || !PreviousRun.of(run, events).needsResults())) {
-            Files.delete(store.resultsPath(run));
+        if (events.isEmpty()) {
+            Files.deleteIfExists(store.resultsPath(run));
+            Files.deleteIfExists(store.hiddenTextPath(run));
+        } else {
+            PreviousRun.of(run, events).deleteUnneededResults(store);
         }
     }
 
@@ -400,6 +403,10 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
             throw new UsageException("run " + run.runId() + " has already finished; there is nothing to do");
         }
         var events = new ArrayList<>(run.events());
+        run.setSecrets(run.secrets().with(HiddenText.load(store, run.runId()).toSecrets()));
+        if (goesForward) {
+            run.requireHiddenText(store, SuggestedCommand.of("rollback", run.runId()));
+        }
         var source = replayStages(run, goesForward);
         RunResult result;
         try {

@@ -8,6 +8,7 @@ import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.plan.Plan;
 import dev.runbook.engine.runtime.planfile.HostFingerprint;
 import dev.runbook.engine.transport.NodeSet;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -53,6 +54,21 @@ public sealed interface PlanResult {
                                         + boundary.reason(),
                                 "apply the file directly, or pass the value as a variable so that no task depends on a result"));
             }
+        }
+
+        /** Returns the plan as the journal may store it, with the hidden text among its secrets. */
+        PreparedPlan moveHiddenText(HiddenText hidden) throws IOException {
+            var journaled = hidden.moveOutOf(plan);
+            return new PreparedPlan(
+                    fleet,
+                    journaled,
+                    call,
+                    fingerprints,
+                    inventory,
+                    files,
+                    saved,
+                    secrets.with(hidden.toSecrets()),
+                    driver);
         }
 
         @Override

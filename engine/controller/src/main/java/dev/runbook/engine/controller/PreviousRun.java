@@ -2,6 +2,7 @@ package dev.runbook.engine.controller;
 
 import dev.runbook.api.action.Effect;
 import dev.runbook.api.action.RunCommandAction;
+import dev.runbook.api.model.SecretText;
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.engine.controller.reports.FollowUpCommandSuggester;
@@ -283,6 +284,22 @@ public final class PreviousRun {
         return !hasEnded() || state.isStopped() || (state.cause().isPresent() && hasRegisteredOutput(state));
     }
 
+    /** Deletes the private files that the run no longer needs, because they can hold secrets. */
+    void deleteUnneededResults(RunStore store) throws IOException {
+        if (Files.exists(store.resultsPath(id)) && !needsResults()) {
+            Files.delete(store.resultsPath(id));
+        }
+        if (Files.exists(store.hiddenTextPath(id)) && !canContinue()) {
+            Files.delete(store.hiddenTextPath(id));
+        }
+    }
+
+    private boolean canContinue() {
+        return state().plan().isPresent()
+                && !RunIdentityGenerator.isSimulatedRunId(id)
+                && (!hasEnded() || state().canResumeAfterStop());
+    }
+
     /** Ignores the reads of our own modules, which can be repeated. */
     private static boolean hasRegisteredOutput(RunState state) {
         for (var step : state.steps().values()) {
@@ -300,6 +317,25 @@ public final class PreviousRun {
             }
         }
         return false;
+    }
+
+    /** Throws if the run still has to execute a command whose text only another machine has, see {@link HiddenText}. */
+    void requireHiddenText(RunStore store, SuggestedCommand rollback) throws UsageException {
+        if (!goesForward() || isCommitted() || Files.exists(store.hiddenTextPath(id))) {
+            return;
+        }
+        for (var step : plan().steps()) {
+            for (var actions : step.actions().values()) {
+                for (var action : actions) {
+                    boolean mayRun = !state().finished().contains(step.index()) || action.isRepeatableCheck();
+                    if (mayRun && action.streamSecretNames().anyMatch(SecretText::isHiddenText)) {
+                        throw new UsageException("cannot resume run " + id + ": step " + (step.index() + 1)
+                                + " has `no_log`, so only the machine that started the run has its text"
+                                + describeAlternativeToResume(rollback));
+                    }
+                }
+            }
+        }
     }
 
     /** Throws if a secret input that is needed to resume or roll back the run is missing or has changed. */

@@ -25,6 +25,7 @@ import java.nio.file.Files;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -65,8 +66,8 @@ final class RunJournalLocator {
     TakeoverResult takeOver() throws UsageException, IOException {
         try {
             var run = find();
-            if (run.hasEnded() && !run.needsResults()) {
-                Files.deleteIfExists(store.resultsPath(run.runId()));
+            if (run.hasEnded()) {
+                run.deleteUnneededResults(store);
             }
             run.setSecrets(resolveSecrets(run));
             if (request.purpose() == RecoveryRequest.Purpose.REVERT) {
@@ -217,14 +218,16 @@ final class RunJournalLocator {
         switch (request.purpose()) {
             case RESUME -> {
                 if (request.takeoverHost().isPresent()) {
+                    var rollback = SuggestedCommand.of(
+                                    "rollback",
+                                    run.runId(),
+                                    "--from-node",
+                                    request.takeoverHost().get())
+                            .withInventory();
                     run.requireResumableWithoutResults(
                             "the remaining tasks need the results of earlier tasks, and the hosts do not have them. Only the machine that started the run can resume it, from its own journal",
-                            SuggestedCommand.of(
-                                            "rollback",
-                                            run.runId(),
-                                            "--from-node",
-                                            request.takeoverHost().get())
-                                    .withInventory());
+                            rollback);
+                    run.requireHiddenText(store, rollback);
                 }
                 run.requireSecrets(false);
             }
@@ -447,7 +450,7 @@ final class RunJournalLocator {
         }
         List<RunOutcome.UnresolvedAction> mismatches;
         List<String> unconfirmed;
-        var omitted = planned.planned().plan().describeOmittedSteps(_ -> true);
+        var omitted = listOmittedSteps(planned);
         try (var _ = listener.onWaitingForHosts(fleet)) {
             unconfirmed = trust.listUnconfirmedActions(fleet, request.filesToUpload());
             mismatches = unconfirmed.isEmpty() && omitted.isEmpty()
@@ -463,10 +466,6 @@ final class RunJournalLocator {
                     "Hosts do not store the actions on the controller, so this machine can neither run nor undo these steps of run "
                             + request.run() + ":");
             omitted.forEach(step -> listener.onNotice("  " + step));
-        }
-        var supplement = planned.began().call().supplementaryPlanDataOrEmpty();
-        if (!supplement.finalActions().isEmpty()) {
-            listener.onNotice("Hosts do not store the `finally` section, so this machine cannot run its steps.");
         }
         var option = "--trust-plan " + token;
         if (!unconfirmed.isEmpty()) {
@@ -490,6 +489,18 @@ final class RunJournalLocator {
             throw new LookupAbortedException(new TakeoverResult.RefusedTakeover());
         }
         return Optional.of(planned.sha256());
+    }
+
+    /** Returns the steps that only the machine that started the run has. A revert does not run the finally section. */
+    private List<String> listOmittedSteps(StoredPlan planned) {
+        var omitted = new LinkedHashSet<>(planned.planned().plan().describeOmittedSteps(_ -> true));
+        if (request.purpose() != RecoveryRequest.Purpose.REVERT) {
+            for (var action :
+                    planned.began().call().supplementaryPlanDataOrEmpty().finalActions()) {
+                omitted.add("finally: " + action.step());
+            }
+        }
+        return List.copyOf(omitted);
     }
 
     private LookupAbortedException reportRejectedTakeover(String run, List<RunOutcome.UnresolvedAction> reasons) {

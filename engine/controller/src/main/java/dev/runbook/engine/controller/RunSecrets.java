@@ -5,6 +5,7 @@ import dev.runbook.api.action.Effect;
 import dev.runbook.api.action.RollbackStrategy;
 import dev.runbook.api.facts.AnsweredQuery;
 import dev.runbook.api.facts.Facts;
+import dev.runbook.api.model.SecretText;
 import dev.runbook.api.model.SensitiveString;
 import dev.runbook.engine.controller.reports.RunHistoryFormatter;
 import dev.runbook.engine.formats.text.Secrets;
@@ -132,14 +133,15 @@ public record RunSecrets(RunPlan plan, SupplementaryPlanData supplement) {
         }
     }
 
-    /** Returns whether only a replay of the interpreter can provide the value of a secret. */
+    /** Returns whether only the private files of the run can provide the value of a secret. */
     private static boolean isNamedByInterpreter(String name) {
-        return SecretResolver.streamInputNames(name).anyMatch(input -> input.startsWith("runbook_secret_"));
+        return SecretResolver.streamInputNames(name).anyMatch(input -> input.startsWith(SecretText.DERIVED_PREFIX));
     }
 
     boolean usesResultsInNewestStage() {
         return new RunSecrets(new RunPlan(plan.listNewestSteps()), SupplementaryPlanData.NONE)
-                .listSecretNames().stream().anyMatch(RunSecrets::isNamedByInterpreter);
+                .listSecretNames().stream()
+                        .anyMatch(name -> isNamedByInterpreter(name) && !SecretText.isHiddenText(name));
     }
 
     /** Throws if a secret that the rollback commands use is missing. A rollback needs no other secrets. */

@@ -61,6 +61,11 @@ public record RunStore(Path directory) {
         return runDirectory(run).resolve("results");
     }
 
+    /** Returns the private file of {@link HiddenText}. */
+    Path hiddenTextPath(String run) {
+        return runDirectory(run).resolve("hidden");
+    }
+
     /** Returns the file that caches a successful run's measured downtime for later estimates. */
     public Path downtimePath(String run) {
         return runDirectory(run).resolve("journal.outage");
@@ -314,6 +319,7 @@ public record RunStore(Path directory) {
 
     void markAbandoned(String run, String overwritingRun) throws IOException {
         writeMarker(run, ABANDONED, overwritingRun);
+        Files.deleteIfExists(hiddenTextPath(run));
     }
 
     /** Returns whether a run can never finish, because a later run has committed changes to the same paths. */

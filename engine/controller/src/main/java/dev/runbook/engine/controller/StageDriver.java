@@ -249,7 +249,6 @@ public final class StageDriver implements StageSource, AutoCloseable {
         var stored = evaluation.findStoredResults();
         var entries = new ArrayList<StageOutcome.Entry>();
         var lost = new TreeMap<Integer, Set<String>>();
-        boolean hasSecrets = !secrets().values().isEmpty();
         if (!ended.unavailableHosts().isEmpty() && ended.failure().isEmpty()) {
             addResultsOfUnavailableHosts(ended.unavailableHosts(), entries);
         }
@@ -269,9 +268,6 @@ public final class StageDriver implements StageSource, AutoCloseable {
                 if (result.isEmpty()) {
                     lost.computeIfAbsent(placement.step(), _ -> new TreeSet<>()).add(placement.executingHost());
                 }
-            }
-            if (hasSecrets) {
-                result = result.map(StageOutcome::markIfMasked);
             }
             result.ifPresent(known -> entries.add(new StageOutcome.Entry(placement.source(), known)));
         }
@@ -354,13 +350,24 @@ public final class StageDriver implements StageSource, AutoCloseable {
             var planned = planStage(stage, hasObstacle, ended.unavailableHosts());
             evaluation.recordPlan(stage, planned);
             reportNewWarnings(planned.plan().warnings());
-            return toNextStage(stage, planned.plan());
+            return toNextStage(stage, moveHiddenText(planned.plan()));
         } catch (StagePlanner.RejectedStageException e) {
             problems = e.problems;
         } catch (UsageException e) {
             problems = List.of(Problem.onCommandLine("usage-error", String.valueOf(e.getMessage()), ""));
         }
         return toFailure((Progress.Failure) evaluation.advance(StageOutcome.NOT_PLANNED), problems, state, ended);
+    }
+
+    private Plan moveHiddenText(Plan plan) {
+        try {
+            var hidden = HiddenText.load(engine.store(), run.id());
+            var journaled = hidden.moveOutOf(plan);
+            secrets = secrets.with(hidden.toSecrets());
+            return journaled;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private StagePlanner.PlannedStage planStage(Progress.Stage stage, boolean hasObstacle, Set<String> unavailable)

@@ -14,7 +14,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Pattern;
 
 /**
  * The results of a stage in the terms of the interpreter, as the results file stores them.
@@ -30,9 +29,6 @@ record StageOutcome(Kind kind, List<Entry> entries) {
 
     static final StageOutcome EMPTY = new StageOutcome(Kind.FINISHED, List.of());
     static final StageOutcome NOT_PLANNED = new StageOutcome(Kind.ABORTED, List.of());
-
-    /** One mask, or two adjacent ones. A longer row of asterisks is part of a banner. */
-    private static final Pattern MASK = Pattern.compile("(?<!\\*)(\\*{8}){1,2}(?!\\*)");
 
     record Entry(StepResult.Key key, StepResult result) {}
 
@@ -128,14 +124,5 @@ record StageOutcome(Kind kind, List<Entry> entries) {
                 ? result
                 : new StepResult(
                         result.status(), "", Optional.of(new CommandResult(code, "", "", false)), result.outputs());
-    }
-
-    /** Marks a result whose output has the mask of a secret. Call this method only if the run has secrets. */
-    static StepResult markIfMasked(StepResult result) {
-        boolean isMasked = result.command()
-                .filter(output -> MASK.matcher(output.stdout()).find()
-                        || MASK.matcher(output.stderr()).find())
-                .isPresent();
-        return new StepResult(result.status(), result.message(), result.command(), result.outputs(), isMasked);
     }
 }

@@ -21,6 +21,10 @@ public sealed interface JinjaValue {
         public static Undefined of(String subject) {
             return new Undefined(new JinjaException(JinjaException.Kind.UNDEFINED, subject + " is undefined"));
         }
+
+        public static Undefined ofVariable(String name) {
+            return new Undefined(JinjaException.forUndefinedVariable(name));
+        }
     }
 
     /**

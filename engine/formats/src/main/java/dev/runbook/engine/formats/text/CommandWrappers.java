@@ -22,4 +22,9 @@ public final class CommandWrappers {
     public static final List<String> EXPANSION = List.of("sh", "-c", "eval exec \"$0\"");
 
     private CommandWrappers() {}
+
+    /** Returns the number of words with which a command line switches to another user, whose name is the third word. */
+    public static int countWordsOfUserSwitch(List<String> argv) {
+        return argv.size() > 4 && argv.subList(0, 4).equals(List.of("/sbin/runuser", "-u", argv.get(2), "--")) ? 4 : 0;
+    }
 }

@@ -71,7 +71,10 @@ public record Secrets(Map<String, SensitiveString> values) {
      * lines.
      */
     public List<String> listMaskedStrings() {
-        return values.values().stream()
+        return values.entrySet().stream()
+                // A hidden task has ordinary text too, such as the value of LANG.
+                .filter(entry -> !SecretText.isHiddenText(entry.getKey()))
+                .map(Map.Entry::getValue)
                 .map(secret ->
                         secret.reveal().strip().lines().map(String::strip).toList())
                 .flatMap(lines ->

@@ -14,15 +14,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 
 /**
  * The values that one evaluation of a template sees. The variables of the runbook, and then its inputs, override those
  * of the host, also inside the templates of the inventory.
  */
 final class JinjaContext {
-    private static final Pattern UNDEFINED_VARIABLE = Pattern.compile("variable \"(\\w+)\" is undefined");
-
     private final VariableDeclarations declarations;
     private final Set<String> usedNames;
     private final ExpressionScope scope;
@@ -98,13 +95,13 @@ final class JinjaContext {
         var host = scope.host().name();
         var problem =
                 ExpressionErrors.translate(failure, host.isEmpty() ? "" : "on host " + host + ": ", invalidCode, usage);
-        var undefined = UNDEFINED_VARIABLE.matcher(failure.reason());
-        if (!undefined.matches()) {
+        var undefined = failure.undefinedVariable();
+        if (undefined.isEmpty()) {
             return problem;
         }
         var known = new TreeSet<>(scope.host().vars().keySet());
         known.addAll(declarations.listNamesWithPrefix("vars."));
         known.add("inventory_hostname");
-        return problem.withHint(SpellingSuggester.buildSuggestionOrFallback(undefined.group(1), known, problem.next()));
+        return problem.withHint(SpellingSuggester.buildSuggestionOrFallback(undefined.get(), known, problem.next()));
     }
 }

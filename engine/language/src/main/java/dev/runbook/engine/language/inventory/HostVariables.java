@@ -179,7 +179,7 @@ public final class HostVariables {
         if (DEFINED_BY_ANSIBLE.matcher(name).matches()) {
             throw createUnavailableError(name);
         }
-        return Undefined.of("variable \"" + name + "\"");
+        return Undefined.ofVariable(name);
     }
 
     private JinjaException createUnavailableError(String name) {

@@ -1,11 +1,14 @@
 package dev.runbook.engine.language.playbooks;
 
+import dev.runbook.api.action.Action;
 import dev.runbook.api.action.CommandOptions;
 import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.action.RunCommandAction.CommandSideEffect;
 import dev.runbook.api.action.ShellScript;
 import dev.runbook.api.model.CommandResult;
 import dev.runbook.api.model.CommandText;
+import dev.runbook.api.model.FileMode;
+import dev.runbook.api.model.PathAttributes;
 import dev.runbook.api.model.SecretMasker;
 import dev.runbook.api.model.SecretText;
 import dev.runbook.api.step.ModuleArguments;
@@ -33,9 +36,6 @@ import java.util.stream.Stream;
 
 /** The modules that run a command or read from a host. Their results can be registered. */
 record CommandModules(TaskScope scope, ModuleArguments arguments) {
-    /** Ansible sets no limit, but a run must not wait forever. */
-    private static final Duration DEFAULT_TIMEOUT = Duration.ofHours(1);
-
     /** The task variable with the undo of a command. Ansible ignores it like any other unused variable. */
     private static final String UNDO = "runbook_undo";
 
@@ -86,7 +86,10 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
                                 createReadAction(
                                         "read " + path, Optional.empty(), "slurp", new HostPaths(scope).resolve(path)),
                                 Outcome.Purpose.READ,
-                                output -> describeContent(path, output));
+                                output -> describeContent(path, output),
+                                Optional.empty(),
+                                Optional.empty(),
+                                CommandModules::isPrivateFile);
                     }
                     case "ping", "wait_for_connection" -> createPing();
                     case "find" -> createSearch();
@@ -110,7 +113,8 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
     /** Returns the result of slurp. Playbooks search Ansible's messages to tell a missing file from other failures. */
     private static Map<String, Object> describeContent(String path, CommandResult output) {
         if (output.code() == 0) {
-            return Map.of("content", output.stdout(), "encoding", "base64", "source", path);
+            var content = output.stdout().split(" ", 2)[0];
+            return Map.of("content", content, "encoding", "base64", "source", path);
         }
         var cause = output.stderr().replaceFirst("(?s).*: ", "");
         var summary = switch (cause) {
@@ -120,6 +124,13 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
             default -> "Unable to slurp file";
         };
         return Map.of("msg", summary + ": " + path + ": " + cause);
+    }
+
+    /** Reads the mode with which the output of slurp.sh ends. Content without a valid mode counts as private. */
+    private static boolean isPrivateFile(CommandResult output) {
+        var mode = output.stdout().substring(output.stdout().lastIndexOf(' ') + 1);
+        return !output.stdout().isEmpty()
+                && !(FileMode.isOctal(mode) && new PathAttributes(mode, 0, 0).isWorldReadable());
     }
 
     private Outcome createSearch() {
@@ -162,7 +173,8 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
                     default -> Map.of();
                 },
                 Optional.of(fact),
-                Optional.empty());
+                Optional.empty(),
+                _ -> database.equals("shadow") || database.equals("gshadow"));
     }
 
     /** Parses the output of getent. As in Ansible, a key that has several entries gets a list of them. */
@@ -224,7 +236,7 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
         var action = new RunCommandAction(
                 List.of("sleep", delay),
                 Optional.empty(),
-                DEFAULT_TIMEOUT,
+                Action.NO_DEADLINE,
                 new CommandSideEffect.NoSideEffect(),
                 Optional.of("check the connection"),
                 Optional.of(CommandOptions.of(Map.of(), List.of(0))));
@@ -244,11 +256,6 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
         var read = createRead(
                 description, text -> Map.of("ansible_facts", Map.of(fact, Values.parseJson(text))), script, words);
         return new Outcome.Command(read.action(), read.purpose(), read.fields(), Optional.of(fact), Optional.empty());
-    }
-
-    /** Returns whether the script of a module has reported that other users cannot read its source. */
-    static boolean hasReadPrivateData(Outcome.Command command, CommandResult output) {
-        return command.purpose() == Outcome.Purpose.READ && output.stderr().equals("private");
     }
 
     private RunCommandAction createReadAction(
@@ -322,7 +329,7 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
         var action = new RunCommandAction(
                 argv,
                 directory,
-                TaskEvaluator.findTimeout(scope).orElse(DEFAULT_TIMEOUT),
+                TaskEvaluator.findTimeout(scope).orElse(Action.NO_DEADLINE),
                 readSideEffect(argv, prepend(launcher, List.of(usesShell ? shell : "/bin/sh", "-c"))),
                 isPrivate ? Optional.empty() : description,
                 Optional.of(CommandOptions.of(environment, List.of(0))));

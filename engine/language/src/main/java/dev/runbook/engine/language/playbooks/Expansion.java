@@ -299,7 +299,11 @@ final class Expansion {
     }
 
     static Problem describe(JinjaException failure, Task task, String host, Concealment concealment) {
-        var problem = concealment.applyTo(ExpressionErrors.translate(
+        // The name of a variable is no value, so only the source line has to be hidden.
+        boolean quotesOnlyName =
+                concealment != Concealment.NONE && failure.undefinedVariable().isPresent();
+        var needed = quotesOnlyName ? Concealment.FILE_CONTENT : concealment;
+        var problem = needed.applyTo(ExpressionErrors.translate(
                 failure, "", "expression-failed", task.own().position()));
         return problem.withSummary(
                 "task \"" + task.describe() + "\"" + (host.isEmpty() ? "" : " on " + host) + ": " + problem.summary());

@@ -180,13 +180,13 @@ final class ItemRun {
         var output = step.filter(HostStep::hasResult)
                 .flatMap(done -> done.getResult().command());
         return concealment == Concealment.ALL_VALUES
-                || (output.isPresent() && CommandModules.hasReadPrivateData(command, output.get()));
+                || (output.isPresent() && command.returnsPrivateData().test(output.get()));
     }
 
     /** Returns whether a secret is masked in the output. The output of a concealed command is never masked. */
     boolean hasMaskedOutput() {
         return getConcealment() != Concealment.ALL_VALUES
-                && step.filter(done -> done.hasResult() && done.getResult().isMasked())
+                && step.filter(done -> done.hasResult() && done.getResult().hasMaskedSecret())
                         .isPresent();
     }
 
@@ -525,7 +525,8 @@ final class ItemRun {
         var found = expansion
                 .reads
                 .read(getTarget(), command.action())
-                .filter(output -> !output.truncated() && !CommandModules.hasReadPrivateData(command, output));
+                .filter(output ->
+                        !output.truncated() && !command.returnsPrivateData().test(output));
         if (found.isPresent() && command.fact().isEmpty() && !task.getModule().equals("find")) {
             expansion.reads.checkAgainBeforeRun(getTarget(), command.action(), found.get());
         }

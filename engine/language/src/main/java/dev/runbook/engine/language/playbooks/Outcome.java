@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** What one task does for one item on one host, after its arguments have been evaluated. */
@@ -71,14 +72,25 @@ sealed interface Outcome {
      * @param fields returns the fields of the registered result
      * @param fact the name of the fact that the task sets. Its value is in the field {@code ansible_facts}.
      * @param skipCheck a read whose result replaces that of the command if it prints anything, for {@code creates} and {@code removes}
+     * @param returnsPrivateData decides whether other users of the host cannot read what the command has read
      */
     record Command(
             RunCommandAction action,
             Purpose purpose,
             Function<CommandResult, Map<String, Object>> fields,
             Optional<String> fact,
-            Optional<Command> skipCheck)
+            Optional<Command> skipCheck,
+            Predicate<CommandResult> returnsPrivateData)
             implements Outcome {
+        Command(
+                RunCommandAction action,
+                Purpose purpose,
+                Function<CommandResult, Map<String, Object>> fields,
+                Optional<String> fact,
+                Optional<Command> skipCheck) {
+            this(action, purpose, fields, fact, skipCheck, _ -> false);
+        }
+
         Command(RunCommandAction action, Purpose purpose, Function<CommandResult, Map<String, Object>> fields) {
             this(action, purpose, fields, Optional.empty(), Optional.empty());
         }

@@ -10,10 +10,8 @@ import java.util.Optional;
  * @param message the cause of a failure, and otherwise empty
  * @param command the complete result of the step's command, also if its exit status has failed the step
  * @param outputs the step's planned outputs
- * @param isMasked whether a secret has been replaced in the output of the command
  */
-public record StepResult(
-        Status status, String message, Optional<CommandResult> command, Map<String, Object> outputs, boolean isMasked) {
+public record StepResult(Status status, String message, Optional<CommandResult> command, Map<String, Object> outputs) {
 
     /** The outcome of the step's actions, before any keyword of the task is applied. */
     public enum Status {
@@ -39,8 +37,9 @@ public record StepResult(
         outputs = Map.copyOf(outputs);
     }
 
-    public StepResult(Status status, String message, Optional<CommandResult> command, Map<String, Object> outputs) {
-        this(status, message, command, outputs, false);
+    /** Returns whether a secret has been replaced in the output of the command. */
+    boolean hasMaskedSecret() {
+        return command.filter(CommandResult::hasMaskedSecret).isPresent();
     }
 
     static StepResult ofRead(CommandResult output) {

@@ -23,6 +23,8 @@ import java.util.Set;
 /** Reads the {@code loop} or {@code with_NAME} of a task. */
 record TaskLoop(TaskScope scope) {
     private static final int MAX_LABEL_LENGTH = 60;
+    private static final List<String> CONTENT_ARGUMENTS =
+            List.of("content", "line", "block", "replace", "regexp", "search_string");
 
     static boolean hasLoop(Task task) {
         return findEntry(task).isPresent();
@@ -214,12 +216,35 @@ record TaskLoop(TaskScope scope) {
                         .orElse("");
     }
 
+    /**
+     * Returns whether the item may be the content of a file, and so must not be in the name of a step. The name is needed
+     * before the mode of the file is known.
+     */
     private boolean mayWriteItem(Map<String, Object> locals) {
-        var variable = String.valueOf(locals.get("ansible_loop_var"));
+        if (!List.of("copy", "lineinfile", "blockinfile", "replace").contains(scope.task.getModule())) {
+            return false;
+        }
         // The arguments under `args` are already evaluated, so they no longer show where the item goes.
-        return List.of("copy", "lineinfile", "blockinfile", "replace").contains(scope.task.getModule())
-                && (scope.task.find("args").isPresent()
-                        || Concealment.mayWriteLoopItem(scope.readArguments(), variable));
+        if (scope.task.find("args").isPresent()) {
+            return true;
+        }
+        var arguments = scope.readArguments();
+        boolean hasComputedContent = CONTENT_ARGUMENTS.stream()
+                .anyMatch(name -> arguments.get(name) instanceof Scalar text && text.isTemplate());
+        return hasComputedContent && !isPartOfPath(locals, arguments);
+    }
+
+    /** Returns whether the plan shows the item anyway, as a part of the evaluated path. */
+    private boolean isPartOfPath(Map<String, Object> locals, Map<String, ?> arguments) {
+        var item = toPlainText(locals.getOrDefault(String.valueOf(locals.get("ansible_loop_var")), ""));
+        for (var name : List.of("path", "dest")) {
+            if (item.isPresent()
+                    && arguments.get(name) instanceof Scalar path
+                    && findPlainText(path).orElse("").contains(item.get())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private Optional<String> findPlainText(YamlValue value) {

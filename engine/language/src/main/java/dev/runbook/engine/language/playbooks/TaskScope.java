@@ -423,7 +423,7 @@ final class TaskScope implements PrivateValues {
     }
 
     private static Object orUndefined(String name, Optional<?> value) {
-        return value.map(Object.class::cast).orElseGet(() -> JinjaValue.Undefined.of("variable \"" + name + "\""));
+        return value.map(Object.class::cast).orElseGet(() -> JinjaValue.Undefined.ofVariable(name));
     }
 
     private static Object view(TaskScope scope) {

@@ -129,7 +129,7 @@ public record PlannedStep(
         return new PlannedStep(index, name, type, all, hosts, commits, rollsBack, question, barrier, serial);
     }
 
-    PlannedStep mapActions(UnaryOperator<Action> adjuster) {
+    public PlannedStep mapActions(UnaryOperator<Action> adjuster) {
         return mapHosts((_, plan) -> new HostPlan(
                 plan.actions().stream().map(adjuster).toList(), plan.notes(), plan.diffs(), plan.triggers()));
     }

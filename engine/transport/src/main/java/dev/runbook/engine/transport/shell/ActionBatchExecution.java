@@ -569,7 +569,11 @@ final class ActionBatchExecution {
 
     /** The output of a concealed command is never shown, and later tasks need its real value. */
     private CommandResult maskOutput(CommandResult output) {
-        return batch.actions().get(results.size()).isConcealed() ? output : output.mapOutput(masker);
+        if (batch.actions().get(results.size()).isConcealed()) {
+            return output;
+        }
+        var masked = output.mapOutput(masker);
+        return masked.equals(output) ? output : masked.markAsMasked();
     }
 
     private static OperationFailure mask(OperationFailure failure, UnaryOperator<String> masker) {

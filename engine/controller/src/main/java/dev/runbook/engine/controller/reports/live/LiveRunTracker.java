@@ -194,7 +194,8 @@ public final class LiveRunTracker implements RunObserver, LiveProgress {
     public synchronized void onActionStart(int step, String host, int index, Action action) {
         nonStepOperation = Optional.empty();
         var position = new ProgressMessage.ActionPosition(step, index, rollingBack);
-        Optional<Duration> deadline = action.changesOnlyPaths() ? Optional.empty() : Optional.of(action.deadline());
+        boolean showsDeadline = !action.changesOnlyPaths() && !action.deadline().equals(Action.NO_DEADLINE);
+        Optional<Duration> deadline = showsDeadline ? Optional.of(action.deadline()) : Optional.empty();
         var now = new ActiveOperation(
                 Optional.of(host),
                 Optional.of(position),

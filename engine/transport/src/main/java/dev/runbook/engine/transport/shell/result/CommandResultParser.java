@@ -20,11 +20,12 @@ public final class CommandResultParser {
         if (code.isEmpty() || stdout.isEmpty() || stderr.isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of(new CommandResult(
+        var result = new CommandResult(
                 code.get(),
                 removeTrailingLineBreaks(stdout.get().text()),
                 removeTrailingLineBreaks(stderr.get().text()),
-                isTruncated(stdout.get()) || isTruncated(stderr.get())));
+                isTruncated(stdout.get()) || isTruncated(stderr.get()));
+        return Optional.of(outcome.findMarker("masked").isPresent() ? result.markAsMasked() : result);
     }
 
     /** Returns the last characters that a command has printed, also if it has no exit status. */

@@ -33,9 +33,10 @@ final class CommandScriptRenderer {
         var user = "";
         // The host puts runuser around the supervisor. Around the command, it would show the arguments and hide
         // signals.
-        if (argv.size() > 4 && argv.subList(0, 4).equals(List.of("/sbin/runuser", "-u", argv.get(2), "--"))) {
+        int start = CommandWrappers.countWordsOfUserSwitch(argv);
+        if (start > 0) {
             user = argv.get(2);
-            argv = argv.subList(4, argv.size());
+            argv = argv.subList(start, argv.size());
         }
         var input = options.request()
                 .map(request -> renderCurlConfig(request, secrets) + "compressed\n")

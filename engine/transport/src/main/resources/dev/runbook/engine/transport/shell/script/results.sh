@@ -54,7 +54,7 @@ rb_print_supervisor() {
 
 # Reads the log of supervisor.sh, and the line "result" that rb_evaluate_result adds to it.
 rb_read_command_log() { # file
-    rb_shell_status='' rb_errno='' rb_drained='' rb_events='' rb_log_message='' rb_ending=''
+    rb_shell_status='' rb_errno='' rb_drained='' rb_events='' rb_log_message='' rb_ending='' rb_masked=''
     while read -r rb_word rb_value; do
         case $rb_word in
             begun) rb_log_message='' rb_events=begun ;;
@@ -63,6 +63,7 @@ rb_read_command_log() { # file
             errno) case $rb_value in 2 | 13) rb_errno=$rb_value ;; esac ;;
             drained) rb_drained=$rb_drained+ ;;
             signalled | incomplete) rb_events="$rb_events $rb_word" ;;
+            masked) rb_masked=masked ;;
             result) rb_ending=${rb_value%% *} rb_sizes=${rb_value#* } ;;
             *) rb_log_message="$rb_word $rb_value" ;;
         esac
@@ -166,11 +167,18 @@ rb_store_masked_output() {
     case $rb_mask in '' | concealed) return 0 ;; esac
     if { rb_print_masked /dev/fd/7 >"${rb_log%.log}.out" && rb_print_masked /dev/fd/8 >"${rb_log%.log}.err"; } 2>/dev/null; then
         rb_output_location=stored
+        rb_masked=$(rb_detect_secret /dev/fd/7 /dev/fd/8)
+        [ -z "$rb_masked" ] || printf 'masked\n' >&6 || :
         exec 7<"${rb_log%.log}.out" 8<"${rb_log%.log}.err"
         rb_measure_output
     else
         rm -f -- "${rb_log%.log}.out" "${rb_log%.log}.err"
     fi
+}
+
+# Prints a word if the mask replaces anything. The controller cannot tell a mask from the asterisks of a banner.
+rb_detect_secret() { # file...
+    printf '%s\n' "$rb_mask" 't found' d ':found' 's/.*/masked/p' q | sed -n -f - "$@"
 }
 
 rb_print_masked() { # file
@@ -179,6 +187,7 @@ rb_print_masked() { # file
 
 # Sends a result in the format that CommandResultParser reads.
 rb_send_result() { # output-file error-file whole|end
+    [ -z "$rb_masked" ] || rb_print_mark masked
     # Each write can become an SSH packet, so the usual short result is sent with one write.
     rb_line=
     if [ "$rb_sizes" = '0 0' ] || { [ "${rb_sizes#* }" = 0 ] && rb_read_short_text "$1" "${rb_sizes% *}"; }; then
