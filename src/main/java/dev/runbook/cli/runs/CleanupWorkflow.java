@@ -66,9 +66,8 @@ record CleanupWorkflow(Engine engine, Terminal terminal, boolean assumeYes) {
                 terminal.println("  These files are the only copy of what run " + id + " replaced.");
             }
             if (!artifacts.hostsWithMovedData().isEmpty()) {
-                terminal.println(
-                        "  On " + String.join(", ", artifacts.hostsWithMovedData())
-                                + ", this run moved away data that another program had written. These files may be its only copy.");
+                terminal.println("  On " + String.join(", ", artifacts.hostsWithMovedData())
+                        + ", an undo of this run has retained data. These files may be its only copy.");
             }
         }
     }

@@ -139,7 +139,7 @@ class SecretCanaryExternalTest {
         var result = runRunbook("apply", LoginAccount.OPS, "/fail", "--yes").expect(ExitCode.ROLLED_BACK);
 
         assertThat(result.stdout()).contains("HTTP status 500", "Bearer ********");
-        assertFilesWithCanaryOnHosts();
+        assertFilesWithCanaryOnHosts(listRetainedFiles(result));
     }
 
     @Test
@@ -165,7 +165,7 @@ class SecretCanaryExternalTest {
 
         takeOver("rollback", killed).expect(ExitCode.DONE);
 
-        assertFilesWithCanaryOnHosts();
+        assertFilesWithCanaryOnHosts(listRetainedFiles(killed));
     }
 
     @Test
@@ -178,6 +178,12 @@ class SecretCanaryExternalTest {
                 .contains("Partly applied.", "checkpoint at step 5");
 
         assertFilesWithCanaryOnHosts(KEY);
+    }
+
+    /** Returns the files of the runbook that a rollback retains, because a command has run. */
+    private static String[] listRetainedFiles(CliResult run) {
+        var prefix = "/var/lib/runbook/runs/" + run.runId() + "/retained/step-";
+        return new String[] {prefix + 1 + KEY, prefix + 2 + KEY, prefix + "3/root/temporary.key"};
     }
 
     /** Echoes the secret header, so that the response contains the secret too. */

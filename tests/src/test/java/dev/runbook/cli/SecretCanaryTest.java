@@ -81,6 +81,9 @@ class SecretCanaryTest {
     private final SecretScan scan = new SecretScan(List.of(canary));
     private final List<String> requests = new CopyOnWriteArrayList<>();
 
+    /** The files that the runbook is meant to write, and the versions of them that a rollback has retained. */
+    private final List<Path> filesWithSecret = new ArrayList<>();
+
     @TempDir
     private Path directory;
 
@@ -118,9 +121,9 @@ class SecretCanaryTest {
         server.stop(0);
         scan.close();
         scan.scan(directory);
-        // Only the file that the runbook is meant to write may contain the secret.
+        filesWithSecret.add(directory.resolve("target/key"));
         assertThat(scan.leakLocations())
-                .isSubsetOf(directory.resolve("target/key").toString());
+                .isSubsetOf(filesWithSecret.stream().map(Path::toString).toList());
     }
 
     @Test
@@ -154,7 +157,7 @@ class SecretCanaryTest {
 
         assertThat(result.stdout()).contains("second: ********");
         assertThat(directory.resolve("junit.xml")).content().contains("second: ********");
-        assertRolledBack();
+        assertRolledBack(result.runId());
     }
 
     @Test
@@ -191,7 +194,7 @@ class SecretCanaryTest {
                         .stderr())
                 .contains("needs secret input token");
         run("state", "rollback", id, "--yes", "--json", "-e", secretsFile).expect(ExitCode.DONE);
-        assertRolledBack();
+        assertRolledBack(id);
     }
 
     @Test
@@ -249,7 +252,12 @@ class SecretCanaryTest {
         assertThat(requests).containsExactly("/step Bearer SECRET SECRET", "/succeeded Bearer SECRET");
     }
 
-    private void assertRolledBack() {
+    private void assertRolledBack(String run) {
+        var retained = directory.resolve("host/runs/" + run + "/retained");
+        filesWithSecret.add(retained.resolve("step-1" + directory + "/target/key"));
+        filesWithSecret.add(retained.resolve("step-2" + directory + "/target/key"));
+        filesWithSecret.add(retained.resolve("step-4" + directory + "/temporary/key"));
+        assertThat(filesWithSecret).allMatch(Files::exists);
         assertThat(directory.resolve("target/key")).hasContent("original");
         assertThat(directory.resolve("undone")).hasContent(Integer.toString(secret.length()));
         assertThat(requests).containsExactly("/rolled-back Bearer SECRET");

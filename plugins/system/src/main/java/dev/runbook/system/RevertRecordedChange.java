@@ -57,6 +57,11 @@ record RevertRecordedChange(Action undo, String run, String record) implements R
     }
 
     @Override
+    public RevertRecordedChange retainingData() {
+        return new RevertRecordedChange(undo.retainingData(), run, record);
+    }
+
+    @Override
     public Execution execution(ActionId id) {
         return call("_earlier", id, run, record);
     }

@@ -133,6 +133,11 @@ sealed interface SystemChangeAction extends PluginAction {
         }
 
         @Override
+        public Undo retainingData() {
+            return new Undo(change.with("retain", "yes"), timeout);
+        }
+
+        @Override
         public Execution execution(ActionId id) {
             return change.call("system_undo", Optional.of("system-" + id.record()), timeout);
         }

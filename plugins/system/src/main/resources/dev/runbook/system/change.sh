@@ -54,6 +54,7 @@ system_undo() { # kind record option...
     system_await_program
     system_record_move "$system_record"
     system_close_last_snapshot
+    system_retain_step_versions
     "system_${system_kind}_undo"
     system_notes=$(awk '!seen[$0]++' "$system_record/notes" | paste -s -d ' ')
     system_unknown=$(for system_item in $(system_list_snapshots); do cat "$system_record/$system_item/unknown"; done | sort -u)

@@ -100,7 +100,11 @@ system_restore_command_entry() { # entry
     rb_read_version "$rb_leaf"
     if system_is_directory "$rb_leaf"; then
         system_move_away
-    elif [ "$rb_version" != "$(cat "$1/left")" ] && ! system_matches_copy "$1/original"; then
+    elif system_matches_copy "$1/original"; then
+        :
+    elif [ "$rb_version" = "$(cat "$1/left")" ]; then
+        system_retain_command_version "$1"
+    else
         if [ -f "$rb_leaf" ] && [ ! -L "$rb_leaf" ]; then
             system_retain_copy
         elif rb_exists "$rb_leaf"; then
@@ -114,6 +118,19 @@ system_restore_command_entry() { # entry
     elif [ ! -f "$1/identity" ] || [ ! -f "$rb_leaf" ] || ! rb_with_pinned_entry system_write_in_place "$1"; then
         rb_install_copy "$1/original"
     fi
+}
+
+# The file may be the only copy of what the command has produced. If the original is written in place, it would also
+# overwrite a hard link.
+system_retain_command_version() { # entry
+    rb_is_file_or_link "$rb_leaf" || return 0
+    if [ -f "$1/identity" ] && [ ! -L "$rb_leaf" ]; then
+        system_copy_file "$system_record/edited"
+        set -- "$system_record/edited"
+    else
+        set -- "$rb_leaf"
+    fi
+    if rb_retain_version "$1" "$rb_path"; then rb_note_retained_versions; else system_move_away; fi
 }
 
 # Writing in place also restores the file's other hard links, and works for a mounted file. Whoever got access from the

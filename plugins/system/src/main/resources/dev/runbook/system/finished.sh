@@ -27,6 +27,7 @@ system_undo_earlier() { # run earlier-number kind record option...
         system_revert_record=$system_record system_record=$system_record/earlier system_snapshot=''
         : >>"$system_record/notes"
         system_close_last_snapshot
+        system_retain_step_versions
         "system_${system_kind}_undo"
     )
     [ "$system_kind" != sysctl ] || system_sysctl_record "$system_snapshot/kernel-after"
@@ -69,6 +70,9 @@ system_undo_check() { # run kind record option...
     if [ "$system_kind" = package ]; then
         system_check_versions
         system_check_dependencies
+        system_list_files_that_use_step | while IFS=$system_tab read -r system_path _; do
+            rb_report_revert changed "$system_path" "$system_path still has settings of the packages, and was changed"
+        done
     fi
     system_check_moved_paths
     system_check_setting

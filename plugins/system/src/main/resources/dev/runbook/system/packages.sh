@@ -239,6 +239,14 @@ system_require_intact_dependencies() {
             "because packages were changed after the step. Take that change back, and then continue the rollback"
 }
 
+# A file that loads a removed package can lock everybody out, so the packages stay as long as such a file does.
+system_require_unused_packages() {
+    system_list_files_that_use_step >"$system_record/used"
+    IFS=$system_tab read -r system_path system_item <"$system_record/used" || return 0
+    rb_fail "the packages stay, because $system_path still has their settings, and somebody has changed that file since" \
+        "the step. Remove those settings by comparing the file with its original, $system_item, and then continue the rollback"
+}
+
 # Succeeds if rb_path is in a directory that the step has created, and that the undo will move away.
 system_is_in_new_directory() {
     WANTED=$rb_path awk -F '\t' '$2 == "names" && $4 == "-" && index(ENVIRON["WANTED"], $1 "/") == 1 { found = 1 }
@@ -274,6 +282,7 @@ system_package_undo() {
         system_manager await_lock
         system_require_recorded_versions
         system_require_intact_dependencies
+        system_require_unused_packages
         system_require_trusted_links
         system_restore_removed_accounts
         system_control_units stop $(system_list_units_of $(system_select added) | grep -vxF -f "$system_record/running")

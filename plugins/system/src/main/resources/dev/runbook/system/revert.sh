@@ -1,6 +1,7 @@
 # shellcheck shell=sh disable=SC2154 # variables are shared with the engine and the other files of this script
 # Reverts the changes that snapshot.sh has recorded. An entry that is not what the step left is somebody's later work.
-# If the entry belongs to the step, that version is retained. If other software shares the entry, it stays in place.
+# If the entry belongs to the step, that version is retained. If other software shares the entry, it stays in place,
+# unless it is a configuration file that a command of the run has changed.
 #
 # Other users may be able to write to any directory, so each function acts on rb_leaf in the working directory.
 
@@ -88,6 +89,23 @@ system_retain_copy() {
     system_copy_file "$system_record/edited"
     system_location=$(rb_retain_path "$(realpath -- "$system_record")/edited")
     system_note "$rb_path was changed after the step. That version is now in $system_location."
+}
+
+# Retains the files as the step left them. This precedes the undo, whose own snapshots must not be retained.
+system_retain_step_versions() {
+    [ -n "${system_opt_retain-}" ] || return 0
+    if [ ! -e "$system_record/retained" ]; then
+        for system_number in $(system_list_snapshots); do
+            set -- "$system_record/$system_number/new"
+            find "$1" \( -type f -o -type l \) -printf '/%P\n' | while IFS= read -r system_path; do
+                rb_retain_version "$1$system_path" "$system_path" ||
+                    rb_fail "cannot retain $system_path in $rb_run. Free some space there, and then continue the rollback"
+                printf '%s\n' "$system_path"
+            done
+        done >"$system_record/retained.part"
+        system_commit_file "$system_record/retained"
+    fi
+    [ ! -s "$system_record/retained" ] || rb_note_retained_versions
 }
 
 system_note_later_change() {
@@ -256,7 +274,53 @@ system_keep_later_version() { # snapshot
             fi
             ;;
     esac
-    system_note_later_change
+    if system_is_configuration_file && system_is_work_of_command; then
+        system_move_away
+        rb_install_copy "$1/old$system_path"
+    else
+        system_note_later_change
+    fi
+}
+
+# Succeeds if rb_leaf is a text file in /etc. Caches and databases also hold the entries of other packages.
+system_is_configuration_file() {
+    case $system_path in /etc/*) [ -f "$rb_leaf" ] && [ ! -L "$rb_leaf" ] && rb_print_entry | grep -I '' >/dev/null ;; *) return 1 ;; esac
+}
+
+# Succeeds if rb_leaf was last written before the end of the last command of the run or of its revert. The change time
+# cannot decide, because the undo of a later step may have renamed the file.
+system_is_work_of_command() {
+    set -- "$(find "${system_earlier:-$system_record}/.." ${rb_run:+"$rb_run"} -maxdepth 1 -name 'program-*.status' -printf '%T@ %p\n' |
+        sort -n | tail -n 1 | cut -d ' ' -f 2-)"
+    [ -n "$1" ] && [ -z "$(find "$rb_leaf" -maxdepth 0 -newer "$1")" ]
+}
+
+# Prints the shared configuration files that must stay because others have changed them, and that still have a word that
+# the step added, such as the name of a PAM module. The saved original follows each path after a tab.
+system_list_files_that_use_step() {
+    for system_number in $(system_list_snapshots); do
+        sed "s/^/$system_number$system_tab/" "$system_record/$system_number/changes"
+    done | awk -F '\t' '!seen[$2]++ && $3 == "content" && $4 == "shared" && $5 ~ /^f/ && $6 ~ /^f/' |
+        while IFS=$system_tab read -r system_number system_path _; do
+            # The undo merges these files.
+            case ${system_path%-} in /etc/passwd | /etc/shadow | /etc/group | /etc/gshadow | /etc/sub[ug]id | /etc/shells) continue ;; esac
+            set -- "$system_record/$system_number/old$system_path" "$system_record/$system_number/new$system_path"
+            if [ -f "$2" ] && rb_enter_recorded_parent "$system_path" && system_is_configuration_file &&
+                ! system_matches_copy "$2" && ! system_is_work_of_command && rb_print_entry | system_has_added_word "$1" "$2"; then
+                printf '%s\t%s\n' "$system_path" "$1"
+            fi
+        done
+}
+
+system_has_added_word() { # old new; reads the current file
+    awk '$1 !~ /^#/ {
+            for (i = 1; i <= NF; i++) {
+                if (FILENAME == ARGV[1]) old[$i]
+                else if (FILENAME == ARGV[2]) new[$i]
+                else if (($i in new) && !($i in old)) found = 1
+            }
+        }
+        END { exit !found }' "$1" "$2" -
 }
 
 system_merge_lines() { # old new; reads the current file

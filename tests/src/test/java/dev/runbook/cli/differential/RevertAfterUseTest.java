@@ -116,6 +116,27 @@ class RevertAfterUseTest {
         assertRefusal("/opt/store/orders was added", "/data/conf/orders was added");
     }
 
+    @Test
+    void revertsPackageOnlyTogetherWithSharedFileThatUsesIt() throws Exception {
+        host.run("echo 'load unix' >/etc/modules.conf");
+        var module = buildPackage("module", 1, """
+            printf '#!/bin/sh\\necho load module >>/etc/modules.conf\\n' >DEBIAN/postinst
+            chmod 755 DEBIAN/postinst
+            """);
+        var edit = Step.of("command", "argv", List.of("sh", "-c", "echo '# generated' >>/etc/modules.conf"))
+                .with("irreversible", true);
+        assertSuccess(plan(install(module), edit));
+
+        host.run(
+                "cp -p /etc/modules.conf /root; echo load other >>/etc/modules.conf; touch -d tomorrow /etc/modules.conf");
+        assertRefusal("/etc/modules.conf still has settings of the packages");
+
+        host.run("cp -p /root/modules.conf /etc");
+        assertSuccess(planRevert());
+        assertThat(host.run("cat /etc/modules.conf")).isEqualTo("load unix");
+        assertThat(host.run("cat " + findLocation("/etc/modules.conf"))).endsWith("# generated");
+    }
+
     /** The steps are an upgrade, an installation and a removal. */
     @ParameterizedTest
     @CsvSource(delimiter = ';', textBlock = """

@@ -146,6 +146,38 @@ class SystemStepRollbackTest {
     }
 
     @Test
+    void restoresSharedFileThatPackageAndLaterCommandHaveChanged(@TempDir Path directory) throws Exception {
+        try (var host = new IsolatedHost(IsolatedHost.buildImage(directory))) {
+            host.run("echo 'load unix' >/etc/modules.conf");
+            var install = buildPackage(host, "echo 'load pkg' >>/etc/modules.conf; echo generated >/etc/pkg.key");
+            var edit = Step.of("command", "argv", List.of("sed", "-i", "s/pkg/pkg strict/", "/etc/modules.conf"))
+                    .with("undo", List.of("true"));
+
+            var notes = apply(host, List.of(install, edit, failAfter(":")), RunOutcome.RolledBackOutcome.class);
+
+            assertThat(host.run("cat /etc/modules.conf; ls /opt")).isEqualTo("load unix");
+            assertThat(notes).contains("/etc/modules.conf is now in", "are retained in");
+            assertThat(host.run("cd /var/lib/runbook/runs/*/; cat retained/step-1/etc/pkg.key; grep -rh strict path-*"))
+                    .isEqualTo("generated\nload pkg strict");
+        }
+    }
+
+    @Test
+    void keepsPackageWhileFileThatAdministratorHasChangedUsesIt(@TempDir Path directory) throws Exception {
+        try (var host = new IsolatedHost(IsolatedHost.buildImage(directory))) {
+            host.run("echo 'load unix' >/etc/modules.conf");
+            var install = buildPackage(host, "echo 'load pkg' >>/etc/modules.conf");
+            // The time stands for an edit after the last command of the run.
+            var edit = failAfter("sed -i 's/pkg/pkg strict/' /etc/modules.conf; touch -d tomorrow /etc/modules.conf");
+
+            apply(host, List.of(install, edit), RunOutcome.ManualInterventionOutcome.class);
+
+            assertThat(host.run("cat /etc/modules.conf /opt/pkg/conf"))
+                    .isEqualTo("load unix\nload pkg strict\ndefault");
+        }
+    }
+
+    @Test
     void givesNoProgramOfAccountToRootInRollbackOfUser(@TempDir Path directory) throws Exception {
         try (var host = new IsolatedHost(IsolatedHost.buildImage(directory))) {
             // This usermod lets the account replace a directory of root while the step runs.

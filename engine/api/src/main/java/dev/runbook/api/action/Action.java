@@ -198,6 +198,14 @@ public sealed interface Action
         return this;
     }
 
+    /**
+     * Returns the same undo action for a run in which a command has run. That action retains the data that it removes or
+     * overwrites, and reports the location. Override this method if the action can destroy data.
+     */
+    default Action retainingData() {
+        return this;
+    }
+
     /** Returns whether {@link #conceal} has changed this action. */
     default boolean isConcealed() {
         return false;

@@ -18,6 +18,7 @@ import java.util.stream.Stream;
  * @param request the request to send, if the command is curl
  * @param resultName the name under which the host stores the result, if later steps can use the result
  * @param concealed true after {@link Action#conceal}, and otherwise empty. Later steps can still use the result.
+ * @param background true if the command only starts another command, as {@link Effect.StartsBackgroundCommand} describes
  */
 public record CommandOptions(
         Map<String, SecretText> environment,
@@ -26,7 +27,8 @@ public record CommandOptions(
         boolean discardsOutput,
         Optional<HttpRequest> request,
         Optional<String> resultName,
-        Optional<Boolean> concealed) {
+        Optional<Boolean> concealed,
+        Optional<Boolean> background) {
 
     /**
      * The URL, headers and body of an HTTP request. They may contain secrets, so curl reads them from its standard
@@ -62,6 +64,17 @@ public record CommandOptions(
         this(environment, okCodes, repeatable, discardsOutput, request, resultName, Optional.empty());
     }
 
+    public CommandOptions(
+            Map<String, SecretText> environment,
+            List<Integer> okCodes,
+            boolean repeatable,
+            boolean discardsOutput,
+            Optional<HttpRequest> request,
+            Optional<String> resultName,
+            Optional<Boolean> concealed) {
+        this(environment, okCodes, repeatable, discardsOutput, request, resultName, concealed, Optional.empty());
+    }
+
     public CommandOptions {
         environment = Collections.unmodifiableSortedMap(new TreeMap<>(environment));
         okCodes = List.copyOf(okCodes);
@@ -74,12 +87,17 @@ public record CommandOptions(
 
     public CommandOptions withResultName(String name) {
         return new CommandOptions(
-                environment, okCodes, repeatable, discardsOutput, request, Optional.of(name), concealed);
+                environment, okCodes, repeatable, discardsOutput, request, Optional.of(name), concealed, background);
+    }
+
+    public CommandOptions inBackground() {
+        return new CommandOptions(
+                environment, okCodes, repeatable, discardsOutput, request, resultName, concealed, Optional.of(true));
     }
 
     CommandOptions conceal() {
         return new CommandOptions(
-                environment, okCodes, repeatable, discardsOutput, request, resultName, Optional.of(true));
+                environment, okCodes, repeatable, discardsOutput, request, resultName, Optional.of(true), background);
     }
 
     /**

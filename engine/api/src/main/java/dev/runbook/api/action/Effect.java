@@ -131,6 +131,23 @@ public sealed interface Effect {
         }
     }
 
+    /**
+     * Runs a command of the author that may change data, or whose output later steps can save. From then on, an undo
+     * retains what it removes or overwrites. See {@link Action#retainingData}.
+     */
+    record RunsAuthorCommand() implements Effect {}
+
+    /** Starts a command that keeps running after the action. A rollback ends that command before it undoes anything. */
+    record StartsBackgroundCommand() implements Effect {
+        /** The environment variable that has the ID of the command. The host finds the command's processes by that ID. */
+        public static final String ID_VARIABLE = "RUNBOOK_BACKGROUND_ID";
+
+        /** Returns the ID of the command with the given {@link ActionId#record}. */
+        public static String formatId(String run, String record) {
+            return "runbook-background-" + run + "/" + record;
+        }
+    }
+
     /** Waits for a condition, which a run tests again after a pause. */
     record WaitsFor(Probe probe) implements Effect {}
 }

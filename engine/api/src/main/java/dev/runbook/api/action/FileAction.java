@@ -139,12 +139,24 @@ public sealed interface FileAction extends Action
      * path is retained in the run's directory.
      *
      * @param path the path that the action names, for display
-     * @param keepsUsedDirectory whether a new directory stays in place if it has entries that no action recorded. By default, such a directory is retained like other data.
+     * @param keepsUsedDirectory whether a new directory stays in place if it has entries that no action recorded. By
+     *     default, such a directory is retained like other data.
+     * @param retainsData whether the version that the action wrote is retained too
      */
     @StoredName("path.restore")
-    record RestorePath(String path, Optional<Boolean> keepsUsedDirectory) implements FileAction {
+    record RestorePath(String path, Optional<Boolean> keepsUsedDirectory, Optional<Boolean> retainsData)
+            implements FileAction {
         public RestorePath(String path) {
             this(path, Optional.empty());
+        }
+
+        public RestorePath(String path, Optional<Boolean> keepsUsedDirectory) {
+            this(path, keepsUsedDirectory, Optional.empty());
+        }
+
+        @Override
+        public RestorePath retainingData() {
+            return new RestorePath(path, keepsUsedDirectory, Optional.of(true));
         }
 
         @Override

@@ -101,7 +101,23 @@ public record RunCommandAction(
         } else if (effect instanceof CommandSideEffect.ReversibleSideEffect reversible) {
             reversible.restartedUnits().forEach(unit -> effects.add(new Effect.RestartsService(unit)));
         }
+        if (isAuthorCommandWithEffect()) {
+            effects.add(new Effect.RunsAuthorCommand());
+        }
+        if (options.flatMap(CommandOptions::background).orElse(false)) {
+            effects.add(new Effect.StartsBackgroundCommand());
+        }
         return List.copyOf(effects);
+    }
+
+    /** The reads of modules, such as {@code stat}, have options too. They have a description and send no request. */
+    private boolean isAuthorCommandWithEffect() {
+        if (options.isEmpty()) {
+            return false;
+        }
+        boolean isReadOfModule =
+                description.isPresent() && options.get().request().isEmpty();
+        return !isObservation() || (options.get().resultName().isPresent() && !isReadOfModule);
     }
 
     @Override

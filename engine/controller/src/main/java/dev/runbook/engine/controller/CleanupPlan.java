@@ -38,7 +38,7 @@ public record CleanupPlan(List<RunArtifacts> runs, List<PreviousRun> keptRuns, b
     /**
      * The artifacts of one run. Those that are still in use are listed, but not removed.
      *
-     * @param hostsWithMovedData the hosts on which a rollback or a revert has moved away data of another program
+     * @param hostsWithMovedData the hosts on which a rollback or a revert has retained data that may be an only copy
      */
     public record RunArtifacts(
             PreviousRun run,

@@ -10,7 +10,7 @@ import java.util.Set;
  * @param created the paths that the run added
  * @param modified the paths whose earlier content or attributes the host retains
  * @param removed the paths that the run removed
- * @param holdsMovedData whether the run has moved away data that another program wrote
+ * @param holdsMovedData whether an undo of the run has retained data that may be an only copy
  * @param entries the line that {@link Node#addToSeries} stored for each run of the series, by run ID
  */
 public record RetentionRecords(

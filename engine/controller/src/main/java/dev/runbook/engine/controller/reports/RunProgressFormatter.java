@@ -51,6 +51,10 @@ public final class RunProgressFormatter {
 
     private boolean hostsDiffer;
 
+    private final Set<Note> printedNotes = new HashSet<>();
+
+    private record Note(int step, String host, String line) {}
+
     private record HostProgress(int finished, int total, Duration elapsed) {}
 
     public RunProgressFormatter(OutputStyle style, int steps) {
@@ -132,7 +136,7 @@ public final class RunProgressFormatter {
                         + ", according to " + resolved.by());
             case RunEvent.ActionEnded ended ->
                 Stream.of(
-                                renderNote(ended.host(), ended.result()),
+                                renderNote(ended.step(), ended.host(), ended.result()),
                                 renderActionResult(ended),
                                 verbosity == Verbosity.DETAILED
                                         ? renderCommandOutput(ended.result())
@@ -144,13 +148,18 @@ public final class RunProgressFormatter {
             case RunEvent.CommitBegan commit ->
                 List.of(formatStepHeading(commit.step()) + style.yellow("Commit: " + PlanFormatter.COMMIT_NOTE));
 
-            case RunEvent.RetryBegan _ -> List.of(style.yellow("Retrying the steps after the last checkpoint."));
+            case RunEvent.RetryBegan _ -> {
+                printedNotes.clear();
+                yield List.of(style.yellow("Retrying the steps after the last checkpoint."));
+            }
             case RunEvent.StepUndoBegan began ->
                 List.of(formatStepHeading(began.step())
                         + style.yellow("rolling back")
                         + (names.containsKey(began.step()) ? ": " + names.get(began.step()) : ""));
             case RunEvent.UndoEnded ended ->
-                renderUndoResult(ended).map(List::of).orElseGet(() -> renderNote(ended.host(), ended.result()));
+                renderUndoResult(ended)
+                        .map(List::of)
+                        .orElseGet(() -> renderNote(ended.step(), ended.host(), ended.result()));
             case RunEvent.RunFailed failed -> {
                 var lines = renderHandledFailures(failed);
                 lines.addAll(renderNewCause(failed.cause()));
@@ -290,10 +299,12 @@ public final class RunProgressFormatter {
                         ended.host(), style.red("not undone"), ended.result().took()));
     }
 
-    private List<String> renderNote(String host, ActionResult result) {
+    /** Omits a line that the step has printed for the host, because the actions for the files of a tree share a note. */
+    private List<String> renderNote(int step, String host, ActionResult result) {
         return result instanceof ActionResult.SuccessResult success
                 ? success.note().stream()
                         .flatMap(String::lines)
+                        .filter(line -> printedNotes.add(new Note(step, host, line)))
                         .map(line -> "        " + host + ": " + style.yellow(line))
                         .toList()
                 : List.of();

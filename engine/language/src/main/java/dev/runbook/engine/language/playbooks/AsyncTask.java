@@ -1,5 +1,6 @@
 package dev.runbook.engine.language.playbooks;
 
+import dev.runbook.api.action.Effect;
 import dev.runbook.api.step.ModuleArguments;
 import dev.runbook.engine.jinja.Values;
 import java.util.List;
@@ -27,8 +28,12 @@ record AsyncTask(TaskScope scope) {
     private static final Pattern SHUTDOWN =
             Pattern.compile("\\b(reboot|shutdown|poweroff|halt|kexec|(tel)?init [06])\\b");
 
-    /** Runs a command in the background for at most $0 seconds. As in Ansible, its whole process group is then killed. */
-    private static final String BACKGROUND = "exec setsid -f timeout -s KILL \"$0\" \"$@\" >/dev/null 2>&1";
+    /**
+     * Runs a command in the background for at most $0 seconds. As in Ansible, its whole process group is then killed.
+     * The inner shell only serves to put the ID of the command among the arguments of timeout, where a rollback finds it.
+     */
+    private static final String BACKGROUND = "exec setsid -f timeout -s KILL \"$0\" sh -c 'exec \"$@\"' \"$"
+            + Effect.StartsBackgroundCommand.ID_VARIABLE + "\" \"$@\" >/dev/null 2>&1";
 
     /** Returns the time limit in seconds of a task that Ansible would wait for. */
     Optional<Integer> findTimeLimit() {

@@ -326,13 +326,14 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
         }
         var creates = hostPaths.expand(arguments.takeText("creates", ""));
         var removes = hostPaths.expand(arguments.takeText("removes", ""));
+        var options = CommandOptions.of(environment, List.of(0));
         var action = new RunCommandAction(
                 argv,
                 directory,
                 TaskEvaluator.findTimeout(scope).orElse(Action.NO_DEADLINE),
                 readSideEffect(argv, prepend(launcher, List.of(usesShell ? shell : "/bin/sh", "-c"))),
                 isPrivate ? Optional.empty() : description,
-                Optional.of(CommandOptions.of(environment, List.of(0))));
+                Optional.of(isDetached ? options.inBackground() : options));
         Optional<Outcome.Command> skipCheck = Optional.empty();
         if (!creates.isEmpty() || !removes.isEmpty()) {
             var paths = (creates + " " + removes).strip();

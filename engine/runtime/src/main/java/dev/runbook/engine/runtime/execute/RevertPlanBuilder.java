@@ -147,6 +147,17 @@ public record RevertPlanBuilder(NodeSet fleet, String run, RunState state) {
                     throw new IOException("the files of the run are no longer on this host");
                 }
                 var scheduled = scheduler.schedule(node);
+                if (recorded.hasRunCommand()) {
+                    scheduled.replaceAll((_, actions) ->
+                            actions.stream().map(Action::retainingData).toList());
+                }
+                for (var command : BackgroundCommand.listIn(recorded.steps())) {
+                    if (command.host().equals(host) && command.mayStillRun(node, run)) {
+                        var hint = "end the command or wait for it, because it can write to the restored files";
+                        problems.add(Problem.onHost(host, "not-reverted", command.describe(), hint)
+                                .asWarning());
+                    }
+                }
                 var check = RevertCheck.run(node, scheduled.values().stream().flatMap(List::stream));
                 scheduled.forEach((position, actions) -> {
                     steps.put(position, check.describe(actions));

@@ -149,8 +149,8 @@ public final class RevertScheduler {
                 var record = ActionSequenceNumbers.nameRecord(source, undo.index());
                 actions.addAll(
                         switch (undo.action()) {
-                            case FileAction.RestorePath(var path, var _) ->
-                                List.of(new RevertPathAction(path, run, record));
+                            case FileAction.RestorePath restore ->
+                                List.of(new RevertPathAction(restore.path(), run, record, Optional.empty()));
                             case FileAction.RemoveUploadedFile _ -> List.<Action>of();
                             case PluginAction plugin ->
                                 List.of(plugin.toRevert(run, record).orElseThrow());

@@ -119,6 +119,7 @@ final class RollbackRunner {
             // No health check can foresee the reboot, so it is not safe to undo anything on the other hosts either.
             return new RollbackResult(unresolved, unreachable, false);
         }
+        BackgroundCommand.endAll(fleet, skippedHosts.keySet(), claim, log, clock);
         boolean mayRestoredMembersServe = false;
         for (var turn : groupIntoTurns(RollbackOrder.listWork(state))) {
             if (isStopRequested()) {
@@ -412,7 +413,7 @@ final class RollbackRunner {
                 undos.stream()
                         .map(each -> ActionSequenceNumbers.nameRecord(step, each.index()))
                         .toList(),
-                undos.stream().map(each -> each.adaptTo(log.state())).toList());
+                StepRollbackActions.adaptTo(log.state(), undos));
     }
 
     /**

@@ -50,19 +50,6 @@ record StepRollbackActions(List<UndoAction> undos, Optional<IrreversibleAction> 
                     || (action.hasEffect(Effect.ServiceEffect.class) && !action.hasEffect(Effect.StartsService.class));
         }
 
-        /** Returns the action to send. A new directory may hold the results of a command without an undo. */
-        Action adaptTo(RunState state) {
-            return state.steps().values().stream()
-                                    .anyMatch(step -> step.actions().keySet().stream()
-                                            .anyMatch(host -> step.hasAction(
-                                                    host,
-                                                    (each, status) -> status.hasBegun()
-                                                            && each.hasEffect(Effect.HasNoUndo.class))))
-                            && action instanceof FileAction.RestorePath restore
-                    ? new FileAction.RestorePath(restore.path(), Optional.of(true))
-                    : action;
-        }
-
         /** Returns whether this action is a safety check that must pass before the other undo actions run. */
         boolean isPrecondition() {
             return StepRollbackActions.isPrecondition(action);
@@ -91,6 +78,20 @@ record StepRollbackActions(List<UndoAction> undos, Optional<IrreversibleAction> 
     }
 
     record IrreversibleAction(Action action, String reason) {}
+
+    /** Returns the actions to send. A new directory may hold the results of a command without an undo. */
+    static List<Action> adaptTo(RunState state, List<UndoAction> undos) {
+        boolean retainsData = state.hasRunCommand();
+        boolean keepsUsedDirectories = retainsData && state.hasRunCommandWithoutUndo();
+        var actions = new ArrayList<Action>();
+        for (var undo : undos) {
+            var action = keepsUsedDirectories && undo.action() instanceof FileAction.RestorePath restore
+                    ? new FileAction.RestorePath(restore.path(), Optional.of(true))
+                    : undo.action();
+            actions.add(retainsData ? action.retainingData() : action);
+        }
+        return actions;
+    }
 
     private static Stream<Probe> streamProbes(Action action) {
         return action.streamEffects(Effect.WaitsFor.class).map(Effect.WaitsFor::probe);

@@ -12,6 +12,7 @@ import dev.runbook.api.action.ShellScript;
 import dev.runbook.api.model.StoredName;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Takes back a change of a path that a finished run has recorded. The action writes the same kind of record as any other
@@ -19,9 +20,11 @@ import java.util.List;
  *
  * @param path the path that the recorded action names, for display
  * @param record the {@link ActionId#record} of the recorded action
+ * @param retainsData whether the version that the action removes or overwrites must outlast the files of the revert
  */
 @StoredName("path.revert")
-public record RevertPathAction(String path, String run, String record) implements RevertAction {
+public record RevertPathAction(String path, String run, String record, Optional<Boolean> retainsData)
+        implements RevertAction {
     static final ShellScript SCRIPT = ShellScript.of(RevertPathAction.class, "reverts.sh");
 
     @Override
@@ -45,8 +48,13 @@ public record RevertPathAction(String path, String run, String record) implement
     }
 
     @Override
+    public RevertPathAction retainingData() {
+        return new RevertPathAction(path, run, record, Optional.of(true));
+    }
+
+    @Override
     public Execution execution(ActionId id) {
-        return SCRIPT.call("revert_path", id.record(), run, record);
+        return SCRIPT.call("revert_path", id.record(), run, record, retainsData.orElse(false) ? "retain" : "");
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.runbook.engine.runtime.journal;
 
+import dev.runbook.api.action.Effect;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.engine.runtime.journal.RunEvent.StopCause;
 import dev.runbook.engine.runtime.plan.HandlerTrigger;
@@ -165,6 +166,27 @@ public record RunState(
                 .filter(step -> step.getValue().isCheckpoint())
                 .map(Map.Entry::getKey)
                 .max(Integer::compare);
+    }
+
+    /** Returns whether a command of the author has started on any host, so that an undo must destroy nothing. */
+    public boolean hasRunCommand() {
+        return hasStarted(steps, Effect.RunsAuthorCommand.class) || hasStarted(steps, Effect.HasNoUndo.class);
+    }
+
+    /** Returns whether a command without an undo has started since the last checkpoint, whatever its task reported. */
+    public boolean hasRunCommandWithoutUndo() {
+        return hasStarted(stepsAfterLastCheckpoint(), Effect.HasNoUndo.class);
+    }
+
+    private static boolean hasStarted(Map<Integer, StepState> steps, Class<? extends Effect> effect) {
+        for (var step : steps.values()) {
+            for (var host : step.actions().keySet()) {
+                if (step.hasAction(host, (action, status) -> status.hasEverBegun() && action.hasEffect(effect))) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     public NavigableMap<Integer, StepState> stepsAfterLastCheckpoint() {

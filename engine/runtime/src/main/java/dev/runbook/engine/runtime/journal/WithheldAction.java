@@ -46,6 +46,7 @@ public record WithheldAction(ActionExecutionPhase direction, List<Trait> traits,
         PERMANENT,
         COMMAND_WITHOUT_UNDO,
         CAN_STOP_ROLLBACK,
+        AUTHOR_COMMAND,
         /** The action belongs to the controller. */
         OMITTED
     }
@@ -77,6 +78,7 @@ public record WithheldAction(ActionExecutionPhase direction, List<Trait> traits,
             case PERMANENT -> strategy instanceof RollbackStrategy.PermanentChange;
             case COMMAND_WITHOUT_UNDO -> action.hasEffect(Effect.HasNoUndo.class);
             case CAN_STOP_ROLLBACK -> action.canStopRollback();
+            case AUTHOR_COMMAND -> action.hasEffect(Effect.RunsAuthorCommand.class);
             case OMITTED -> false;
         };
         return new WithheldAction(
@@ -97,6 +99,9 @@ public record WithheldAction(ActionExecutionPhase direction, List<Trait> traits,
         }
         if (action.canStopRollback()) {
             traits.add(Trait.CAN_STOP_ROLLBACK);
+        }
+        if (action.hasEffect(Effect.RunsAuthorCommand.class)) {
+            traits.add(Trait.AUTHOR_COMMAND);
         }
         return new WithheldAction(action.direction(), traits, 0);
     }
@@ -154,6 +159,9 @@ public record WithheldAction(ActionExecutionPhase direction, List<Trait> traits,
     public List<Effect> effects() {
         if (traits.contains(Trait.COMMAND_WITHOUT_UNDO)) {
             return List.of(new Effect.HasNoUndo(traits.contains(Trait.CAN_STOP_ROLLBACK)));
+        }
+        if (traits.contains(Trait.AUTHOR_COMMAND)) {
+            return List.of(new Effect.RunsAuthorCommand());
         }
         return traits.contains(Trait.REBOOTS_HOST) ? List.of(new Effect.RebootsHost()) : List.of();
     }

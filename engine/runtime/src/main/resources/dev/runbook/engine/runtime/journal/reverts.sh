@@ -119,7 +119,8 @@ revert_check_contents() { # directories|tree [version]
     [ -z "$revert_entry" ] || rb_report_revert changed "$rb_path/" "${rb_parent%/}/$revert_entry was added or changed"
 }
 
-revert_path() { # record run earlier-record
+revert_path() { # record run earlier-record retain|''
+    revert_retains=$4
     rb_begin_path_change "$1"
     revert_read_record "$2" "$3" || rb_exit_already_done
     rb_record=$rb_run/path-$1
@@ -128,7 +129,7 @@ revert_path() { # record run earlier-record
         revert_member=$rb_members
         rb_begin_group "$1" "$rb_path"
         while [ "$revert_member" -gt 0 ]; do
-            rb_change_member revert_path "$2" "$3-$revert_member"
+            rb_change_member revert_path "$2" "$3-$revert_member" "$4"
             revert_member=$((revert_member - 1))
         done
         rb_finish_group
@@ -156,11 +157,11 @@ revert_path() { # record run earlier-record
             ;;
         created)
             if revert_is_only_copy; then rb_exit_already_done; fi
-            revert_retain_other_version
+            revert_retain_current_version
             revert_remove_entry
             ;;
         replaced)
-            revert_retain_other_version
+            revert_retain_current_version
             revert_install_original
             ;;
         removed)
@@ -169,6 +170,7 @@ revert_path() { # record run earlier-record
             ;;
         *)
             if revert_has_only_own_entries "$@"; then
+                [ "$1" != tree ] || revert_retain_own_version
                 revert_remove_entry
             else
                 rb_note "$rb_path stays, because it has contents that the reverted step did not create."
@@ -178,10 +180,23 @@ revert_path() { # record run earlier-record
 }
 
 # Keeps a version that a command of the run has left, or that somebody has written since the last check.
-revert_retain_other_version() {
+revert_retain_current_version() {
     if [ -d "$rb_leaf" ] && [ ! -L "$rb_leaf" ]; then rb_refuse "$rb_path has become a directory"; fi
     rb_read_version "$rb_leaf"
-    case $rb_version in absent | "$rb_left_version") ;; *) revert_is_secret || rb_retain_foreign_data link ;; esac
+    [ "$rb_version" != absent ] || return 0
+    if [ "$rb_version" = "$rb_left_version" ] || revert_is_secret; then revert_retain_own_version; else rb_retain_foreign_data link; fi
+}
+
+# The revert keeps every version as the original of its own change, but only until the revert expires.
+revert_retain_own_version() {
+    [ -n "$revert_retains" ] || return 0
+    if rb_retain_version "$rb_leaf" "$rb_path"; then
+        rb_note_retained_versions
+    else
+        # This file keeps the revert from expiring.
+        : >"$rb_record.displaced-original"
+        rb_note "The version of $rb_path that the reverted run wrote is retained in $rb_record.files/original"
+    fi
 }
 
 revert_has_only_own_entries() { # directories|tree [version]

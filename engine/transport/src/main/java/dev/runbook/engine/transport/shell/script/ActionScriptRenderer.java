@@ -33,7 +33,7 @@ public record ActionScriptRenderer(ActionId id, Secrets secrets) {
             case TransferAction transfer -> renderTransferAction(transfer);
             case SystemdUnitAction service -> renderSystemdUnitAction(service);
             case RebootHost reboot -> concatArguments(List.of("rb_reboot"), reboot.command());
-            case RunCommandAction program -> CommandScriptRenderer.render(program, secrets);
+            case RunCommandAction program -> CommandScriptRenderer.render(program, id, secrets);
             case ControllerEvaluatedAction _ ->
                 throw new IllegalArgumentException(
                         "internal error: a message must be printed on the controller, not by a shell script"
@@ -137,10 +137,16 @@ public record ActionScriptRenderer(ActionId id, Secrets secrets) {
             case FileAction.RemoveUploadedFile(var path) -> List.of("rb_remove_uploaded_file", normalizePath(path));
             case FileAction.MovePath(var from, var to) -> List.of("rb_move", normalizePath(from), normalizePath(to));
             case PathAction change -> new PathScriptRenderer(change, id.record(), secrets).render();
-            case FileAction.RestorePath restore ->
-                restore.keepsUsedDirectory().orElse(false)
-                        ? List.of("rb_restore_path", id.record(), "keep")
-                        : List.of("rb_restore_path", id.record());
+            case FileAction.RestorePath restore -> {
+                var arguments = new ArrayList<>(List.of("rb_restore_path", id.record()));
+                if (restore.keepsUsedDirectory().orElse(false)) {
+                    arguments.add("keep");
+                }
+                if (restore.retainsData().orElse(false)) {
+                    arguments.add("retain");
+                }
+                yield arguments;
+            }
             case FileAction.ArchiveRetainedPaths(var records) ->
                 concatArguments(List.of("rb_archive_retained_paths"), records);
             case FileAction.SetFileAttributes(var path, var attributes, var label) ->

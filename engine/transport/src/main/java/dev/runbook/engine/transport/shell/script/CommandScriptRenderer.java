@@ -1,6 +1,8 @@
 package dev.runbook.engine.transport.shell.script;
 
+import dev.runbook.api.action.ActionId;
 import dev.runbook.api.action.CommandOptions;
+import dev.runbook.api.action.Effect;
 import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.model.CommandText;
 import dev.runbook.api.model.SecretMasker;
@@ -20,7 +22,7 @@ import java.util.stream.Collectors;
 final class CommandScriptRenderer {
     private CommandScriptRenderer() {}
 
-    static List<String> render(RunCommandAction command, Secrets secrets) {
+    static List<String> render(RunCommandAction command, ActionId id, Secrets secrets) {
         var call = List.of(
                 "rb_run_command",
                 ScriptArguments.formatSeconds(command.deadline()),
@@ -42,6 +44,11 @@ final class CommandScriptRenderer {
                 .map(request -> renderCurlConfig(request, secrets) + "compressed\n")
                 .orElse("");
         var environment = new TreeMap<>(options.environment());
+        if (command.hasEffect(Effect.StartsBackgroundCommand.class)) {
+            environment.put(
+                    Effect.StartsBackgroundCommand.ID_VARIABLE,
+                    SecretText.of(Effect.StartsBackgroundCommand.formatId(id.run(), id.record())));
+        }
         var privateLine =
                 argv.equals(CommandWrappers.PRIVATE) ? environment.remove(CommandWrappers.PRIVATE_VARIABLE) : null;
         if (privateLine != null) {

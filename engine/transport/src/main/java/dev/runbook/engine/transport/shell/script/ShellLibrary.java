@@ -29,6 +29,7 @@ public final class ShellLibrary {
                     "path-undo.sh",
                     "path-undo-attributes.sh",
                     "path-retention.sh",
+                    "retained-versions.sh",
                     "write-groups.sh",
                     "contents.sh",
                     "trees.sh",

@@ -245,7 +245,8 @@ rb_compute_tree_version() { # directory
 rb_undo_tree() { # version
     if rb_exists "$rb_held/new" || ! rb_exists "$rb_leaf"; then return 0; fi
     if [ -d "$rb_held" ] && ! rb_contains_mount "$rb_path" && rb_compute_tree_version "$rb_leaf" && [ "$rb_version" = "$1" ]; then
-        rb_rename "$rb_leaf" "$rb_held/new"
+        rb_find_undone_entry
+        if [ -n "${rb_retains_own_version:-}" ]; then rb_rename "$rb_leaf" "$rb_undone"; else rb_rename "$rb_leaf" "$rb_held/new"; fi
     else
         rb_undo_used_directory
     fi

@@ -149,11 +149,11 @@ rb_remove_unnamed_run() { # run directory...
     rb_list_retained "$@"
 }
 
-# What a rollback or a revert has moved away (see rb_retain_foreign_data) is an only copy too.
+# What a rollback or a revert has moved away (see rb_retain_foreign_data and rb_retain_version) is an only copy too.
 rb_holds_moved_data() { # run
     set +f
-    set -- "$rb_root/runs/$1"/path-*.displaced-*
-    rb_exists "$1"
+    set -- "$rb_root/runs/$1/retained" "$rb_root/runs/$1"/path-*.displaced-*
+    [ -d "$1" ] || rb_exists "$2"
 }
 
 rb_remove_unless_marked() { # run directory...

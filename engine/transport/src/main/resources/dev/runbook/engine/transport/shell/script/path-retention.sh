@@ -36,8 +36,19 @@ rb_delete_holdings() { # record...
     done
 }
 
-# Copies holding directories by way of the directory rb_copy. Fails if they are larger than 1 GiB or a quarter of the
-# free space, because a service may share the disk with the run's directory.
+# Fails if the paths are larger than 1 GiB or a quarter of the free space, because a service may share the disk with the
+# run's directory.
+# Reads: nothing
+# Sets: nothing
+rb_fits_in_run_directory() { # path...
+    rb_bytes=$(du -csx -B1 -- "$@") && rb_free=$(stat -f -c '%a * %S' -- "$rb_run") || return 1
+    rb_bytes=${rb_bytes%?total}
+    rb_bytes=${rb_bytes##*[!0-9]}
+    # shellcheck disable=SC2004 # the variable holds an expression
+    [ "$rb_bytes" -le 1073741824 ] && [ "$rb_bytes" -le $(($rb_free / 4)) ]
+}
+
+# Copies holding directories by way of the directory rb_copy.
 rb_copy_holdings() { # record...
     for rb_record; do
         shift
@@ -45,11 +56,7 @@ rb_copy_holdings() { # record...
         if rb_exists "$rb_held/original" && [ ! -d "$rb_record.files" ]; then set -- "$@" "$rb_holding"; fi
     done
     if [ $# != 0 ]; then
-        rb_bytes=$(du -csx -B1 -- "$@") && rb_free=$(stat -f -c '%a * %S' -- "$rb_run") || return 1
-        rb_bytes=${rb_bytes%?total}
-        rb_bytes=${rb_bytes##*[!0-9]}
-        # shellcheck disable=SC2004 # the variable holds an expression
-        [ "$rb_bytes" -le 1073741824 ] && [ "$rb_bytes" -le $(($rb_free / 4)) ] || return 1
+        rb_fits_in_run_directory "$@" || return 1
         mkdir -- "$rb_copy" && cp -a -t "$rb_copy" -- "$@" && rb_sync_copies "$@" || return 1
     fi
     # The name of a holding directory ends with the name of its record.

@@ -3,15 +3,16 @@
 
 # Reads: nothing
 # Sets: nothing
-rb_restore_path() { # record [keep]
-    rb_keeps_used_directory=${2:-}
+rb_restore_path() { # record [keep] [retain]
+    case " $* " in *' keep '*) rb_keeps_used_directory=yes ;; esac
+    case " $* " in *' retain '*) rb_retains_own_version=yes ;; esac
     rb_record=$rb_run/path-$1
     rb_has_change_files || rb_exit_already_done
     rb_undo_recorded_change
 }
 
 # Undoes the change in rb_record, however far it got, and deletes its files. May itself be interrupted and repeated.
-# Reads: rb_keeps_used_directory, rb_record
+# Reads: rb_keeps_used_directory, rb_record, rb_retains_own_version
 # Sets: rb_path
 rb_undo_recorded_change() {
     rb_has_change_files || return 0
@@ -40,7 +41,37 @@ rb_undo_recorded_change() {
             esac
         fi
     fi
-    rb_delete_record
+    rb_find_undone_entry
+    if rb_exists "$rb_undone"; then rb_keep_undone_entry; else rb_delete_record; fi
+}
+
+# Sets rb_undone to the name in the holding directory for a version that must be retained on its own file system.
+# Reads: rb_held, rb_record
+# Sets: rb_undone
+rb_find_undone_entry() {
+    rb_undone=$rb_held/undone-${rb_record##*/path-}
+}
+
+# Retains the version that the step wrote. The holding directory exists already, so a link in it needs no free space.
+rb_retain_own_version() {
+    [ -n "${rb_retains_own_version:-}" ] || return 0
+    if rb_retain_version "$rb_leaf" "$rb_path"; then
+        rb_note_retained_versions
+        return 0
+    fi
+    rb_find_undone_entry
+    if rb_exists "$rb_undone" || ln -P -T -- "$rb_leaf" "$rb_undone" 2>/dev/null; then
+        sync "$rb_held"
+    else
+        rb_retain_foreign_data link
+    fi
+}
+
+rb_keep_undone_entry() {
+    # The record goes first, because it would be misread without the holding directory.
+    rm -f -- "$rb_record"
+    rb_keep_holding
+    rb_send_message note "The version of ${rb_path:-a path} that this run wrote is retained in $rb_holding/${rb_undone##*/}"
 }
 
 # Enters the directory of the change in rb_record. Returns 1 if nothing is left to undo there, and fails if the
@@ -95,6 +126,14 @@ rb_is_restored_directory() {
 # Gives up a change at the operator's request. The original is retained like the data of another program.
 rb_skip_recorded_change() {
     rb_read_path_record || rb_path="The path of $rb_record"
+    rb_keep_holding
+    rb_text="$rb_path was left as it is, as requested."
+    if rb_exists "$rb_holding/original$rb_slot"; then rb_text="$rb_text Its original is in $rb_holding/original$rb_slot"; fi
+    rb_send_message note "$rb_text"
+}
+
+# Deletes the record, and keeps its holding directory until a cleanup names the run.
+rb_keep_holding() {
     rb_read_holding_record
     if [ -n "$rb_slot" ]; then
         # The other members need the shared directory where it is. This file prevents its deletion.
@@ -103,9 +142,6 @@ rb_skip_recorded_change() {
         rb_displace_holding
     fi
     rm -f -- "$rb_record" "$rb_record.attributes" "$rb_record.member"
-    rb_text="$rb_path was left as it is, as requested."
-    if rb_exists "$rb_holding/original$rb_slot"; then rb_text="$rb_text Its original is in $rb_holding/original$rb_slot"; fi
-    rb_send_message note "$rb_text"
 }
 
 rb_displace_holding() {
@@ -138,9 +174,12 @@ rb_undo_installation() { # created|replaced version
             rb_retain_foreign_data move
         else
             rb_read_version "$rb_leaf"
-            # The operator may have moved the original back from its second name.
-            [ "$2" = "$rb_version" ] || { [ "$1" = replaced ] && rb_is_same_inode "$rb_leaf" "$rb_held/original$rb_slot"; } ||
-                rb_retain_foreign_data link
+            if [ "$2" = "$rb_version" ]; then
+                rb_retain_own_version
+            else
+                # The operator may have moved the original back from its second name.
+                { [ "$1" = replaced ] && rb_is_same_inode "$rb_leaf" "$rb_held/original$rb_slot"; } || rb_retain_foreign_data link
+            fi
         fi
     elif [ "$1" = replaced ]; then
         rb_send_message note "$rb_path was moved or removed after this run had written it. The rollback has put the original back."

@@ -16,7 +16,8 @@ import java.util.stream.Stream;
 
 /**
  * Deletes the data written by {@link RestoreSnapshot}. If the path holds other data, nothing is deleted and the
- * action succeeds.
+ * action succeeds. If a member has run on the data, the host retains it instead, because clients may have written to it.
+ * A simulated cluster has no clients, so a simulation always deletes the data.
  */
 @StoredName("data.remove-restored")
 public record RemoveRestoredData(String dataDir, Optional<String> walDir) implements ControlPlaneAction {

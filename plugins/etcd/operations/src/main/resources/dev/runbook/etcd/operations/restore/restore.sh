@@ -51,12 +51,13 @@ rb_print_data_inode() { # directory
 }
 
 # Undoes a complete or partial restore. A directory is removed only if it is the same directory that the restore wrote.
-# Anything else that now has the same name is kept.
+# Anything else that now has the same name is kept. Data on which a member has run is retained, because clients may have
+# written to it.
 rb_remove_restored() { # data-dir [wal-dir]
     # Data in a temporary directory is removed together with that directory, after the temporary members have stopped.
     case $1 in */"runbook-scratch-$rb_run_id"/*) rb_exit_already_done ;; esac
     rb_read_uptime
-    rb_inodes=
+    rb_inodes='' rb_removed=''
     if [ -f "$1.restored" ]; then rb_inodes=$(sed -n 2p "$1.restored"); fi
     for rb_tree; do
         rb_require_run_path "$rb_tree"
@@ -68,9 +69,14 @@ rb_remove_restored() { # data-dir [wal-dir]
             *) if [ -n "$rb_inodes" ] || [ "$rb_tree" = "$1" ] || ! rb_exists "$1.part"; then continue; fi ;;
         esac
         rb_is_unlocked "$rb_tree/member/snap/db" >&2 || rb_fail "$rb_tree is in use"
-        rb_rename "$rb_leaf" "$rb_leaf.part.$rb_number.$rb_uptime"
+        if [ -f "$1.restored" ] && [ -n "$(find "$rb_leaf" -type f -newer "$1.restored" -print -quit)" ]; then
+            rb_location=$(rb_retain_path "$rb_tree")
+            rb_note "A member has run on the restored data, and may have accepted writes. That data is retained in $rb_location"
+            rb_removed=yes
+        else
+            rb_rename "$rb_leaf" "$rb_leaf.part.$rb_number.$rb_uptime"
+        fi
     done
-    rb_removed=
     for rb_tree; do
         if rb_enter_work_parent "$rb_tree"; then rb_remove_partial_files "$rb_leaf"; fi
     done

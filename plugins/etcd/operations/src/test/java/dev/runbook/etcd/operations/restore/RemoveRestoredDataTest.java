@@ -1,0 +1,63 @@
+package dev.runbook.etcd.operations.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.runbook.engine.transport.shell.script.ShellLibrary;
+import dev.runbook.engine.transport.shell.script.ShellSettings;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the undo of a restore on a real file system. */
+class RemoveRestoredDataTest {
+    @TempDir
+    private Path directory;
+
+    @Test
+    void deletesDataOnWhichNoMemberHasRun() throws Exception {
+        var output = undoRestore("yesterday");
+
+        assertThat(directory.resolve("etcd.runbook-one")).isEmptyDirectory();
+        assertThat(directory.resolve("runs/one")).isEmptyDirectory();
+        assertThat(output).doesNotContain("retained");
+    }
+
+    @Test
+    void retainsAndNamesDataOnWhichMemberHasRun() throws Exception {
+        var output = undoRestore("tomorrow");
+
+        var retained = directory.resolve("runs/one/path-0.displaced-1.files/original");
+        assertThat(directory.resolve("etcd.runbook-one")).isEmptyDirectory();
+        assertThat(retained.resolve("member/snap/db")).hasContent("data");
+        assertThat(output).contains("may have accepted writes. That data is retained in " + retained);
+    }
+
+    /** Undoes a restore whose database was last written at the given time. Returns the output of the script. */
+    private String undoRestore(String written) throws Exception {
+        var init = ShellLibrary.buildInitScript(ShellSettings.forDirectory(directory.toString()));
+        var script = Files.writeString(
+                directory.resolve("script"),
+                String.join("\n", "rb_nonce=N; exec 4>&1", init, RestoreScript.SCRIPT.readText(), """
+                    cd "$rb_root"
+                    rb_run=$PWD/runs/one rb_run_id=one rb_no_copy= data=$PWD/etcd.runbook-one/new
+                    set -eu
+                    umask 077
+                    mkdir -p "$rb_run" "$data/member/snap"
+                    echo data >"$data/member/snap/db"
+                    touch -d "$1" "$data/member/snap/db"
+                    printf '%s\\n' token "$(rb_print_data_inode "$data")" >"$data.restored"
+                    rb_remove_restored "$data"
+                    """));
+        var output = directory.resolve("output");
+
+        int status = new ProcessBuilder("sh", script.toString(), written)
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start()
+                .waitFor();
+
+        assertThat(status).as(Files.readString(output)).isZero();
+        return Files.readString(output);
+    }
+}
