@@ -179,6 +179,13 @@ class RetainedVersionsTest extends LocalShellsTestBase {
         assertThat(problems).map(Problem::summary).anyMatch(text -> text.contains("may still run on a"));
     }
 
+    @Test
+    void namesBackgroundCommandOfStoppedRun() throws Exception {
+        var result = apply(play("{command: 'true', async: 600, poll: 0}", FAILURE));
+
+        assertThat(result.outcome()).asString().contains("the background command of step 1", "may still run on a");
+    }
+
     static final class InMemory implements TempDirFactory {
         @Override
         public Path createTempDirectory(AnnotatedElementContext element, ExtensionContext context) throws IOException {

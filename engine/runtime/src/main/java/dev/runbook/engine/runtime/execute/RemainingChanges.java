@@ -32,12 +32,12 @@ public final class RemainingChanges {
                 var actions = step.actionsOn(host);
                 for (int index = 0; index < actions.size(); index++) {
                     var status = step.status(host, index);
-                    if (!status.hasBegun() || step.hasFailedToStart(host)) {
+                    if (!status.hasEverBegun() || step.hasFailedToStart(host)) {
                         continue;
                     }
                     if (actions.get(index).hasEffect(Effect.HasNoUndo.class)) {
                         trustedHosts.add(host);
-                    } else {
+                    } else if (status.hasBegun()) {
                         describeAction(step, actions.get(index), status).ifPresent(lines::add);
                     }
                 }
@@ -49,6 +49,7 @@ public final class RemainingChanges {
             }
         });
         lines.addAll(state.failures().undoNotes());
+        BackgroundCommand.listIn(state.steps()).forEach(command -> lines.add(command.describe()));
         lines.addAll(CleanupDescriber.describe(state));
         return List.copyOf(lines);
     }
@@ -87,6 +88,7 @@ public final class RemainingChanges {
                 .forEach((service, hosts) -> lines.add("the run has stopped " + service + " on "
                         + String.join(", ", hosts) + ", and has not started it"));
         lines.addAll(describeDueHandlers(state));
+        BackgroundCommand.listIn(state.steps()).forEach(command -> lines.add(command.describe()));
         lines.addAll(CleanupDescriber.describe(state));
         return lines;
     }
