@@ -60,8 +60,8 @@ public record FailureLog(
     }
 
     FailureLog withUndoNote(String host, String text) {
-        var notes = new ArrayList<>(undoNotes);
+        var notes = new LinkedHashSet<>(undoNotes);
         text.lines().forEach(line -> notes.add(host + ": " + line));
-        return new FailureLog(current, verdicts, lastStop, isStopped, notes);
+        return new FailureLog(current, verdicts, lastStop, isStopped, List.copyOf(notes));
     }
 }
