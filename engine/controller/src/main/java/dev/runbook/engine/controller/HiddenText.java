@@ -114,7 +114,8 @@ final class HiddenText {
                 options.discardsOutput(),
                 options.request().map(this::replaceText),
                 options.resultName(),
-                options.concealed());
+                options.concealed(),
+                options.background());
         return new RunCommandAction(
                         argv,
                         command.workingDirectory(),
