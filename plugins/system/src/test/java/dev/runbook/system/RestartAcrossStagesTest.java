@@ -35,7 +35,7 @@ class RestartAcrossStagesTest extends LocalShellsTestBase {
     private static final String RELOAD =
             "{shell: 'paste -d / DIR/first DIR/second >>DIR/log', vars: {runbook_undo: repeat}}";
     private static final String ALWAYS = "{shell: echo always >>DIR/log}";
-    private static final String FAIL = "{command: /bin/false}";
+    private static final String FAIL = "{command: /bin/false, changed_when: false}";
 
     @BeforeEach
     void writeFiles() throws Exception {

@@ -91,7 +91,7 @@ class ServiceStepTest {
         var reverted = reloaded.revert().call();
         assertThat(host.exec("cat /run/app.live")).as(reverted.details()).isEqualTo("old old");
 
-        // The restart also fails in the first pass of the rollback, which ends before the invalid file.
+        // `always` runs before the rollback, so only the restart with the restored files writes the file again.
         var failed = host.applyPlaybook(NEW_DROP_IN + """
     - copy: {dest: /etc/app.conf, content: invalid}
     - block: [{service: {name: app, state: restarted}}]

@@ -50,21 +50,27 @@ final class RollbackOrder {
     }
 
     private final String host;
+
+    /** Whether the work of {@code always} stays. It does not if the run has been resumed since. */
+    private final boolean keepsCleanup;
+
     private final List<Step> steps = new ArrayList<>();
     private final List<UndoWork> work = new ArrayList<>();
     private final Set<Integer> stepsWithWork = new HashSet<>();
     private final Set<String> unitsStoppedByAlways = new HashSet<>();
 
-    private RollbackOrder(String host) {
+    private RollbackOrder(String host, NavigableMap<Integer, StepState> all) {
         this.host = host;
+        this.keepsCleanup = !all.isEmpty() && all.lastEntry().getValue().isCleanup();
     }
 
     /** Returns what remains to be done to roll back a run, in order. */
     static List<UndoWork> listWork(RunState state) {
         var hosts = new TreeMap<String, RollbackOrder>();
-        state.undoableSteps().forEach((number, step) -> {
+        var steps = state.undoableSteps();
+        steps.forEach((number, step) -> {
             for (var host : step.actions().keySet()) {
-                hosts.computeIfAbsent(host, RollbackOrder::new).addStep(number, step);
+                hosts.computeIfAbsent(host, _ -> new RollbackOrder(host, steps)).addStep(number, step);
             }
         });
         var all = new ArrayList<UndoWork>();
@@ -75,7 +81,7 @@ final class RollbackOrder {
 
     /** Returns what remains to be done to undo the given steps on one host, in order. */
     static List<UndoWork> listWork(NavigableMap<Integer, StepState> steps, String host) {
-        var order = new RollbackOrder(host);
+        var order = new RollbackOrder(host, steps);
         steps.forEach(order::addStep);
         return order.schedule();
     }
@@ -112,6 +118,10 @@ final class RollbackOrder {
                         && (status.isUnresolved() || status == ActionStatus.NOT_STARTED));
     }
 
+    private boolean isKept(StepState step) {
+        return keepsCleanup && step.isCleanup();
+    }
+
     private void addStep(int number, StepState state) {
         var actions = state.actionsOn(host);
         var changes = new ArrayList<Action>();
@@ -120,9 +130,9 @@ final class RollbackOrder {
             if (!state.status(host, index).hasEverBegun()) {
                 continue;
             }
-            if (state.isCleanup()) {
+            unitsStoppedByAlways.removeAll(StepActivity.listStartedUnits(action));
+            if (isKept(state)) {
                 action.streamEffects(Effect.StopsService.class).forEach(stop -> unitsStoppedByAlways.add(stop.unit()));
-                unitsStoppedByAlways.removeAll(StepActivity.listStartedUnits(action));
             } else if (action.hasEffectToUndo()
                     && !action.isTransfer()
                     && action.rollbackStrategy() instanceof RollbackStrategy.CompensatingActions) {
@@ -261,9 +271,9 @@ final class RollbackOrder {
             if (triesEarly && needsService && (hasOlderFiles || !mayRunAlready)) {
                 var kind = hasOlderFiles
                         ? step.activity()
-                                .chooseActivation(mayRunAlready || step.state().isCleanup())
+                                .chooseActivation(mayRunAlready || isKept(step.state()))
                         : UnitActivation.Kind.START;
-                var baseline = new Baseline(other.number() + 1, step.state().isCleanup());
+                var baseline = new Baseline(other.number() + 1, isKept(step.state()));
                 if (stepsWithWork.contains(other.number())) {
                     var attempt = restart.withActivation(new UnitActivation(kind, false), Optional.of(baseline));
                     add(step, other, Phase.ATTEMPT, attempt.toAttempt(), List.of());
@@ -275,8 +285,8 @@ final class RollbackOrder {
             undone.addAll(other.changes());
         }
         var activation = new UnitActivation(
-                step.activity().chooseActivation(mayRunAlready || step.state().isCleanup()), true);
-        var baseline = new Baseline(earlier.getFirst().number(), step.state().isCleanup());
+                step.activity().chooseActivation(mayRunAlready || isKept(step.state())), true);
+        var baseline = new Baseline(earlier.getFirst().number(), isKept(step.state()));
         add(step, earlier.getFirst(), Phase.RESTART, pending.withActivation(activation, Optional.of(baseline)), undone);
     }
 

@@ -86,7 +86,7 @@ public record StepState(
 
     /** Returns whether an index in an event refers to a restart in a rollback, instead of an action of the step. */
     public boolean isRestartIndex(String host, int index) {
-        return index >= actionsOn(host).size();
+        return !actionsOn(host).isEmpty() && index >= actionsOn(host).size();
     }
 
     /** Returns the step as if no rollback had repeated its restart. */

@@ -64,6 +64,14 @@ class RollbackOrderTest {
     }
 
     @Test
+    void undoesAlwaysOfRunThatHasBeenResumedSince() {
+        addStep(service(DesiredState.STOPPED), Set.of(RunPlan.CLEANUP));
+        run(CHANGE);
+
+        assertThat(describeWork()).containsExactly(UNDO_CHANGE, "return app.service to its previous state");
+    }
+
+    @Test
     void listsTheRestOfTheSameWorkAfterEachPart() {
         runStepsOfEveryKind();
         var all = RollbackOrder.listWork(state);
