@@ -1,0 +1,199 @@
+package dev.runbook.cli.failures;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.testing.CliResult;
+import dev.runbook.cli.testing.CliRunner;
+import dev.runbook.engine.controller.UsageException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.regex.Pattern;
+
+/**
+ * One run of a playbook with a fault, on new hosts. Each method runs a command, and checks its result and the hosts
+ * against {@link DesignRules}.
+ */
+final class FailingRun implements AutoCloseable {
+    /** Matches the hosts, the first argument and the step of a command whose outcome is unknown. */
+    private static final Pattern UNKNOWN_OUTCOME =
+            Pattern.compile("(?m)^ +([a-c, ]+): may have run .*?(?:task|load) (\\S+?)[ `].*\\[step (\\d+),");
+
+    private final Failure failure;
+    private final DesignRules rules;
+    private final BootedHosts hosts;
+    private final SortedMap<String, String> initial;
+    private final Path playbook;
+    private final Path inventory;
+    private final CliRunner cli;
+
+    /** Everything that is needed to understand a failed check. */
+    private final StringBuilder transcript = new StringBuilder();
+
+    private String runId = "";
+
+    /** A fault that makes a playbook fail, and Ansible's run with that fault. */
+    record Failure(Fault fault, AnsibleRun ansible, DesignRules rules) {}
+
+    FailingRun(Path parent, Path image, Failure failure) throws IOException {
+        this.failure = failure;
+        rules = failure.rules();
+        var directory = Files.createTempDirectory(parent, "run");
+        cli = new CliRunner(directory.resolve("state"));
+        playbook = Files.writeString(
+                directory.resolve("site.yml"), rules.playbook().text());
+        hosts = new BootedHosts(image);
+        inventory = hosts.writeInventory(directory);
+        initial = hosts.readFiles();
+        failure.fault().inject(hosts);
+
+        transcript.append(failure.fault()).append('\n').append(rules.playbook().text());
+        for (var task : failure.ansible().tasks()) {
+            transcript.append("Ansible: %s %s%n".formatted(task.name(), task.outcomes()));
+        }
+    }
+
+    /** Applies the playbook, and returns the exit status. */
+    int apply() throws IOException {
+        var result = run("apply", playbook.toString(), "-i", inventory.toString());
+        checkHostsAfterFailure();
+        runId = result.runId();
+        checkResultOfFailure(result);
+        return result.exitCode();
+    }
+
+    /**
+     * Kills the controller after an event of the failing run, and resumes the run while the fault is still present.
+     *
+     * @return whether the run had ended, so that there is no later event
+     */
+    boolean applyWithKill(int event) throws IOException, UsageException {
+        var controller = new KilledController(cli.state(), playbook, inventory, event);
+        runId = controller.apply();
+        transcript.append("apply was ").append(controller).append('\n');
+        if (!controller.hasEndedRun()) {
+            checkResultOfFailure(resumeAfterKill());
+        }
+        checkHostsAfterFailure();
+        return controller.hasEndedRun();
+    }
+
+    void removeFault() throws IOException {
+        failure.fault().remove(hosts);
+    }
+
+    /** Resumes the run, which must end like Ansible's run without a fault. */
+    void resume(AnsibleRun reference) throws IOException {
+        checkStatus(run("resume", runId), List.of(ExitCode.DONE));
+        checkHostsAfterSuccess(reference);
+    }
+
+    /** Like {@link #applyWithKill}, for {@link #resume}. */
+    boolean resumeWithKill(int event, AnsibleRun reference) throws IOException, UsageException {
+        var controller = new KilledController(cli.state(), playbook, inventory, event);
+        controller.resume(runId);
+        transcript.append("resume was ").append(controller).append('\n');
+        if (!controller.hasEndedRun()) {
+            checkStatus(resumeAfterKill(), List.of(ExitCode.DONE));
+        }
+        checkHostsAfterSuccess(reference);
+        return controller.hasEndedRun();
+    }
+
+    /** Resumes the run. If it asks whether a command has completed, looks that up on the host and answers. */
+    private CliResult resumeAfterKill() throws IOException {
+        var result = run("resume", runId);
+        var answers = new ArrayList<String>();
+        for (var question : UNKNOWN_OUTCOME.matcher(result.stdout()).results().toList()) {
+            for (var host : question.group(1).split(", ", -1)) {
+                boolean isDone = hosts.readCommands().contains(host + ":" + question.group(2));
+                answers.add((isDone ? "--assume-done=" : "--assume-not-done=") + question.group(3) + ":" + host);
+            }
+        }
+        if (answers.isEmpty()) {
+            return result;
+        }
+        answers.addAll(0, List.of("resume", runId));
+        return run(answers.toArray(String[]::new));
+    }
+
+    private void checkHostsAfterFailure() throws IOException {
+        if (rules.mustStop()) {
+            checkFiles(rules.predictStop(initial));
+            checkCommands(hosts.readCommands(), failure.ansible().commands());
+        } else {
+            checkFiles(rules.predictRollback(initial));
+        }
+    }
+
+    private void checkResultOfFailure(CliResult result) {
+        checkStatus(result, rules.listAllowedStatuses());
+        if (!rules.mustStop()) {
+            return;
+        }
+        var names = new ArrayList<>(List.of("runbook resume " + runId, rules.failedTask()));
+        names.add(rules.findPreventingCommand().orElseThrow());
+        names.addAll(rules.listDueHandlers());
+        names.addAll(rules.listStoppedServices(initial));
+        var summary = result.stdout().substring(result.stdout().lastIndexOf("\nRecap: ") + 1);
+        names.removeIf(
+                name -> Pattern.compile("\\b" + name + "\\b").matcher(summary).find());
+        check(names.isEmpty(), "the result does not name " + names);
+    }
+
+    private void checkHostsAfterSuccess(AnsibleRun reference) throws IOException {
+        checkFiles(AnsibleRun.applyChanges(initial, reference.tasks()));
+        // A run that has gone back to a checkpoint repeats the commands that follow it.
+        if (rules.mustStop()) {
+            var expected = new ArrayList<>(reference.commands());
+            expected.addAll(rules.listCleanupCommands());
+            checkCommands(
+                    hosts.readCommands().stream().sorted().toList(),
+                    expected.stream().sorted().toList());
+        }
+    }
+
+    private void checkStatus(CliResult result, List<ExitCode> allowed) {
+        check(
+                allowed.stream().anyMatch(status -> status.number() == result.exitCode()),
+                "the exit status is " + result.exitCode() + " instead of " + allowed);
+    }
+
+    private void checkFiles(SortedMap<String, String> expected) throws IOException {
+        var differences = new ArrayList<String>();
+        for (var change : AnsibleRun.findChanges(expected, hosts.readFiles()).entrySet()) {
+            differences.add("%s is <%s> instead of <%s>"
+                    .formatted(
+                            change.getKey(),
+                            change.getValue(),
+                            expected.getOrDefault(change.getKey(), AnsibleRun.ABSENT))
+                    .replace("\n", "\\n"));
+        }
+        check(differences.isEmpty(), String.join("\n", differences));
+    }
+
+    private void checkCommands(List<String> actual, List<String> expected) {
+        check(actual.equals(expected), "the hosts have run " + actual + " instead of " + expected);
+    }
+
+    private void check(boolean holds, String violation) {
+        assertThat(holds).withFailMessage("%s%n%s", violation, transcript).isTrue();
+    }
+
+    private CliResult run(String... arguments) {
+        var confirmed = new ArrayList<>(List.of(arguments));
+        confirmed.add("--yes");
+        var result = cli.run(confirmed);
+        transcript.append("$ runbook %s%n%s".formatted(String.join(" ", confirmed), result));
+        return result;
+    }
+
+    @Override
+    public void close() throws IOException {
+        hosts.close();
+    }
+}

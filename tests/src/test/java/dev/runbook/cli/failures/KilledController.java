@@ -1,0 +1,101 @@
+package dev.runbook.cli.failures;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.runbook.engine.controller.DefaultHostConnector;
+import dev.runbook.engine.controller.Engine;
+import dev.runbook.engine.controller.PlanResult;
+import dev.runbook.engine.controller.ProgressTracker;
+import dev.runbook.engine.controller.RunListener;
+import dev.runbook.engine.controller.RunStore;
+import dev.runbook.engine.controller.UsageException;
+import dev.runbook.engine.language.RunbookLoadRequest;
+import dev.runbook.engine.language.inventory.source.InvocationEnvironment;
+import dev.runbook.engine.runtime.execute.RunCancellationSignal;
+import dev.runbook.engine.runtime.journal.RunEvent;
+import dev.runbook.engine.transport.NodeSet;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+
+/**
+ * A controller in the test's JVM that dies during one command. It cuts its connections after a given number of events,
+ * or after the event that ends the run, and fails every thread that records another event.
+ */
+final class KilledController implements RunListener {
+    private static final String MESSAGE = "the controller was killed";
+
+    private final Engine engine;
+    private final RunbookLoadRequest request;
+    private final int lastEvent;
+    private final List<RunEvent> events = new ArrayList<>();
+    private Runnable disconnect = () -> {};
+
+    KilledController(Path state, Path playbook, Path inventory, int lastEvent) {
+        this.lastEvent = lastEvent;
+        engine = new Engine(RunStore.forDirectory(state), DefaultHostConnector.withDefaults(state), Clock.systemUTC());
+        var environment = new InvocationEnvironment(state, state, "root");
+        request = new RunbookLoadRequest(
+                playbook, List.of(inventory), List.of(), Optional.empty(), Set.of(), environment);
+    }
+
+    /** Begins to apply the playbook, and returns the ID of the run. */
+    String apply() throws UsageException, IOException {
+        try (var plan = (PlanResult.PreparedPlan) engine.plan(request, _ -> {})) {
+            var run = plan.plan().run().id();
+            runUntilKilled(run, 0, () -> engine.apply(plan, this));
+            return run;
+        }
+    }
+
+    void resume(String run) throws UsageException, IOException {
+        var previous = engine.findRun(run);
+        try (var fleet = engine.connect(previous, request, _ -> {}).orElseThrow()) {
+            runUntilKilled(run, previous.events().size(), () -> engine.resume(previous, fleet, List.of(), this));
+        }
+    }
+
+    private void runUntilKilled(String run, int earlierEvents, ThrowingCallable command) throws IOException {
+        assertThatThrownBy(command).hasStackTraceContaining(MESSAGE);
+        // Other threads may have written more events, which a killed process could not have done.
+        var journal = engine.store().journalPath(run);
+        Files.write(journal, Files.readAllLines(journal).subList(0, earlierEvents + events.size()));
+    }
+
+    boolean hasEndedRun() {
+        return !events.isEmpty() && events.getLast() instanceof RunEvent.RunEnded;
+    }
+
+    @Override
+    public ProgressTracker onRunStarted(NodeSet fleet, RunCancellationSignal interrupt) {
+        disconnect = fleet::disconnect;
+        return ProgressTracker.NONE;
+    }
+
+    @Override
+    public void accept(RunEvent event) {
+        if (!isKilled()) {
+            events.add(event);
+        }
+        if (isKilled()) {
+            disconnect.run();
+            throw new IllegalStateException(MESSAGE);
+        }
+    }
+
+    private boolean isKilled() {
+        return events.size() == lastEvent || hasEndedRun();
+    }
+
+    @Override
+    public String toString() {
+        return "killed after event " + events.size() + ", "
+                + events.getLast().getClass().getSimpleName();
+    }
+}
