@@ -145,6 +145,23 @@ class StoppedRunTest extends LocalShellsTestBase {
     }
 
     @Test
+    void runsHandlerThatOnlyTheAlwaysSectionOfTheFailureHasNotified() throws Exception {
+        var stopped = apply(PLAY + """
+                    - meta: flush_handlers
+                    - block:
+                        - shell: %s
+                      always:
+                        - {copy: {dest: "{{ home }}/report", content: done}, notify: Reload}
+                """.formatted(GATE));
+
+        assertThat(getUnfinishedWork(stopped)).contains("the handler \"Reload\" is due on a, b, and has not run");
+        assertThat(resume(stopped.run())).isInstanceOf(RunOutcome.StoppedOutcome.class);
+        fixAndResume(stopped);
+
+        assertLogs("init", "reload", "gate", "reload");
+    }
+
+    @Test
     void evaluatesFailedAssertionAgain() throws Exception {
         var stopped = apply(PLAY + USE_KEY + """
                     - assert: {that: "(home ~ '/ready') is directory"}

@@ -165,7 +165,7 @@ final class Evaluation implements AutoCloseable {
                 switch (outcome.kind()) {
                     case FINISHED -> interpreter.next(outcome.toMap());
                     case ABORTED -> interpreter.abort(outcome.toMap());
-                    case RETRY -> interpreter.retry(outcome.toMap());
+                    case RETRY -> interpreter.retry(outcome.toMap(), outcome.dueHandlers());
                 });
     }
 

@@ -276,9 +276,12 @@ public final class StageDriver implements StageSource, AutoCloseable {
         }
         var failed = state.isStopped() || ended.failure().isPresent() ? ended : addPlanningFailure(state, ended);
         var kind = failed.failure().isPresent() ? StageOutcome.Kind.ABORTED : StageOutcome.Kind.FINISHED;
+        var outcome = state.isStopped()
+                ? new StageOutcome(
+                        StageOutcome.Kind.RETRY, entries, state.failures().dueHandlers())
+                : new StageOutcome(kind, entries);
         try {
-            var progress =
-                    evaluation.advance(new StageOutcome(state.isStopped() ? StageOutcome.Kind.RETRY : kind, entries));
+            var progress = evaluation.advance(outcome);
             var answer = planOrFail(progress, state, failed);
             return answer instanceof Failure(var _, var report) && !failed.equals(ended)
                     ? new Failure(failed.failure(), report)

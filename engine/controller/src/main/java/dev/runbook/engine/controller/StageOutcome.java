@@ -17,8 +17,10 @@ import java.util.Optional;
 
 /**
  * The results of a stage in the terms of the interpreter, as the results file stores them.
+ *
+ * @param dueHandlers for a retry, the hosts on which each handler was due when the run stopped
  */
-record StageOutcome(Kind kind, List<Entry> entries) {
+record StageOutcome(Kind kind, List<Entry> entries, Map<String, List<String>> dueHandlers) {
     enum Kind {
         FINISHED,
         /** The stage could not be planned or finished. */
@@ -31,6 +33,10 @@ record StageOutcome(Kind kind, List<Entry> entries) {
     static final StageOutcome NOT_PLANNED = new StageOutcome(Kind.ABORTED, List.of());
 
     record Entry(StepResult.Key key, StepResult result) {}
+
+    StageOutcome(Kind kind, List<Entry> entries) {
+        this(kind, entries, Map.of());
+    }
 
     Map<StepResult.Key, StepResult> toMap() {
         var results = new LinkedHashMap<StepResult.Key, StepResult>();

@@ -22,19 +22,53 @@ final class DueHandlers {
      */
     private record Event(String handler, String host, int nextStep, Optional<Trigger> trigger) {}
 
+    private record Notification(String handler, String host) {}
+
     private final StepWriter writer;
     private final List<Event> events = new ArrayList<>();
+    private final Set<Notification> fromCleanup = new HashSet<>();
 
     DueHandlers(StepWriter writer) {
         this.writer = writer;
     }
 
     void recordNotification(Task handler, String host, Trigger trigger) {
-        events.add(new Event(handler.describe(), host, writer.nextIndex(), Optional.of(trigger)));
+        events.add(new Event(describe(handler), host, writer.nextIndex(), Optional.of(trigger)));
     }
 
     void recordRun(Task handler, String host) {
-        events.add(new Event(handler.describe(), host, writer.nextIndex(), Optional.empty()));
+        events.add(new Event(describe(handler), host, writer.nextIndex(), Optional.empty()));
+    }
+
+    /**
+     * Keeps the notifications of the {@code always} sections that have followed a failure. A resume goes back to the
+     * failure and runs those tasks again, but they then change nothing and notify no handler.
+     */
+    void adoptFromCleanup(Map<String, List<String>> dueAtFailure, Map<String, List<String>> dueAtStop) {
+        dueAtStop.forEach((handler, hosts) -> {
+            for (var host : hosts) {
+                if (!dueAtFailure.getOrDefault(handler, List.of()).contains(host)) {
+                    fromCleanup.add(new Notification(handler, host));
+                    events.add(new Event(handler, host, 0, Optional.of(Trigger.ALWAYS)));
+                }
+            }
+        });
+    }
+
+    /** Gives a host the notifications that {@link #adoptFromCleanup} has kept. The last handler of a name counts. */
+    void renewNotifications(List<Task> handlers, HostState host) {
+        for (var handler : handlers.reversed()) {
+            if (fromCleanup.remove(new Notification(describe(handler), host.name()))) {
+                host.notifications.put(handler, Trigger.ALWAYS);
+            }
+        }
+    }
+
+    /** Only its position distinguishes a handler without a name. */
+    private static String describe(Task handler) {
+        return handler.find("name").isPresent()
+                ? handler.describe()
+                : handler.describe() + " at " + handler.own().position();
     }
 
     /** Forgets the events that the run has not reached, because the given steps before them have not succeeded. */

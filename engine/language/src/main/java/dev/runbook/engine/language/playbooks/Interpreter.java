@@ -88,19 +88,24 @@ public final class Interpreter implements AutoCloseable {
         if (!isWaiting) {
             throw new IllegalStateException("the interpreter has ended");
         }
-        return resume(new Stages.Reply(Stages.Reply.Kind.FINISHED, results));
+        return resume(new Stages.Reply(Stages.Reply.Kind.FINISHED, results, Map.of()));
     }
 
     /** Continues after a stage that could not be planned or finished, with the results that exist. */
     public Progress.Failure abort(Map<StepResult.Key, StepResult> results) {
         return isWaiting
-                ? (Progress.Failure) resume(new Stages.Reply(Stages.Reply.Kind.ABORTED, results))
+                ? (Progress.Failure) resume(new Stages.Reply(Stages.Reply.Kind.ABORTED, results, Map.of()))
                 : new Progress.Failure(List.of(), List.of(), false, false, Map.of(), Optional.empty());
     }
 
-    /** Repeats the task after a failure that is retriable, with all results that the stage before that failure has by now. */
-    public Progress retry(Map<StepResult.Key, StepResult> results) {
-        return resume(new Stages.Reply(Stages.Reply.Kind.RETRY, results));
+    /**
+     * Repeats the task after a failure that is retriable.
+     *
+     * @param results all results that the stage before that failure has by now
+     * @param dueHandlers the {@link Progress.Failure#dueHandlers} with which the run has stopped
+     */
+    public Progress retry(Map<StepResult.Key, StepResult> results, Map<String, List<String>> dueHandlers) {
+        return resume(new Stages.Reply(Stages.Reply.Kind.RETRY, results, dueHandlers));
     }
 
     @Override

@@ -947,6 +947,7 @@ final class PlayRun {
         isInHandler = true;
         try {
             listActive(hosts).forEach(this::resolveTopics);
+            listActive(hosts).forEach(host -> stages.dueHandlers.renewNotifications(handlers, host));
             for (var handler : handlers) {
                 var notified = new LinkedHashMap<HostState, Trigger>();
                 for (var host : listActive(hosts)) {

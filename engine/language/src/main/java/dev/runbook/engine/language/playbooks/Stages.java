@@ -21,7 +21,7 @@ final class Stages {
     }
 
     /** The engine's answer. Unless a stage has finished, there are results only for the steps that have run. */
-    record Reply(Kind kind, Map<StepResult.Key, StepResult> results) {
+    record Reply(Kind kind, Map<StepResult.Key, StepResult> results, Map<String, List<String>> dueHandlers) {
         enum Kind {
             /** The stage has finished, or the tasks of {@code always} must run after a failure. */
             FINISHED,
@@ -190,12 +190,13 @@ final class Stages {
         if (isCleanup) {
             return Optional.empty();
         }
-        var reply =
-                engine.orElseThrow().await(createFailure(causes, awaitsCleanup(), /* isRetriable= */ true, unfinished));
+        var failure = createFailure(causes, awaitsCleanup(), /* isRetriable= */ true, unfinished);
+        var reply = engine.orElseThrow().await(failure);
         isUnwinding = reply.kind() == Reply.Kind.FINISHED;
         if (reply.kind() != Reply.Kind.RETRY) {
             return Optional.empty();
         }
+        dueHandlers.adoptFromCleanup(failure.dueHandlers(), reply.dueHandlers());
         // The operator may have fixed a file on the controller, so it must be read again.
         expansion.files.recordStage(List.of());
         return Optional.of(reply.results());
