@@ -117,8 +117,13 @@ system_apt_obtain() { # package=version directory
     if system_apt_find_cached "$1" && dpkg-deb --fsys-tarfile "$system_file" >/dev/null; then
         cp -- "$system_file" "$2"
     else
-        (cd -- "$2" && system_apt_get system_try download -- "$1" && [ "$system_status" = 0 ])
+        (system_target=$2 && system_apt_get system_apt_try_in_target download -- "$1" && [ "$system_status" = 0 ])
     fi
+}
+
+# `apt-get download` writes to its working directory, and system_try starts every program in the root directory.
+system_apt_try_in_target() { # program argument...
+    system_try sh -c 'cd -- "$0" && exec "$@"' "$system_target" "$@"
 }
 
 # A package is missing if its installation failed early.
