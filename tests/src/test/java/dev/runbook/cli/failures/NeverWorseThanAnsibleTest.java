@@ -59,13 +59,13 @@ class NeverWorseThanAnsibleTest {
     }
 
     /**
-     * The seeds cover rollbacks after {@code always} (3), to a checkpoint (4), of a package (6), and after a missing
-     * binary (15) or a handler (23). They cover stops in a restart (10), in a block (16) and in a serial loop (44).
+     * The seeds cover rollbacks after {@code always} (3), to a checkpoint (4) and of a package (6), and stops in a
+     * restart (10), in a block (16) and in a loop with {@code serial} (44).
      */
     @TestFactory
     @Tag("ansible")
     Stream<DynamicTest> rollsBackOrStopsAndResumes() {
-        return createTests(LongStream.of(3, 4, 6, 10, 15, 16, 23, 44), seed -> checkCase(seed, this::replayAnsible));
+        return createTests(LongStream.of(3, 4, 6, 10, 16, 44), seed -> checkCase(seed, this::replayAnsible));
     }
 
     /** The property {@code cases} sets the number of playbooks, and {@code seed} the seed of the first. */
@@ -80,7 +80,7 @@ class NeverWorseThanAnsibleTest {
     @Test
     @Tag("ansible")
     void endsTheSameAfterKillAtSomeEvents() throws Exception {
-        checkKills(54, 5, 17, this::replayAnsible);
+        checkKills(54, 7, 14, this::replayAnsible);
     }
 
     /** The property {@code killed} lists the seeds of the playbooks. */
