@@ -264,7 +264,7 @@ class RunRetentionTest {
     }
 
     @Test
-    void expiresRunsThatEndAtCommandWithoutUndoButKeepsTheirChanges() throws Exception {
+    void keepsStoppedRunsBecauseTheirResultsMayBeOnlyCopies() throws Exception {
         header = "- hosts: all\n  gather_facts: false\n  tasks:";
         var steps =
                 new String[] {"copy: {dest: WORK/file, content: new}", "command: touch WORK/mark", "command: /bin/false"
@@ -274,7 +274,7 @@ class RunRetentionTest {
 
         repeat(steps);
 
-        assertThat(findPathsOf(oldest)).isEmpty();
+        assertThat(listRuns("state")).contains(oldest.run());
         assertThat(work.resolve("file")).hasContent("new");
         revert(changed);
         assertThat(work.resolve("file")).hasContent("original");

@@ -45,7 +45,7 @@ public record FailureFormatter(OutputStyle style) {
             case RunOutcome.RolledBackOutcome rolledBack ->
                 rolledBack.remainingChanges().isEmpty()
                         ? "Rolled back: all hosts are in their original state"
-                        : "Rolled back: every step with an undo was undone";
+                        : "Rolled back: the notes say what remains";
             case RunOutcome.InterruptedOutcome interrupted ->
                 "Interrupted: " + FollowUpCommandSuggester.describeInterruptedRun(interrupted, events);
             case RunOutcome.LockLostOutcome _ -> "Taken over: another controller now owns the run";
@@ -63,7 +63,7 @@ public record FailureFormatter(OutputStyle style) {
     public static String describeRollback(List<String> remainingChanges) {
         return remainingChanges.isEmpty()
                 ? "All hosts were rolled back to their original state"
-                : "Every step with an undo was undone";
+                : "All hosts were rolled back, and the notes say what remains";
     }
 
     /** Describes a stop in a sentence without a final period. */
@@ -97,7 +97,7 @@ public record FailureFormatter(OutputStyle style) {
             case RunOutcome.StoppedOutcome stopped -> {
                 var lines = new ArrayList<>(renderStopCause(stopped.cause()));
                 lines.add(style.yellow("no rollback") + ": " + stopped.obstacle());
-                stopped.unfinishedWork().forEach(work -> lines.add(style.yellow("note") + ": " + work));
+                lines.addAll(renderRemainingChanges(stopped.unfinishedWork()));
                 yield lines;
             }
             case RunOutcome.InterruptedOutcome(var cause, var _) -> renderStopCause(cause);
@@ -136,7 +136,7 @@ public record FailureFormatter(OutputStyle style) {
 
     public List<String> renderRemainingChanges(List<String> differences) {
         return differences.stream()
-                .map(difference -> style.yellow("not undone") + ": " + difference)
+                .map(difference -> style.yellow("note") + ": " + difference)
                 .toList();
     }
 

@@ -28,7 +28,7 @@ final class RetainedPathArchiver {
     static void archive(List<RunPlan.Step> steps, NodeSet fleet, NodeLockRequest claim, RunEventRecorder log) {
         var state = log.state();
         var hosts = fleet.nodes().keySet().stream()
-                .filter(host -> !listRecords(steps, host).isEmpty() && !hasUnfinishedWrite(state, host))
+                .filter(host -> StepRollbackActions.findArchiveAction(steps, host).isPresent() && !hasUnfinishedWrite(state, host))
                 .toList();
         // The run is over, so it cannot be resumed after a brief failure here. The action is therefore tried twice.
         NodeSet.runInParallel(
@@ -40,19 +40,6 @@ final class RetainedPathArchiver {
                                 + cause.summary() + ". To delete them after the run has ended, run "
                                 + SuggestedCommand.of("runs", "clean", claim.run())
                                         .inBackticks() + ".")));
-    }
-
-    private static List<String> listRecords(List<RunPlan.Step> steps, String host) {
-        var records = new ArrayList<String>();
-        for (var step : steps) {
-            var actions = step.actionsOn(host);
-            for (int index = 0; index < actions.size(); index++) {
-                if (actions.get(index) instanceof PathAction || actions.get(index) instanceof RevertPathAction) {
-                    records.add(ActionSequenceNumbers.nameRecord(step.index(), index));
-                }
-            }
-        }
-        return records;
     }
 
     /** The resume of a stopped run continues such a write from its upload and its record, which must stay in place. */
@@ -82,7 +69,7 @@ final class RetainedPathArchiver {
         var lastActions = steps.getLast().actionsOn(host);
         long number = ActionSequenceNumbers.computeActionSequenceNumber(
                 steps.getLast().index(), lastActions, lastActions.size());
-        var archive = new FileAction.ArchiveRetainedPaths(listRecords(steps, host));
+        var archive = StepRollbackActions.findArchiveAction(steps, host).orElseThrow();
         return fleet
                 .node(host)
                 .execute(new ActionBatch(claim.run(), claim.epoch(), number, List.of(archive)), (_, _) -> {})

@@ -1,5 +1,8 @@
 package dev.runbook.engine.runtime.execute;
 
+import dev.runbook.engine.runtime.journal.RunPlan;
+import dev.runbook.engine.runtime.journal.RevertPathAction;
+import dev.runbook.api.action.PathAction;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.Effect;
 import dev.runbook.api.action.FileAction;
@@ -149,6 +152,20 @@ record StepRollbackActions(List<UndoAction> undos, Optional<IrreversibleAction> 
                 .flatMap(undo -> streamProbes(undo.action()))
                 .filter(Probe::isRollbackPrecondition)
                 .toList();
+    }
+
+    /** Returns the action that tidies up what the path actions of the given steps have retained on a host, if any. */
+    static Optional<Action> findArchiveAction(List<RunPlan.Step> steps, String host) {
+        var records = new ArrayList<String>();
+        for (var step : steps) {
+            var actions = step.actionsOn(host);
+            for (int index = 0; index < actions.size(); index++) {
+                if (actions.get(index) instanceof PathAction || actions.get(index) instanceof RevertPathAction) {
+                    records.add(ActionSequenceNumbers.nameRecord(step.index(), index));
+                }
+            }
+        }
+        return records.isEmpty() ? Optional.empty() : Optional.of(new FileAction.ArchiveRetainedPaths(records));
     }
 
     boolean hasAnythingToUndo() {

@@ -118,10 +118,8 @@ public record ReportSummary(
             next.add(new Recommendation(
                     (next.isEmpty() ? "Run this command " : "Or, ") + command.purpose() + ":", command.command()));
         }
-        var text = describeRollbackCause(data, "") + FailureFormatter.describeStop(stopped) + ".";
-        if (!stopped.unfinishedWork().isEmpty()) {
-            text += " Note: " + String.join("; ", stopped.unfinishedWork()) + ".";
-        }
+        var text = describeRollbackCause(data, "") + FailureFormatter.describeStop(stopped) + "."
+                + describeRemainingChanges(stopped.unfinishedWork());
         return new ReportSummary(Severity.BAD, "Stopped", text, next);
     }
 
@@ -137,7 +135,7 @@ public record ReportSummary(
     }
 
     private static String describeRemainingChanges(List<String> changes) {
-        return changes.isEmpty() ? "" : " Not undone: " + String.join("; ", changes) + ".";
+        return changes.isEmpty() ? "" : " Note: " + String.join("; ", changes) + ".";
     }
 
     /** Adds {@code runbook rollback} to the recommended commands if the run can be rolled back. */
