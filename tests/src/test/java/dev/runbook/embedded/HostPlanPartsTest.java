@@ -311,8 +311,8 @@ class HostPlanPartsTest extends LocalShellsTestBase implements RecoveryListener 
         var text = Files.readString(planOn("a"));
 
         for (var other : List.of(
-                text.replace("\"format\":3,", "\"format\":4,"),
-                text.replace("\"format\":3,", ""),
+                text.replace("\"format\":4,", "\"format\":5,"),
+                text.replace("\"format\":4,", ""),
                 text.substring(0, text.indexOf("\n--\n")))) {
             Files.writeString(planOn("a"), other);
             assertThatThrownBy(() -> find(Optional.of("a"), Optional.empty()))

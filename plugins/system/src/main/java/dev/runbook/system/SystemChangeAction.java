@@ -79,7 +79,7 @@ sealed interface SystemChangeAction extends PluginAction {
         public List<Effect> effects() {
             var effects = new ArrayList<>(SystemChangeAction.super.effects());
             if (isIrreversible()) {
-                effects.add(new Effect.HasNoUndo(/* canStopRollback= */ true));
+                effects.add(new Effect.HasNoUndo(/* canPreventRollback= */ true));
             }
             return effects;
         }

@@ -87,28 +87,27 @@ class RestartAcrossStagesTest extends LocalShellsTestBase {
     }
 
     @Test
-    void reloadsInEachPass() throws Exception {
+    void reloadsOnceAfterAlwaysHasRun() throws Exception {
         rollBack(FIRST, block(List.of(SECOND, RELOAD, FAIL), ALWAYS));
 
-        assertThat(readLog()).containsExactly("new/new", "new/old", "always", "old/old");
+        assertThat(readLog()).containsExactly("new/new", "always", "old/old");
     }
 
     @Test
-    void repeatsReloadOfAlwaysOnlyIfMoreFilesAreRestored() throws Exception {
-        rollBack(block(List.of(SECOND, FAIL), RELOAD));
-        assertThat(readLog()).containsExactly("old/old");
+    void repeatsReloadOfAlwaysAfterTheFilesAreBack() throws Exception {
+        
 
         rollBack(FIRST, block(List.of(SECOND, FAIL), RELOAD));
-        assertThat(readLog()).containsExactly("old/old", "new/old", "old/old");
+        assertThat(readLog()).containsExactly("new/new", "old/old");
     }
 
     @Test
-    void reloadsWhereCommandStopsTheRollbackAndAgainInTheRevert() throws Exception {
+    void reloadsInTheRevertOfStoppedRun() throws Exception {
         var result = apply(play(FIRST, "{command: echo}", SECOND, END_OF_STAGE, RELOAD, FAIL));
-        assertThat(readLog()).containsExactly("new/new", "new/old");
+        assertThat(readLog()).containsExactly("new/new");
 
         revert(result.run(), Optional.empty());
-        assertThat(readLog()).containsExactly("new/new", "new/old", "old/old");
+        assertThat(readLog()).containsExactly("new/new", "old/old");
     }
 
     @ParameterizedTest

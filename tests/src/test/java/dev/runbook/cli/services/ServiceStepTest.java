@@ -70,14 +70,15 @@ class ServiceStepTest {
     }
 
     @Test
-    void endsAtCommandWithoutUndoAndRevertsFileThatBrokeRestart() throws Exception {
+    void stopsAfterCommandWithoutUndoAndRevertsFileThatBrokeRestart() throws Exception {
         var result = host.apply("""
                 - copy: {dest: /etc/app.conf, content: invalid}
                 - command: {argv: ['true'], irreversible: true}
                 - service: {name: app, state: restarted}
                 """);
 
-        assertThat(result.details()).contains("step 3 failed again", "atCommand=true");
+        assertThat(result.ending()).as(result.details()).isEqualTo(Ending.STOPPED);
+        assertThat(result.details()).contains("the run has stopped app");
         var reverted = result.revert().call();
         assertThat(reverted.ending()).as(reverted.details()).isEqualTo(Ending.SUCCEEDED);
         assertThat(host.readState("app")).isEqualTo("active");
@@ -106,7 +107,7 @@ class ServiceStepTest {
         var start = "- {command: systemctl start app, vars: {runbook_undo: systemctl stop app}}\n";
         var restart = END_OF_STAGE + "- service: {name: app, state: restarted}\n";
         host.exec("systemctl stop app");
-        var failed = host.applyPlaybook(NEW_CONFIGURATION + start + restart + "- command: /bin/false\n");
+        var failed = host.applyPlaybook(NEW_CONFIGURATION + start + restart + "- {command: /bin/false, changed_when: false}\n");
         assertThat(failed.ending()).as(failed.details()).isEqualTo(Ending.ROLLED_BACK);
         assertThat(host.readState("app")).isEqualTo("inactive");
 
@@ -121,7 +122,7 @@ class ServiceStepTest {
     @Test
     void returnsUnitToItsStateBeforeCommandOfAnEarlierStage() throws Exception {
         var steps = "- {command: systemctl %s app, vars: {runbook_undo: 'true'}}\n" + END_OF_STAGE
-                + "- service: {name: app, state: restarted}\n- command: /bin/false\n";
+                + "- service: {name: app, state: restarted}\n- {command: /bin/false, changed_when: false}\n";
 
         var stopped = host.applyPlaybook(steps.formatted("stop"));
         assertThat(host.readState("app")).as(stopped.details()).isEqualTo("active");

@@ -54,10 +54,10 @@ public sealed interface Action
     }
 
     /** Returns whether the action has no undo and may change something, so that a run may not roll back after it. */
-    default boolean canStopRollback() {
+    default boolean canPreventRollback() {
         for (var effect : effects()) {
             if (effect instanceof Effect.HasNoUndo noUndo) {
-                return noUndo.canStopRollback();
+                return noUndo.canPreventRollback();
             }
         }
         return hasEffectToUndo() && rollbackStrategy() instanceof RollbackStrategy.UnsupportedRollback;
@@ -68,7 +68,7 @@ public sealed interface Action
      * change, but the safeguards of a run still treat it as one.
      */
     default boolean isDeclaredUnchanged() {
-        return hasEffect(Effect.HasNoUndo.class) && !canStopRollback();
+        return hasEffect(Effect.HasNoUndo.class) && !canPreventRollback();
     }
 
     /** Returns whether only root can perform the action, whatever the permissions of the files on the host are. */

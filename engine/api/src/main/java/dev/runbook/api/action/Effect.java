@@ -114,9 +114,9 @@ public sealed interface Effect {
      * Runs a command that has no undo, such as an author's command or an irreversible upgrade of packages. Once the
      * command has started, a failure stops the run instead of rolling it back, until the next checkpoint.
      *
-     * @param canStopRollback false if the author has declared that the command never changes anything
+     * @param canPreventRollback false if the author has declared that the command never changes anything
      */
-    record HasNoUndo(boolean canStopRollback) implements Effect {}
+    record HasNoUndo(boolean canPreventRollback) implements Effect {}
 
     /**
      * Runs a program whose changes the engine cannot see, and that therefore counts as a change whenever it runs.

@@ -142,7 +142,7 @@ public record RunCommandAction(
                                 ? "  (has no undo command)"
                                 : "  (undone by `" + CommandText.formatCommandLine(undo) + "`)";
                     case CommandSideEffect.PermanentSideEffect _
-                    when !canStopRollback() -> "  (declared to change nothing)";
+                    when !canPreventRollback() -> "  (declared to change nothing)";
                     case CommandSideEffect.IrreversibleSideEffect _, CommandSideEffect.PermanentSideEffect _ ->
                         "  (cannot be undone)";
                 });

@@ -123,7 +123,7 @@ public final class PlanOverview {
                 ? "back to the last checkpoint."
                 : "every host back.";
         var lines = new ArrayList<>(
-                undoable.stream().anyMatch(PlannedStep::canStopRollback)
+                undoable.stream().anyMatch(PlannedStep::canPreventRollback)
                         ? describeStops(undoable)
                         : List.of("A failure or Ctrl-C" + limit + " rolls " + extent));
         listSteps(undoable, step -> step.streamForwardActions().anyMatch(PlanOverview::isIrreversible))
@@ -132,7 +132,7 @@ public final class PlanOverview {
                         undoable,
                         step -> !step.rollsBack() || step.roles().contains(StepExecutionRole.CONTINUES_AFTER_FAILURE))
                 .ifPresent(found -> lines.add("Exception: a failure in " + found + " starts no rollback."));
-        if (plan.forecast().isPresent() && undoable.stream().noneMatch(PlannedStep::canStopRollback)) {
+        if (plan.forecast().isPresent() && undoable.stream().noneMatch(PlannedStep::canPreventRollback)) {
             // A task whose arguments the forecast does not know has no actions yet, so the lists above lack it.
             lines.add("A later stage may add a command without an undo. From there on, a failure stops the run.");
         }
@@ -175,7 +175,7 @@ public final class PlanOverview {
         var subject = first.isCheckpoint() ? "After step " + (first.index() + 1) + ", a failure" : "A failure";
         var extent = first.isCheckpoint() ? " rolls back to that checkpoint." : " rolls back.";
         int position = 0;
-        while (position < part.size() && !part.get(position).canStopRollback()) {
+        while (position < part.size() && !part.get(position).canPreventRollback()) {
             position++;
         }
         if (position == part.size()) {

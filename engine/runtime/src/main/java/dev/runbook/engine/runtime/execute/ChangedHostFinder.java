@@ -23,6 +23,6 @@ public final class ChangedHostFinder {
         return step.hasAction(
                 host,
                 (action, status) -> (StaleCheckFinder.isChange(action) && status == ActionStatus.DONE)
-                        || (action.canStopRollback() && status.hasBegun()));
+                        || (action.canPreventRollback() && status.hasBegun()));
     }
 }

@@ -399,7 +399,7 @@ final class PlanStepExecutor {
                         && !canLeaveNoteToNextStep(steps))
                 || log.state().attempt() > 1
                 // A takeover that cannot reach a host must know that its command may have run.
-                || (step.canStopRollback() && fleet.nodes().size() > 1);
+                || (step.canPreventRollback() && fleet.nodes().size() > 1);
         if (step.isCheckpoint() || (changes && needsNote)) {
             appendToHostJournals(
                     listActiveHosts(),

@@ -35,7 +35,7 @@ import tools.jackson.databind.JsonNode;
  */
 public record HostPlanFile(String text) {
     /** The layout that this version reads and writes. The outline also has a {@link RunEvent#FORMAT}. */
-    private static final int FORMAT = 3;
+    private static final int FORMAT = 4;
 
     /** The ASCII record separator, as in RFC 7464. It surrounds each appended entry, so a torn entry damages no other. */
     private static final String ENTRY_SEPARATOR = "\u001e";

@@ -72,7 +72,7 @@ public record RollbackObstacle(int step, List<String> hosts) {
         if (step.hasFailedToStart(host)) {
             return false;
         }
-        if (step.hasAction(host, (action, status) -> status.hasBegun() && action.canStopRollback())) {
+        if (step.hasAction(host, (action, status) -> status.hasBegun() && action.canPreventRollback())) {
             // A condition in `changed_when` was written for a command that succeeds.
             return verdict == null || verdict.changed() || verdict.status() != StepVerdict.Status.OK;
         }

@@ -22,7 +22,7 @@ public sealed interface RunEvent {
      * The journal format that this version reads and writes. Increment it when a stored name is removed or changes its
      * meaning. The first record has the number in its {@code format} field.
      */
-    int FORMAT = 5;
+    int FORMAT = 6;
 
     Instant at();
 

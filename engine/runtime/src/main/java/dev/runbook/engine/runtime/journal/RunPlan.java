@@ -228,8 +228,8 @@ public record RunPlan(List<Step> steps, List<Stage> stages) {
         }
 
         /** Returns whether the step may make a change without an undo. */
-        public boolean canStopRollback() {
-            return actions.values().stream().flatMap(List::stream).anyMatch(Action::canStopRollback);
+        public boolean canPreventRollback() {
+            return actions.values().stream().flatMap(List::stream).anyMatch(Action::canPreventRollback);
         }
 
         /** Returns the steps on which the actions of a host depend, or an empty list if the actions always run. */

@@ -45,7 +45,7 @@ public record WithheldAction(ActionExecutionPhase direction, List<Trait> traits,
         IRREVERSIBLE,
         PERMANENT,
         COMMAND_WITHOUT_UNDO,
-        CAN_STOP_ROLLBACK,
+        CAN_PREVENT_ROLLBACK,
         AUTHOR_COMMAND,
         /** The action belongs to the controller. */
         OMITTED
@@ -77,7 +77,7 @@ public record WithheldAction(ActionExecutionPhase direction, List<Trait> traits,
             case IRREVERSIBLE -> strategy instanceof RollbackStrategy.UnsupportedRollback;
             case PERMANENT -> strategy instanceof RollbackStrategy.PermanentChange;
             case COMMAND_WITHOUT_UNDO -> action.hasEffect(Effect.HasNoUndo.class);
-            case CAN_STOP_ROLLBACK -> action.canStopRollback();
+            case CAN_PREVENT_ROLLBACK -> action.canPreventRollback();
             case AUTHOR_COMMAND -> action.hasEffect(Effect.RunsAuthorCommand.class);
             case OMITTED -> false;
         };
@@ -97,8 +97,8 @@ public record WithheldAction(ActionExecutionPhase direction, List<Trait> traits,
         if (action.hasEffect(Effect.HasNoUndo.class)) {
             traits.add(Trait.COMMAND_WITHOUT_UNDO);
         }
-        if (action.canStopRollback()) {
-            traits.add(Trait.CAN_STOP_ROLLBACK);
+        if (action.canPreventRollback()) {
+            traits.add(Trait.CAN_PREVENT_ROLLBACK);
         }
         if (action.hasEffect(Effect.RunsAuthorCommand.class)) {
             traits.add(Trait.AUTHOR_COMMAND);
@@ -158,7 +158,7 @@ public record WithheldAction(ActionExecutionPhase direction, List<Trait> traits,
     @Override
     public List<Effect> effects() {
         if (traits.contains(Trait.COMMAND_WITHOUT_UNDO)) {
-            return List.of(new Effect.HasNoUndo(traits.contains(Trait.CAN_STOP_ROLLBACK)));
+            return List.of(new Effect.HasNoUndo(traits.contains(Trait.CAN_PREVENT_ROLLBACK)));
         }
         if (traits.contains(Trait.AUTHOR_COMMAND)) {
             return List.of(new Effect.RunsAuthorCommand());

@@ -72,8 +72,8 @@ public record PlannedStep(
     }
 
     /** Returns whether the step may make a change without an undo. */
-    public boolean canStopRollback() {
-        return streamForwardActions().anyMatch(Action::canStopRollback);
+    public boolean canPreventRollback() {
+        return streamForwardActions().anyMatch(Action::canPreventRollback);
     }
 
     /** Returns why the step applies to no host, or empty if it applies to at least one host. */

@@ -323,7 +323,7 @@ public final class Planner {
                 loaded.runbook().strategy() == Runbook.ExecutionStrategy.FREE && !requiresBarrier(step, planned);
         return (independent || type.hasRole(StepExecutionRole.PREPARATION_ONLY))
                 // No host may begin a change without an undo while another host can still fail an earlier step.
-                && !planned.canStopRollback()
+                && !planned.canPreventRollback()
                 && planned.question().isEmpty()
                 && Collections.disjoint(
                         planned.roles(),

@@ -62,7 +62,7 @@ public final class RollbackLimits {
             ScheduledStep next, PlannedStep planned, BooleanSupplier changesProtectedService) {
         if (!mayStop
                 || planned.findSkipReason().isPresent()
-                || planned.canStopRollback()
+                || planned.canPreventRollback()
                 || !(StepSafeguards.worksOnCluster(next.step()) || changesProtectedService.getAsBoolean())
                 || !changesClusterFrom(next.position())) {
             return Optional.empty();
@@ -108,7 +108,7 @@ public final class RollbackLimits {
             mustStop = false;
             return planned;
         }
-        mayStop = mayStop || planned.canStopRollback();
+        mayStop = mayStop || planned.canPreventRollback();
         if (!mayStop) {
             return planned;
         }

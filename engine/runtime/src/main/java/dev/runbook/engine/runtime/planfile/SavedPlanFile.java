@@ -39,7 +39,7 @@ import tools.jackson.databind.node.ObjectNode;
  */
 public final class SavedPlanFile {
     /** The version of the saved plan format. Increment it when older plans can no longer be applied. */
-    public static final int VERSION = 5;
+    public static final int VERSION = 6;
 
     private static final String TYPE = "saved-plan";
     private static final Pattern HEADER = Pattern.compile("\\s*\\{\\s*\"type\"\\s*:\\s*\"" + TYPE + "\"");

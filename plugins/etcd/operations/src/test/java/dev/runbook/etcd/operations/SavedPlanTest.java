@@ -140,18 +140,18 @@ class SavedPlanTest {
         var text = SavedPlanFile.write(
                 Catalog.installed(), SavedPlan.of(Catalog.installed(), smallPlan(), CALL, INVENTORY, List.of()));
         var read = SavedPlanFile.read(
-                Catalog.installed(), "plan.json", text.replace("\"version\" : 5", "\"version\" : 1"));
+                Catalog.installed(), "plan.json", text.replace("\"version\" : 6", "\"version\" : 1"));
         assertThat(read).isInstanceOfSatisfying(SavedPlanFile.ParseResult.ParseFailure.class, bad -> {
             assertThat(bad.problem().summary())
                     .isEqualTo("plan.json was saved by a different version of runbook (format 1; this version supports"
-                            + " format 5)");
+                            + " format 6)");
             assertThat(bad.problem().next())
                     .isEqualTo("create a new plan with `runbook plan RUNBOOK -i INVENTORY -o FILE`");
         });
-        assertThat(readExpectingRejection(text.replace("\"version\" : 5", "\"version\" : 6")))
-                .contains("format 6; this version supports format 5");
-        assertThat(readExpectingRejection(text.replace("\"version\" : 5,", "")))
-                .contains("no format version; this version supports format 5");
+        assertThat(readExpectingRejection(text.replace("\"version\" : 6", "\"version\" : 7")))
+                .contains("format 7; this version supports format 6");
+        assertThat(readExpectingRejection(text.replace("\"version\" : 6,", "")))
+                .contains("no format version; this version supports format 6");
     }
 
     @Property(tries = 300)
