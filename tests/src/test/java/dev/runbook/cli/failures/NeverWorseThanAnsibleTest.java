@@ -80,7 +80,7 @@ class NeverWorseThanAnsibleTest {
     @Test
     @Tag("ansible")
     void endsTheSameAfterKillAtSomeEvents() throws Exception {
-        checkKills(54, 7, 14, this::replayAnsible);
+        checkKills(54, 1, 20, this::replayAnsible);
     }
 
     /** The property {@code killed} lists the seeds of the playbooks. */

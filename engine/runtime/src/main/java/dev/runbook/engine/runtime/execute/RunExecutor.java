@@ -200,8 +200,9 @@ public final class RunExecutor {
             log.write(new RunEvent.RunEnded(clock.instant(), ExitState.ROLLED_BACK));
             return new RunOutcome.NotStartedOutcome(refused);
         }
-        log.write(planned);
+        // The hosts come first, because a resume assumes that they have the plan that is in the journal.
         refused = queriesHosts ? locks.storeOnAllHosts(text) : List.of();
+        log.write(planned);
         return finishRun(refused.isEmpty() ? executeRemainingSteps() : new RunOutcome.NotStartedOutcome(refused));
     }
 
