@@ -31,7 +31,7 @@ class PlaybookOutageTest {
               tasks:
                 - {command: printenv SUDO_USER, register: login, changed_when: false, failed_when: login.stdout != 'ops', tags: login}
                 - {name: Stop etcd, systemd: {name: etcd, state: stopped}}
-                - {command: 'false', tags: break}
+                - {command: 'false', changed_when: false, tags: break}
                 - {shell: 'systemctl is-active etcd >/root/state', register: state, failed_when: state.rc != 3}
                 - systemd: {name: etcd, state: started}
             """);
