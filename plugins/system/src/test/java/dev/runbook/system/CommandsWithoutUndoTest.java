@@ -124,6 +124,23 @@ class CommandsWithoutUndoTest extends LocalShellsTestBase {
     }
 
     @Test
+    void keepsFinishedBatchThatHasCheckpointInItsMiddle() throws Exception {
+        var result = apply("""
+            - hosts: all
+              serial: 1
+              gather_facts: false
+              tasks:
+                - {command: "test {{ inventory_hostname }} = a", changed_when: false}
+                - copy: {dest: "DIR/{{ inventory_hostname }}.state", content: stopped}
+                - {command: 'true', vars: {runbook_checkpoint: true}}
+                - copy: {dest: "DIR/{{ inventory_hostname }}.state", content: running}
+            """);
+
+        assertThat(result.outcome()).isInstanceOf(RunOutcome.CheckpointOutcome.class);
+        assertThat(directory.resolve("a.state")).hasContent("running");
+    }
+
+    @Test
     void runsUndoFromTaskVariableWithEnvironmentOfTask() throws Exception {
         getFailure(apply(play(
                 WRITE,

@@ -77,6 +77,22 @@ class StoppedRunTest extends LocalShellsTestBase {
         assertLogs("init", "gate", "reload");
     }
 
+    /** The second variant has no exit status. The marker stands for the work that the operator has done by hand. */
+    @ParameterizedTest
+    @ValueSource(strings = {"exit 1", "sleep 60"})
+    void checksCreatesAgainBeforeRepeatingCommand(String failure) throws Exception {
+        var stopped = apply(PLAY + """
+                    - shell: "echo erase >>{{ home }}/log; test -e {{ home }}/ready || %s"
+                      args: {creates: "{{ home }}/marker"}
+                      timeout: 3
+                """.formatted(failure));
+        Files.createFile(directory.resolve("b/marker"));
+
+        fixAndResume(stopped);
+
+        assertLogs("init", "erase", "reload");
+    }
+
     @Test
     void namesOnlyHandlersWhoseTaskHasRun() throws Exception {
         var stopped = apply(PLAY + """
@@ -168,6 +184,7 @@ class StoppedRunTest extends LocalShellsTestBase {
                 """);
 
         assertThat(directory.resolve("b/key")).hasContent("key-b");
+        assertThat(getUnfinishedWork(stopped)).last().asString().contains("only a new run can renew it");
         fixAndResume(stopped);
 
         assertLogs("init", "reload");

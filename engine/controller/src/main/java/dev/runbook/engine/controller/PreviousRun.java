@@ -1,5 +1,6 @@
 package dev.runbook.engine.controller;
 
+import dev.runbook.engine.runtime.execute.RemainingChanges;
 import dev.runbook.api.action.Effect;
 import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.model.SecretText;
@@ -255,7 +256,8 @@ public final class PreviousRun {
 
     private String describeAlternativeToResume(SuggestedCommand rollback) {
         if (state().isStopped()) {
-            return ". Otherwise, apply the runbook again if its commands are safe to repeat";
+            return ". Otherwise, apply the runbook again if its commands are safe to repeat"
+                    + RemainingChanges.describeHandlersThatNewRunOmits(state());
         }
         return (RollbackObstacle.find(state()).isPresent()
                         ? ". To end the run instead, run "

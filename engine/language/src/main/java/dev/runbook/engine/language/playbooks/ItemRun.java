@@ -317,9 +317,7 @@ final class ItemRun {
         var outcome = evaluated.outcome();
         boolean isOneStep = outcome instanceof Outcome.Change
                 || outcome instanceof Outcome.Message
-                || (outcome instanceof Outcome.Command command
-                        && command.skipCheck().isEmpty()
-                        && command.fact().isEmpty());
+                || (outcome instanceof Outcome.Command command && command.fact().isEmpty());
         // A handler that is not notified leaves its variable as it is.
         boolean mayKeepVariable = owner.register.isPresent() && !owner.notification.isCertain();
         return isOneStep
@@ -348,6 +346,8 @@ final class ItemRun {
     private boolean isJudged(TaskEvaluator.Evaluation evaluated) {
         return evaluated.ignoresErrors()
                 || evaluated.isInCheckMode()
+                // A resume must check `creates` and `removes` again, which only the interpreter can do.
+                || isGuarded(evaluated)
                 || findModuleResult(evaluated)
                         .filter(source -> !source.observed().isEmpty())
                         .isPresent()
@@ -361,6 +361,11 @@ final class ItemRun {
                 // Only a verdict can tell the engine that a request has changed something.
                 || (task.getModule().equals("uri")
                         && task.findConstantCondition("changed_when").orElse(false));
+    }
+
+    private static boolean isGuarded(TaskEvaluator.Evaluation evaluated) {
+        return evaluated.outcome() instanceof Outcome.Command command
+                && command.skipCheck().isPresent();
     }
 
     private void attempt(TaskEvaluator.Evaluation evaluated) {
@@ -536,7 +541,15 @@ final class ItemRun {
     private void awaitResult(TaskEvaluator.Evaluation evaluated, HostStep written, Trigger changes) {
         step = Optional.of(written);
         if (isJudged(evaluated)) {
-            continueAfterStage(Duration.ZERO, () -> judge(evaluated, readResult(evaluated, written)));
+            written.isGuarded = isGuarded(evaluated);
+            continueAfterStage(Duration.ZERO, () -> {
+                if (written.isWithdrawn) {
+                    attempts--;
+                    attempt(evaluated);
+                } else {
+                    judge(evaluated, readResult(evaluated, written));
+                }
+            });
         } else {
             acceptWithoutJudgment(() -> readResult(evaluated, written), changes);
         }

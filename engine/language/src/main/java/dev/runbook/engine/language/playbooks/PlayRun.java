@@ -70,6 +70,11 @@ final class PlayRun {
 
     private boolean isInHandler;
 
+    /** The checkpoint of a task variable, and the index of the step that follows it. */
+    private record Checkpoint(Task task, int nextStep) {}
+
+    private Optional<Checkpoint> lastCheckpoint = Optional.empty();
+
     PlayRun(Expansion expansion, Mapping keys, Path directory) {
         this.expansion = expansion;
         stages = expansion.stages;
@@ -150,7 +155,11 @@ final class PlayRun {
                     sizes.isEmpty() && !expansion.dynamicInventory.isModified() ? pattern : toPattern(batch),
                     sizes.isEmpty() ? OptionalInt.empty() : OptionalInt.of(size),
                     play.keys.position());
-            runSections(batch, List.of(before, tasks, after));
+            if (sizes.isEmpty()) {
+                runSections(batch, List.of(before, tasks, after));
+            } else {
+                runBatch(batch, List.of(before, tasks, after));
+            }
             // Each batch starts without the roles that a dynamic include has added.
             play.roles.subList(roleCount, play.roles.size()).clear();
             play.includedHandlers
@@ -223,7 +232,7 @@ final class PlayRun {
             for (int from = 0; from < hosts.size(); from += size) {
                 play.batch = hosts.subList(from, Math.min(hosts.size(), from + size));
                 expansion.writer.beginBatch(toPattern(play.batch), block.serial(), block.position());
-                runSections(play.batch, List.of(List.of(node.node()), List.of()));
+                runBatch(play.batch, List.of(List.of(node.node()), List.of()));
             }
         } finally {
             wholeBatch = all;
@@ -252,6 +261,18 @@ final class PlayRun {
         } catch (JinjaException | MissingValueException _) {
             // The task itself reports the error or the doubt.
             return true;
+        }
+    }
+
+    /**
+     * Runs a batch of {@code serial}. A checkpoint in the middle of the batch is followed by another at its end, because
+     * a failure in the next batch would otherwise take the finished hosts back to the middle of their procedure.
+     */
+    private void runBatch(List<HostState> batch, List<List<PlayNode>> sections) {
+        lastCheckpoint = Optional.empty();
+        runSections(batch, sections);
+        if (lastCheckpoint.isPresent() && expansion.writer.nextIndex() > lastCheckpoint.get().nextStep()) {
+            writeCheckpoint(lastCheckpoint.get().task(), "Checkpoint after the batch", batch);
         }
     }
 
@@ -647,11 +668,15 @@ final class PlayRun {
                 || runs.stream().anyMatch(run -> run.findFailure().isPresent())) {
             return;
         }
-        var name = "Checkpoint after \"" + task.describe() + "\"";
+        var hosts = runs.stream().map(run -> run.state).toList();
+        writeCheckpoint(task, "Checkpoint after \"" + task.describe() + "\"", hosts);
+    }
+
+    private void writeCheckpoint(Task task, String name, List<HostState> hosts) {
         expansion.writer.beginTask(task, Optional.empty(), false);
-        for (var run : runs) {
+        for (var host : hosts) {
             expansion.writer.add(new StepWriter.Entry(
-                    new HostStep(run.state.name(), name),
+                    new HostStep(host.name(), name),
                     new StepWriter.Kind(ActionStep.CHECKPOINT, Optional.empty(), false, Optional.empty()),
                     name,
                     task.getCall().key(),
@@ -660,6 +685,7 @@ final class PlayRun {
                     StepWriter.Effects.NONE));
         }
         expansion.writer.flush();
+        lastCheckpoint = Optional.of(new Checkpoint(task, expansion.writer.nextIndex()));
     }
 
     /** Returns how many of the hosts of a task may run it at once. */

@@ -133,7 +133,8 @@ public record LaterRunGuard(NodeSet fleet, String run, RunState state) {
                     return Optional.of(describeFailure(
                             host,
                             "the later run " + later + " has changed this host, so the earlier results of run " + run
-                                    + " may no longer hold. Apply the runbook again instead"));
+                                    + " may no longer hold. Apply the runbook again instead"
+ + RemainingChanges.describeHandlersThatNewRunOmits(state)));
                 }
             }
             return Optional.empty();

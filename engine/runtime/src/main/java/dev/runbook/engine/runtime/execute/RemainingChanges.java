@@ -1,5 +1,8 @@
 package dev.runbook.engine.runtime.execute;
 
+import dev.runbook.engine.runtime.journal.StepVerdict;
+import dev.runbook.engine.runtime.journal.RunEvent;
+import dev.runbook.engine.runtime.journal.FailureLog;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.Effect;
 import dev.runbook.api.action.RollbackStrategy;
@@ -83,14 +86,42 @@ public final class RemainingChanges {
 
     /** Describes the work that a stopped run has left unfinished. */
     static List<String> describeAfterStop(RunState state) {
-        var lines = new ArrayList<String>();
-        findStoppedServices(new TreeMap<>(state.steps()).values())
-                .forEach((service, hosts) -> lines.add("the run has stopped " + service + " on "
-                        + String.join(", ", hosts) + ", and has not started it"));
+        var lines = new ArrayList<>(describeStoppedServices(new TreeMap<>(state.steps()).values()));
         lines.addAll(describeDueHandlers(state));
+        if (state.canResumeAfterStop() && hasFailedWithoutStep(state.failures())) {
+            lines.add("a resume evaluates the failed task with the results that earlier tasks have registered. If such a"
+                    + " result has caused the failure, only a new run can renew it");
+        }
         BackgroundCommand.listIn(state.steps()).forEach(command -> lines.add(command.describe()));
         lines.addAll(CleanupDescriber.describe(state));
         return lines;
+    }
+
+    static List<String> describeStoppedServices(Collection<StepState> steps) {
+        var lines = new ArrayList<String>();
+        findStoppedServices(steps)
+                .forEach((service, hosts) -> lines.add("the run has stopped " + service + " on "
+                        + String.join(", ", hosts) + ", and has not started it"));
+        return lines;
+    }
+
+    /** Returns whether the failed task has executed nothing, as {@code assert} and {@code fail} do. */
+    private static boolean hasFailedWithoutStep(FailureLog failures) {
+        if (failures.current().isEmpty()) {
+            return false;
+        }
+        var first = failures.current().getFirst();
+        return first.cause() instanceof RunEvent.StopCause.TaskFailed
+                && first.report().verdicts().stream().noneMatch(verdict -> verdict.status() == StepVerdict.Status.FAILED);
+    }
+
+    /** Returns the sentences that must follow the advice to apply a runbook again instead of resuming its run. */
+    public static String describeHandlersThatNewRunOmits(RunState state) {
+        var due = describeDueHandlers(state);
+        return due.isEmpty()
+                ? ""
+                : ". A new run notifies no handler of the changes that are already in place, so do this work by hand: "
+                        + String.join("; ", due);
     }
 
     static List<String> describeDueHandlers(RunState state) {

@@ -49,6 +49,8 @@ public sealed interface RunOutcome {
         /** Returns the outcome of a run whose rollback has reached its last checkpoint. */
         public static CheckpointOutcome of(StopCause cause, RunState state, boolean paused) {
             var remaining = new ArrayList<>(RemainingChanges.describeAfterRollback(state));
+            remaining.addAll(
+                    RemainingChanges.describeStoppedServices(state.keptSteps().values()));
             if (!paused) {
                 // A new run finds the changes before the checkpoint in place, and notifies no handler for them.
                 for (var handler : RemainingChanges.describeDueHandlers(state)) {
