@@ -43,6 +43,10 @@ record DesignRules(Playbook playbook, List<TaskRun> kept, List<TaskRun> sinceChe
         for (int end = 1; end <= tasks.size(); end++) {
             var last = tasks.get(end - 1);
             var task = playbook.task(last.name());
+            if (checkpoint > 0 && last.name().equals(tasks.getFirst().name())) {
+                // The next batch begins, and the previous one ends with a checkpoint because it contains one.
+                checkpoint = end - 1;
+            }
             if (!task.isFailureHandled() && last.outcomes().values().stream().anyMatch(Outcome::isFailed)) {
                 return Optional.of(new DesignRules(
                         playbook,

@@ -88,7 +88,7 @@ public final class RemainingChanges {
     static List<String> describeAfterStop(RunState state) {
         var lines = new ArrayList<>(describeStoppedServices(new TreeMap<>(state.steps()).values()));
         lines.addAll(describeDueHandlers(state));
-        if (state.canResumeAfterStop() && hasFailedWithoutStep(state.failures())) {
+        if (canRetryFailureWithoutStep(state.failures())) {
             lines.add("a resume evaluates the failed task with the results that earlier tasks have registered. If such a"
                     + " result has caused the failure, only a new run can renew it");
         }
@@ -105,13 +105,14 @@ public final class RemainingChanges {
         return lines;
     }
 
-    /** Returns whether the failed task has executed nothing, as {@code assert} and {@code fail} do. */
-    private static boolean hasFailedWithoutStep(FailureLog failures) {
+    /** Returns whether a resume repeats a task that has executed nothing, as {@code assert} and {@code fail} do. */
+    private static boolean canRetryFailureWithoutStep(FailureLog failures) {
         if (failures.current().isEmpty()) {
             return false;
         }
         var first = failures.current().getFirst();
         return first.cause() instanceof RunEvent.StopCause.TaskFailed
+                && first.report().isRetriable()
                 && first.report().verdicts().stream().noneMatch(verdict -> verdict.status() == StepVerdict.Status.FAILED);
     }
 
