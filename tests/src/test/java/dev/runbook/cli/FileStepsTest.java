@@ -130,13 +130,11 @@ class FileStepsTest {
                 .allSatisfy(report -> assertThat(report)
                         .contains(
                                 "Stopped",
- "step 2 (command) on ",
- "runbook resume " + result.runId(),
-"runbook revert " + result.runId())
+                                "step 2 (command) on ",
+                                "runbook resume " + result.runId(),
+                                "runbook revert " + result.runId())
                         .doesNotContain("original state"));
-        assertThat(json.stdout())
-                .contains("\"outcome\":\"stopped\"")
-                .doesNotContain("runbook revert");
+        assertThat(json.stdout()).contains("\"outcome\":\"stopped\"").doesNotContain("runbook revert");
         var revert = new CliRunner(directory.resolve("state"))
                 .run("revert", result.runId(), "-y", "--json")
                 .expect(ExitCode.STUCK);

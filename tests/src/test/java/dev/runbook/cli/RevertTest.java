@@ -116,7 +116,8 @@ class RevertTest {
 
         var applied = applyAndCapture("fixed.yml", "snapshot=" + backup);
 
-        assertThat(applied.stdout()).contains("`data_dir` is not an input", "way back: these commands", "apply salvage");
+        assertThat(applied.stdout())
+                .contains("`data_dir` is not an input", "way back: these commands", "apply salvage");
         assertRefused(
                 revert(applied.runId() + "-sim"),
                 "has no input named data_dir",
@@ -220,7 +221,8 @@ class RevertTest {
 
         var applied = applyAndCapture("fixed.yml", "report=" + directory.resolve("report.txt"));
 
-        assertThat(applied.stdout()).contains("`snapshot` is not an input", "way back: these commands", "apply salvage");
+        assertThat(applied.stdout())
+                .contains("`snapshot` is not an input", "way back: these commands", "apply salvage");
         assertRefused(revert(applied.runId() + "-sim"), "apply salvage", "apply restore");
         assertThat(applyAndCapture("renamed-input.yml", "backup=" + backup).stdout())
                 .contains("`runbook revert` restores the old data", "to restore the data from before");

@@ -65,7 +65,8 @@ class RunbookTasksTest extends LocalShellsTestBase {
 
     @Test
     void undoesTypedCommandOfPlaybook() throws Exception {
-        var result = apply("- {hosts: a, gather_facts: false, tasks: [{" + LOG + "}, {command: /bin/false, changed_when: false}]}");
+        var result = apply("- {hosts: a, gather_facts: false, tasks: [{" + LOG
+                + "}, {command: /bin/false, changed_when: false}]}");
 
         assertThat(result.outcome()).isInstanceOf(RunOutcome.RolledBackOutcome.class);
         assertThat(directory.resolve("a.log")).hasContent("do\nundo");

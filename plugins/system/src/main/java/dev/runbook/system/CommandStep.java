@@ -33,7 +33,8 @@ public final class CommandStep extends AbstractStepType<CommandStep.Parameters> 
             @Doc("Whether the command is read-only and therefore needs no undo command.") @Default("false")
             boolean readOnly,
 
-            @Doc("Whether the command cannot be undone. Once such a command has started, a failure stops the run instead of rolling it back.")
+            @Doc(
+                    "Whether the command cannot be undone. Once such a command has started, a failure stops the run instead of rolling it back.")
             @Default("false")
             boolean irreversible,
 

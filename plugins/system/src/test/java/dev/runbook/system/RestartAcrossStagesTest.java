@@ -95,7 +95,6 @@ class RestartAcrossStagesTest extends LocalShellsTestBase {
 
     @Test
     void repeatsReloadOfAlwaysAfterTheFilesAreBack() throws Exception {
-        
 
         rollBack(FIRST, block(List.of(SECOND, FAIL), RELOAD));
         assertThat(readLog()).containsExactly("new/new", "old/old");

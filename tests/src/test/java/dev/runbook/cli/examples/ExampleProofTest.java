@@ -100,7 +100,6 @@ class ExampleProofTest {
         assertThat(result.stdout()).contains(" 0 violations");
     }
 
-
     @Tag("thorough")
     @Test
     void reportsMissingCheckpointInBrokenRunbook() throws IOException {

@@ -56,7 +56,8 @@ final class HintFollower {
         }
         boolean hasApplied = command.startsWith("runbook apply");
         if (hasApplied || site.listLostHosts().isEmpty()) {
-            // A resumed rollback exits with status 1, and a run that stops after a command without an undo exits with 3.
+            // A resumed rollback exits with status 1, and a run that stops after a command without an undo exits with
+            // 3.
             assertThat(result.exitCode())
                     .as("last status in%n%s", transcript)
                     .isIn(hasApplied ? List.of(0) : List.of(0, 1, 3));

@@ -107,7 +107,8 @@ class ServiceStepTest {
         var start = "- {command: systemctl start app, vars: {runbook_undo: systemctl stop app}}\n";
         var restart = END_OF_STAGE + "- service: {name: app, state: restarted}\n";
         host.exec("systemctl stop app");
-        var failed = host.applyPlaybook(NEW_CONFIGURATION + start + restart + "- {command: /bin/false, changed_when: false}\n");
+        var failed = host.applyPlaybook(
+                NEW_CONFIGURATION + start + restart + "- {command: /bin/false, changed_when: false}\n");
         assertThat(failed.ending()).as(failed.details()).isEqualTo(Ending.ROLLED_BACK);
         assertThat(host.readState("app")).isEqualTo("inactive");
 

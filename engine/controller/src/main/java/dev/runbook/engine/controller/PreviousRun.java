@@ -1,6 +1,5 @@
 package dev.runbook.engine.controller;
 
-import dev.runbook.engine.runtime.execute.RemainingChanges;
 import dev.runbook.api.action.Effect;
 import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.model.SecretText;
@@ -13,6 +12,7 @@ import dev.runbook.engine.formats.text.Secrets;
 import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.language.catalog.Catalog;
 import dev.runbook.engine.runtime.execute.LocalPathRewriter;
+import dev.runbook.engine.runtime.execute.RemainingChanges;
 import dev.runbook.engine.runtime.execute.RevertScheduler;
 import dev.runbook.engine.runtime.execute.RunOutcome;
 import dev.runbook.engine.runtime.execute.RunOwnershipTransfer;

@@ -50,7 +50,8 @@ final class RunCleanup {
     Optional<CleanupPlan> plan(CleanupPlan.Selection selection, RunbookLoadRequest inventory)
             throws UsageException, IOException {
         boolean isNamed = !selection.named().isEmpty();
-        var selected = new ArrayList<>(new FinishedRunFinder(engine.catalog(), store, engine.clock()).select(selection));
+        var selected =
+                new ArrayList<>(new FinishedRunFinder(engine.catalog(), store, engine.clock()).select(selection));
         var kept = new ArrayList<>(selected.stream()
                 .filter(run -> !isNamed && (run.holdsOnlyCopy() || run.needsResults()))
                 .toList());

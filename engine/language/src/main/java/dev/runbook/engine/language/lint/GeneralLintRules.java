@@ -1,6 +1,5 @@
 package dev.runbook.engine.language.lint;
 
-import dev.runbook.engine.language.StepSafeguards;
 import dev.runbook.api.model.Severity;
 import dev.runbook.api.step.HostStateFlag;
 import dev.runbook.api.step.StepConditions.Precondition;
@@ -8,6 +7,7 @@ import dev.runbook.api.step.StepConditions.StepCategory;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.engine.language.EmptyHostSelectionErrors;
 import dev.runbook.engine.language.Step;
+import dev.runbook.engine.language.StepSafeguards;
 import dev.runbook.engine.language.StepWhenCondition;
 import dev.runbook.engine.language.inventory.InventoryHost;
 import dev.runbook.engine.language.lint.RunbookLintRule.RuleScope;

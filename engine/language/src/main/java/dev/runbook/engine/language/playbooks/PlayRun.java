@@ -271,7 +271,8 @@ final class PlayRun {
     private void runBatch(List<HostState> batch, List<List<PlayNode>> sections) {
         lastCheckpoint = Optional.empty();
         runSections(batch, sections);
-        if (lastCheckpoint.isPresent() && expansion.writer.nextIndex() > lastCheckpoint.get().nextStep()) {
+        if (lastCheckpoint.isPresent()
+                && expansion.writer.nextIndex() > lastCheckpoint.get().nextStep()) {
             writeCheckpoint(lastCheckpoint.get().task(), "Checkpoint after the batch", batch);
         }
     }

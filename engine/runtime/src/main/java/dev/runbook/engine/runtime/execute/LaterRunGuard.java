@@ -134,7 +134,7 @@ public record LaterRunGuard(NodeSet fleet, String run, RunState state) {
                             host,
                             "the later run " + later + " has changed this host, so the earlier results of run " + run
                                     + " may no longer hold. Apply the runbook again instead"
- + RemainingChanges.describeHandlersThatNewRunOmits(state)));
+                                    + RemainingChanges.describeHandlersThatNewRunOmits(state)));
                 }
             }
             return Optional.empty();

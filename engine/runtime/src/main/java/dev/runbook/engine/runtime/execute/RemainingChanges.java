@@ -1,15 +1,15 @@
 package dev.runbook.engine.runtime.execute;
 
-import dev.runbook.engine.runtime.journal.StepVerdict;
-import dev.runbook.engine.runtime.journal.RunEvent;
-import dev.runbook.engine.runtime.journal.FailureLog;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.Effect;
 import dev.runbook.api.action.RollbackStrategy;
+import dev.runbook.engine.runtime.journal.FailureLog;
 import dev.runbook.engine.runtime.journal.RollbackObstacle;
+import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunState;
 import dev.runbook.engine.runtime.journal.RunState.ActionStatus;
 import dev.runbook.engine.runtime.journal.StepState;
+import dev.runbook.engine.runtime.journal.StepVerdict;
 import dev.runbook.engine.runtime.journal.WithheldAction;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -89,8 +89,9 @@ public final class RemainingChanges {
         var lines = new ArrayList<>(describeStoppedServices(new TreeMap<>(state.steps()).values()));
         lines.addAll(describeDueHandlers(state));
         if (canRetryFailureWithoutStep(state.failures())) {
-            lines.add("a resume evaluates the failed task with the results that earlier tasks have registered. If such a"
-                    + " result has caused the failure, only a new run can renew it");
+            lines.add(
+                    "a resume evaluates the failed task with the results that earlier tasks have registered. If such a"
+                            + " result has caused the failure, only a new run can renew it");
         }
         BackgroundCommand.listIn(state.steps()).forEach(command -> lines.add(command.describe()));
         lines.addAll(CleanupDescriber.describe(state));
@@ -113,7 +114,8 @@ public final class RemainingChanges {
         var first = failures.current().getFirst();
         return first.cause() instanceof RunEvent.StopCause.TaskFailed
                 && first.report().isRetriable()
-                && first.report().verdicts().stream().noneMatch(verdict -> verdict.status() == StepVerdict.Status.FAILED);
+                && first.report().verdicts().stream()
+                        .noneMatch(verdict -> verdict.status() == StepVerdict.Status.FAILED);
     }
 
     /** Returns the sentences that must follow the advice to apply a runbook again instead of resuming its run. */

@@ -1,17 +1,13 @@
 package dev.runbook.engine.runtime.execute;
 
-import dev.runbook.api.action.FileAction;
-import dev.runbook.api.action.PathAction;
 import dev.runbook.api.model.OperationFailure;
 import dev.runbook.api.model.SuggestedCommand;
-import dev.runbook.engine.runtime.journal.RevertPathAction;
 import dev.runbook.engine.runtime.journal.RunPlan;
 import dev.runbook.engine.runtime.journal.RunState;
 import dev.runbook.engine.runtime.journal.RunState.ActionStatus;
 import dev.runbook.engine.transport.ActionBatch;
 import dev.runbook.engine.transport.NodeLockRequest;
 import dev.runbook.engine.transport.NodeSet;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -28,7 +24,9 @@ final class RetainedPathArchiver {
     static void archive(List<RunPlan.Step> steps, NodeSet fleet, NodeLockRequest claim, RunEventRecorder log) {
         var state = log.state();
         var hosts = fleet.nodes().keySet().stream()
-                .filter(host -> StepRollbackActions.findArchiveAction(steps, host).isPresent() && !hasUnfinishedWrite(state, host))
+                .filter(host ->
+                        StepRollbackActions.findArchiveAction(steps, host).isPresent()
+                                && !hasUnfinishedWrite(state, host))
                 .toList();
         // The run is over, so it cannot be resumed after a brief failure here. The action is therefore tried twice.
         NodeSet.runInParallel(

@@ -270,8 +270,7 @@ final class RollbackOrder {
                                     && other.activity().isManaged()));
             if (triesEarly && needsService && (hasOlderFiles || !mayRunAlready)) {
                 var kind = hasOlderFiles
-                        ? step.activity()
-                                .chooseActivation(mayRunAlready || isKept(step.state()))
+                        ? step.activity().chooseActivation(mayRunAlready || isKept(step.state()))
                         : UnitActivation.Kind.START;
                 var baseline = new Baseline(other.number() + 1, isKept(step.state()));
                 if (stepsWithWork.contains(other.number())) {
@@ -284,8 +283,8 @@ final class RollbackOrder {
             hasOlderFiles |= other.changesFiles();
             undone.addAll(other.changes());
         }
-        var activation = new UnitActivation(
-                step.activity().chooseActivation(mayRunAlready || isKept(step.state())), true);
+        var activation =
+                new UnitActivation(step.activity().chooseActivation(mayRunAlready || isKept(step.state())), true);
         var baseline = new Baseline(earlier.getFirst().number(), isKept(step.state()));
         add(step, earlier.getFirst(), Phase.RESTART, pending.withActivation(activation, Optional.of(baseline)), undone);
     }

@@ -1,17 +1,17 @@
 package dev.runbook.engine.runtime.execute;
 
-import dev.runbook.engine.runtime.journal.RunPlan;
-import dev.runbook.engine.runtime.journal.RevertPathAction;
-import dev.runbook.api.action.PathAction;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.Effect;
 import dev.runbook.api.action.FileAction;
+import dev.runbook.api.action.PathAction;
 import dev.runbook.api.action.Probe;
 import dev.runbook.api.action.RollbackStrategy;
 import dev.runbook.api.action.SystemdUnitAction;
 import dev.runbook.api.action.SystemdUnitAction.RestoreUnitState.Baseline;
 import dev.runbook.api.action.UnitActivation;
 import dev.runbook.api.action.WaitForProbeAction;
+import dev.runbook.engine.runtime.journal.RevertPathAction;
+import dev.runbook.engine.runtime.journal.RunPlan;
 import dev.runbook.engine.runtime.journal.RunState;
 import dev.runbook.engine.runtime.journal.StepState;
 import java.util.ArrayList;

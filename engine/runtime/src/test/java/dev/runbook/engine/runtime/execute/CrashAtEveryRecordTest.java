@@ -180,7 +180,8 @@ class CrashAtEveryRecordTest {
         // original state.
         var firstStep = type == RunType.RETRIED ? "  - checkpoint:" : "";
         if (type == RunType.STOPPED) {
-            firstStep = "  - {name: without an undo, command: {argv: [mkdir, /var/lib/once], undo: [], irreversible: true}}";
+            firstStep =
+                    "  - {name: without an undo, command: {argv: [mkdir, /var/lib/once], undo: [], irreversible: true}}";
         }
         return """
             name: Test

@@ -76,10 +76,12 @@ public final class EtcdRunSummary {
                         .flatMap(inputs -> RestoreReversal.findFixedParameter(run.plan(), inputs))
                         .isPresent();
         if (!isRevertRefused) {
-            return List.of("way back: " + SuggestedCommand.of("revert", run.run()).inBackticks() + " "
-                    + run.describeEffectOfRevertCommand());
+            return List.of(
+                    "way back: " + SuggestedCommand.of("revert", run.run()).inBackticks() + " "
+                            + run.describeEffectOfRevertCommand());
         }
-        var lines = new ArrayList<>(List.of("way back: these commands restore the old data and lose all later writes:"));
+        var lines =
+                new ArrayList<>(List.of("way back: these commands restore the old data and lose all later writes:"));
         try {
             var finished = PreviousRun.of(run.run(), run.events());
             for (var command : RestoreReversal.listAlternativeCommands(finished, SuggestedCommand::withInventory)) {

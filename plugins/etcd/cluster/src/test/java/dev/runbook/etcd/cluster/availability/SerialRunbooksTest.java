@@ -169,7 +169,8 @@ class SerialRunbooksTest {
 
         var run = new FailureScenarioExecution(plan, FailureScenario.of(failPatch(plan, "cp2")), context).run();
 
-        assertThat(run.outcomes()).hasExactlyElementsOfTypes(RunOutcome.StoppedOutcome.class, RunOutcome.SuccessOutcome.class);
+        assertThat(run.outcomes())
+                .hasExactlyElementsOfTypes(RunOutcome.StoppedOutcome.class, RunOutcome.SuccessOutcome.class);
         assertThat(createInvariants(plan).check(run).violations()).isEmpty();
     }
 

@@ -1,14 +1,14 @@
 package dev.runbook.etcd.operations.restore;
 
-import dev.runbook.engine.runtime.simulator.SimulatedNodeState;
-import dev.runbook.etcd.cluster.testing.SamplePlans;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.engine.runtime.execute.RunOutcome;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.plan.Plan;
 import dev.runbook.engine.runtime.simulator.InjectedFaultType;
+import dev.runbook.engine.runtime.simulator.SimulatedNodeState;
 import dev.runbook.etcd.cluster.testing.MemoryFleet;
+import dev.runbook.etcd.cluster.testing.SamplePlans;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.EnumSet;
@@ -91,9 +91,12 @@ class FaultInjectionTest {
                   - copy: {dest: /etc/migrated, content: done}
                 """));
         var host = plan.hosts().getLast();
-        int actionsBeforeRestore = plan.steps().get(0).actionsOn(host).size() + plan.steps().get(1).actionsOn(host).size();
+        int actionsBeforeRestore = plan.steps().get(0).actionsOn(host).size()
+                + plan.steps().get(1).actionsOn(host).size();
 
-        for (int number = actionsBeforeRestore; number < MemoryFleet.actionsBeforeCommit(setting.facts(), plan, host); number++) {
+        for (int number = actionsBeforeRestore;
+                number < MemoryFleet.actionsBeforeCommit(setting.facts(), plan, host);
+                number++) {
             var fleet = new MemoryFleet(setting.facts());
             var atCheckpoint = new HashMap<String, SimulatedNodeState>();
             fleet.node(host).faultInjector().injectFaultAt(number, InjectedFaultType.FAILED_AFTER);
