@@ -77,15 +77,12 @@ class StoppedRunTest extends LocalShellsTestBase {
         assertLogs("init", "gate", "reload");
     }
 
-    /** The second variant has no exit status. The marker stands for the work that the operator has done by hand. */
-    @ParameterizedTest
-    @ValueSource(strings = {"exit 1", "sleep 60"})
-    void checksCreatesAgainBeforeRepeatingCommand(String failure) throws Exception {
+    @Test
+    void skipsCommandWhosePathTheOperatorHasCreated() throws Exception {
         var stopped = apply(PLAY + """
-                    - shell: "echo erase >>{{ home }}/log; test -e {{ home }}/ready || %s"
+                    - shell: "echo erase >>{{ home }}/log; test -e {{ home }}/ready"
                       args: {creates: "{{ home }}/marker"}
-                      timeout: 3
-                """.formatted(failure));
+                """);
         Files.createFile(directory.resolve("b/marker"));
 
         fixAndResume(stopped);
@@ -94,6 +91,18 @@ class StoppedRunTest extends LocalShellsTestBase {
     }
 
     @Test
+    void repeatsCommandThatHasCreatedItsPathBeforeItFailed() throws Exception {
+        var stopped = apply(PLAY + """
+                    - shell: "touch {{ home }}/dump; %s"
+                      args: {creates: "{{ home }}/dump"}
+                """.formatted(GATE));
+
+        fixAndResume(stopped);
+
+        assertLogs("init", "gate", "reload");
+    }
+
+@Test
     void namesOnlyHandlersWhoseTaskHasRun() throws Exception {
         var stopped = apply(PLAY + """
                     - meta: flush_handlers
@@ -188,6 +197,16 @@ class StoppedRunTest extends LocalShellsTestBase {
         fixAndResume(stopped);
 
         assertLogs("init", "reload");
+    }
+
+    @Test
+    void offersNoResumeAfterFailThatHasNoCondition() throws Exception {
+        var stopped = apply(PLAY + "    - {block: [{shell: '" + GATE + "'}], rescue: [{fail: {msg: broken}}]}\n");
+
+        assertThat(getUnfinishedWork(stopped))
+                .containsExactly("the handler \"Reload\" is due on a, b, and has not run");
+        assertThat(engine.findRun(stopped.run()).state().canResumeAfterStop()).isFalse();
+        assertThat(engine.store().resultsPath(stopped.run())).content().contains("key-b");
     }
 
     @Test

@@ -10,12 +10,6 @@ final class HostStep {
     /** Names the task and its position. */
     final String task;
 
-    /** Whether the step is a command that may run only directly after its check of {@code creates} or {@code removes}. */
-    boolean isGuarded;
-
-    /** Whether a resume has taken the step back, because its check is out of date. */
-    boolean isWithdrawn;
-
     private OptionalInt index = OptionalInt.empty();
     private boolean isPending = true;
     private Optional<StepResult> result = Optional.empty();

@@ -68,6 +68,9 @@ final class ItemRun {
     private Optional<Problem> failure = Optional.empty();
     private boolean endsLoop;
 
+    /** The check of {@code creates} and {@code removes}, once its command has been written. */
+    private Optional<Outcome.Command> skipCheck = Optional.empty();
+
     /** What to do after the stage has ended and {@link #pause} has passed. */
     private Optional<Runnable> continuation = Optional.empty();
 
@@ -396,7 +399,7 @@ final class ItemRun {
             }
             case Outcome.Message message -> printMessage(evaluated, message);
             case Outcome.Change bound -> prepareChange(evaluated, bound);
-            case Outcome.Command command when command.skipCheck().isPresent() -> checkPaths(evaluated, command);
+            case Outcome.Command command when command.skipCheck().isPresent() && !owner.hasLeftPathsInDoubt(this) -> checkPaths(evaluated, command);
             case Outcome.Command command -> runCommand(evaluated, command);
         }
     }
@@ -498,7 +501,14 @@ final class ItemRun {
         });
     }
 
+    /** Evaluates {@code creates} and {@code removes} now. A check that cannot be made counts as a reason to skip. */
+    private boolean wouldBeSkipped(Outcome.Command check) {
+        var output = expansion.reads.read(getTarget(), check.action());
+        return output.isEmpty() || !output.get().stdout().isEmpty();
+    }
+
     private void runCommand(TaskEvaluator.Evaluation evaluated, Outcome.Command command) {
+        skipCheck = command.skipCheck();
         command.fact()
                 .ifPresent(
                         name -> facts.put(name, new Variable(() -> getFact(name), this::isPrivate, Optional.empty())));
@@ -541,16 +551,8 @@ final class ItemRun {
     private void awaitResult(TaskEvaluator.Evaluation evaluated, HostStep written, Trigger changes) {
         step = Optional.of(written);
         if (isJudged(evaluated)) {
-            written.isGuarded = isGuarded(evaluated);
-            continueAfterStage(Duration.ZERO, () -> {
-                if (written.isWithdrawn) {
-                    attempts--;
-                    attempt(evaluated);
-                } else {
-                    judge(evaluated, readResult(evaluated, written));
-                }
-            });
-        } else {
+            continueAfterStage(Duration.ZERO, () -> judge(evaluated, readResult(evaluated, written)));
+} else {
             acceptWithoutJudgment(() -> readResult(evaluated, written), changes);
         }
     }
@@ -780,6 +782,9 @@ final class ItemRun {
         hasFailed = true;
         failure = isIgnored ? Optional.empty() : Optional.of(describe(cause));
         if (!isHandled) {
+            if (stages.hasStarted() && skipCheck.isPresent() && wouldBeSkipped(skipCheck.get())) {
+                owner.recordPathsInDoubt(this);
+            }
             if (expansion.failRun(describe(cause), owner.state.name())) {
                 endsLoop |= !owner.isInAlways;
                 suppressFollowOnErrors();

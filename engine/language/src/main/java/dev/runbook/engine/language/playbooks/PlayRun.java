@@ -644,7 +644,9 @@ final class PlayRun {
             if (!hasUnhandledFailure(task.own().position())) {
                 return;
             }
-            if (!stages.offerRetry()) {
+            // Such a task, which often ends a `rescue` section, would fail again in every resume.
+            boolean alwaysFails = task.getModule().equals("fail") && task.listConditions().isEmpty();
+            if (alwaysFails || !stages.offerRetry()) {
                 endPlay();
                 return;
             }

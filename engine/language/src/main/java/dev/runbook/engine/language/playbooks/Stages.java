@@ -175,7 +175,7 @@ final class Stages {
                 throw new RunFailedException();
             }
             deliver(steps, results.get());
-            steps = UnfinishedSteps.listForResume(steps, results.get());
+            steps = UnfinishedSteps.list(steps, results.get());
         } while (!steps.isEmpty() || boundary.isEmpty());
     }
 

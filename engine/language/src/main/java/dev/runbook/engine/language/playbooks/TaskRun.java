@@ -1,5 +1,7 @@
 package dev.runbook.engine.language.playbooks;
 
+import java.util.HashSet;
+import java.util.Set;
 import dev.runbook.api.model.Problem;
 import dev.runbook.engine.jinja.JinjaException;
 import dev.runbook.engine.jinja.LazyMap;
@@ -37,6 +39,12 @@ final class TaskRun {
     private final Deque<Map<String, Object>> iterations = new ArrayDeque<>();
     /** The items from before a resume, in the order of {@link #iterations}. */
     private final Deque<ItemRun> earlierAttempts = new ArrayDeque<>();
+
+    /**
+     * The positions of the items whose failed command has itself satisfied {@code creates} or {@code removes}, as a partial
+     * dump does. A resume repeats such a command without the check. Any other command may have been finished by hand.
+     */
+    private final Set<Integer> itemsWithPathsInDoubt = new HashSet<>();
 
     private boolean isLoop;
     private boolean hasPrivateItems;
@@ -128,6 +136,14 @@ final class TaskRun {
             items.clear();
             start();
         }
+    }
+
+    void recordPathsInDoubt(ItemRun item) {
+        itemsWithPathsInDoubt.add(items.indexOf(item));
+    }
+
+    boolean hasLeftPathsInDoubt(ItemRun item) {
+        return itemsWithPathsInDoubt.contains(items.indexOf(item));
     }
 
     boolean isWaiting() {

@@ -25,7 +25,7 @@ final class UnfinishedSteps {
             var tasks = new HashMap<String, HostTask>();
             var parts = new ArrayList<HostStep>();
             for (var part : written.parts()) {
-                if (part.isWithdrawn || isFinished(results.get(part.key()), written.isJudged())) {
+                if ( isFinished(results.get(part.key()), written.isJudged())) {
                     continue;
                 }
                 var task = resolveTriggers(
@@ -42,15 +42,6 @@ final class UnfinishedSteps {
             }
         }
         return remaining;
-    }
-
-    /** Like {@link #list}, but withdraws the guarded commands. The operator may have done their work by hand. */
-    static List<StepWriter.Written> listForResume(
-            List<StepWriter.Written> steps, Map<StepResult.Key, StepResult> results) {
-        for (var written : list(steps, results)) {
-            written.parts().forEach(part -> part.isWithdrawn = part.isGuarded);
-        }
-        return list(steps, results);
     }
 
     /** The exit status of a judged command is its result, which the task may accept. */

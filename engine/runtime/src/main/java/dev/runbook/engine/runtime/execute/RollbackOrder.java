@@ -1,5 +1,6 @@
 package dev.runbook.engine.runtime.execute;
 
+import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.Effect;
 import dev.runbook.api.action.PluginAction;
@@ -30,6 +31,7 @@ import java.util.TreeMap;
  *   <li>A step that acted on a service is repeated after the first earlier change on its host has been undone.
  *   <li>That restart never passes a step that starts or stops a managed service, if its own service is managed too.
  *   <li>Before an undo command, the rollback also tries to activate the other services, which the command may need.
+ *   <li>A service that a batch of {@code serial} stopped starts again before the rollback leaves that batch.
  *   <li>A member whose restart failed goes before the other members, which could not stop safely without it.
  * </ol>
  *
@@ -40,10 +42,11 @@ final class RollbackOrder {
     /**
      * A step as one host has executed it.
      *
+     * @param batch a number that the steps of one batch share, or 0 outside {@code serial}
      * @param changes the actions that have ever begun, and that a rollback undoes
      */
     private record Step(
-            int number, StepState state, StepActivity activity, List<Action> changes, boolean changesFiles) {
+            int number, int batch, StepState state, StepActivity activity, List<Action> changes, boolean changesFiles) {
         Kind kind() {
             return activity.kind();
         }
@@ -58,6 +61,7 @@ final class RollbackOrder {
     private final List<UndoWork> work = new ArrayList<>();
     private final Set<Integer> stepsWithWork = new HashSet<>();
     private final Set<String> unitsStoppedByAlways = new HashSet<>();
+    private int batchCount = 1;
 
     private RollbackOrder(String host, NavigableMap<Integer, StepState> all) {
         this.host = host;
@@ -123,6 +127,9 @@ final class RollbackOrder {
     }
 
     private void addStep(int number, StepState state) {
+        if (state.roles().contains(StepExecutionRole.BEGINS_BATCH)) {
+            batchCount++;
+        }
         var actions = state.actionsOn(host);
         var changes = new ArrayList<Action>();
         for (int index = 0; index < actions.size(); index++) {
@@ -141,7 +148,8 @@ final class RollbackOrder {
         }
         if (!actions.isEmpty()) {
             boolean changesFiles = changes.stream().anyMatch(StepActivity::changesFiles);
-            steps.add(new Step(number, state, StepActivity.of(actions, state.roles()), changes, changesFiles));
+            int batch = state.roles().contains(StepExecutionRole.SERIAL) ? batchCount : 0;
+            steps.add(new Step(number, batch, state, StepActivity.of(actions, state.roles()), changes, changesFiles));
         }
     }
 
@@ -153,7 +161,7 @@ final class RollbackOrder {
             boolean isDeferred = staysStopped || !earlier.isEmpty();
             add(
                     step,
-                    step,
+                    step.number(),
                     Phase.UNDO,
                     isDeferred ? listUndosBeforeRestart(step, staysStopped) : undo(step),
                     List.of());
@@ -261,6 +269,10 @@ final class RollbackOrder {
                 && step.kind() != Kind.START
                 && !staysStopped;
         boolean mayRunAlready = step.activity().unmounts();
+        if (!mayRunAlready && !staysStopped && stopsServiceBeyondItsBatch(step, earlier)) {
+            addStartWithinBatch(step, earlier, restart);
+            mayRunAlready = true;
+        }
         boolean hasOlderFiles = false;
         var undone = new ArrayList<Action>();
         for (var other : earlier.reversed()) {
@@ -275,7 +287,7 @@ final class RollbackOrder {
                 var baseline = new Baseline(other.number() + 1, isKept(step.state()));
                 if (stepsWithWork.contains(other.number())) {
                     var attempt = restart.withActivation(new UnitActivation(kind, false), Optional.of(baseline));
-                    add(step, other, Phase.ATTEMPT, attempt.toAttempt(), List.of());
+                    add(step, other.number(), Phase.ATTEMPT, attempt.toAttempt(), List.of());
                 }
                 mayRunAlready = true;
                 hasOlderFiles = false;
@@ -286,15 +298,32 @@ final class RollbackOrder {
         var activation =
                 new UnitActivation(step.activity().chooseActivation(mayRunAlready || isKept(step.state())), true);
         var baseline = new Baseline(earlier.getFirst().number(), isKept(step.state()));
-        add(step, earlier.getFirst(), Phase.RESTART, pending.withActivation(activation, Optional.of(baseline)), undone);
+        add(step, earlier.getFirst().number(), Phase.RESTART, pending.withActivation(activation, Optional.of(baseline)), undone);
     }
 
-    private void add(Step source, Step place, Phase phase, StepRollbackActions actions, List<Action> undoneBefore) {
+    private static boolean stopsServiceBeyondItsBatch(Step step, List<Step> earlier) {
+        return step.kind() == Kind.STOP && step.batch() != 0 && step.batch() != earlier.getFirst().batch();
+    }
+
+    /**
+     * Starts a service directly after the undo of its stop, because the hosts of all batches would otherwise be down
+     * together. There is no health check, because the service may be unable to run until the earlier files are back.
+     */
+    private void addStartWithinBatch(Step step, List<Step> earlier, StepRollbackActions restart) {
+        if (earlier.stream().anyMatch(other -> stepsWithWork.contains(other.number()))) {
+            var attempt = restart.withActivation(new UnitActivation(UnitActivation.Kind.START, false), Optional.empty())
+                    .toAttempt()
+                    .retain(undo -> !undo.isWait());
+            add(step, step.number() - 1, Phase.ATTEMPT, attempt, List.of());
+        }
+    }
+
+    private void add(Step source, int place, Phase phase, StepRollbackActions actions, List<Action> undoneBefore) {
         if (actions.hasAnythingToUndo()) {
             // Restarts keep the order of the runbook. Starts and stops are then taken back in reverse order.
             boolean isReversed = phase != Phase.UNDO && (source.kind() == Kind.START || source.kind() == Kind.STOP);
             int rank = isReversed ? Integer.MAX_VALUE - source.number() : source.number();
-            var position = new Position(place.number(), phase, rank, source.number());
+            var position = new Position(place, phase, rank, source.number());
             work.add(new UndoWork(position, source.state(), host, actions, undoneBefore));
             stepsWithWork.add(source.number());
         }

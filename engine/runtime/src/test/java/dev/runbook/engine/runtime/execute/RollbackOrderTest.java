@@ -72,6 +72,15 @@ class RollbackOrderTest {
     }
 
     @Test
+    void startsServiceOfBatchBeforeUndoingChangeThatAllHostsShare() {
+        run(CHANGE);
+        addStep(service(DesiredState.STOPPED), Set.of(StepExecutionRole.SERIAL, StepExecutionRole.BEGINS_BATCH));
+
+        assertThat(describeWork())
+                .containsSubsequence("return app.service to its previous state", UNDO_CHANGE, RESTART);
+    }
+
+    @Test
     void listsTheRestOfTheSameWorkAfterEachPart() {
         runStepsOfEveryKind();
         var all = RollbackOrder.listWork(state);

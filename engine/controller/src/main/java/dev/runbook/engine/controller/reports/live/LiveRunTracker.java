@@ -119,7 +119,7 @@ public final class LiveRunTracker implements RunObserver, LiveProgress {
         outage.ifPresent(tracker -> tracker.processEvent(event));
         switch (event) {
             case RunEvent.RunBegan _ -> nonStepOperation = startOperation("locking the hosts");
-            case RunEvent.RunPlanned _ -> nonStepOperation = startOperation("storing the plan on the hosts");
+            case RunEvent.RunPlanned _ -> nonStepOperation = startOperation("starting the first step");
             case RunEvent.StepIntended step ->
                 startStep(step.actions().keySet().stream()
                         .filter(host ->

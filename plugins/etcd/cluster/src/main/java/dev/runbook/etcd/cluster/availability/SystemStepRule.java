@@ -119,13 +119,27 @@ public final class SystemStepRule implements PlanRule {
     @Override
     public boolean changesProtectedService(PendingStep step) {
         var cluster = step.gathered().find(ClusterFacts.class);
-        if (cluster.isEmpty()) {
+        // A rollback to a checkpoint at this point would stop a member that the run has started again.
+        if (cluster.isEmpty() || hasStoppedUnit(step, cluster.get())) {
             return false;
         }
         for (var entry : step.actionsByHost().entrySet()) {
             var host = cluster.get().hosts().get(entry.getKey());
             if (host != null && entry.getValue().stream().anyMatch(action -> changesConfiguration(action, host))) {
                 return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns whether the run has stopped a unit on one of the step's hosts, and has not started it. */
+    private static boolean hasStoppedUnit(PendingStep step, ClusterFacts cluster) {
+        for (var state : step.states().entrySet()) {
+            var host = cluster.hosts().get(state.getKey());
+            for (var unit : state.getValue().units().entrySet()) {
+                if (host != null && !unit.getValue() && host.isUnitActive(unit.getKey())) {
+                    return true;
+                }
             }
         }
         return false;
