@@ -67,6 +67,35 @@ class PlaybookOutageTest {
         }
     }
 
+    @Test
+    void rollsBackBatchesThatStopMembersAfterChangeOfAllHosts() throws IOException {
+        Files.writeString(directory.resolve("site.yml"), """
+            - hosts: etcd
+              gather_facts: false
+              tasks:
+                - copy: {dest: /root/shared, content: new}
+            - hosts: etcd
+              gather_facts: false
+              serial: 1
+              tasks:
+                - systemd: {name: etcd, state: stopped}
+                - copy: {dest: /root/own, content: new}
+                - systemd: {name: etcd, state: started}
+                - {command: 'false', changed_when: false, when: "inventory_hostname == groups.etcd[-1]"}
+            """);
+        try (var cluster = ControlPlanes.leaseExternal(DebianSuite.TRIXIE, 3)) {
+            Files.copy(cluster.inventory(), directory.resolve("inventory.yml"));
+
+            apply(cluster).expect(ExitCode.ROLLED_BACK);
+
+            cluster.putKey("after-rollback", "written");
+            for (var node : cluster.nodes()) {
+                node.exec("systemctl is-active etcd && test ! -e /root/shared && test ! -e /root/own")
+                        .requireSuccess("check the host");
+            }
+        }
+    }
+
     private CliResult apply(TestCluster cluster, String... options) {
         var arguments =
                 new ArrayList<>(List.of("apply", directory.resolve("site.yml").toString(), "-y", "-u", "ops", "-b"));
