@@ -39,8 +39,6 @@ class FileStepsTest {
 
     @BeforeEach
     void createFiles() throws IOException {
-        // Otherwise, every file below the directory would be private, and have no diff.
-        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx--x--x"));
         host = Files.createDirectory(directory.resolve("host"));
         LocalHostInventory.create(directory);
         Files.writeString(directory.resolve("app.conf.tpl"), "host-{{ inventory_hostname }}\n");

@@ -77,8 +77,6 @@ class SecretSourcesTest {
                     .filter(line -> line.matches("\\S{60,}"))
                     .forEach(otherSecrets::add);
         }
-        // Otherwise, every file below the directory would be private.
-        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx--x--x"));
         LocalHostInventory.create(directory);
         Files.copy(FIXTURES.resolve("site.yml"), directory.resolve("site.yml"));
         Files.createDirectory(directory.resolve("reports"));

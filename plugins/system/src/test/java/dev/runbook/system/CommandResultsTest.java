@@ -209,11 +209,11 @@ class CommandResultsTest extends LocalShellsTestBase {
     }
 
     @Test
-    void stopsRetryingWhenAnotherHostFails() throws Exception {
+    void finishesRetriesWhenAnotherHostFailsAsAnsibleDoes() throws Exception {
         var result = apply("""
             steps:
               - command: {argv: [test, "{{ inventory_hostname }}", =, c], read_only: true}
-                retries: "{{ 1 if inventory_hostname == 'a' else 1000 }}"
+                retries: "{{ 1 if inventory_hostname == 'a' else 2 }}"
                 delay: 0
             """);
 
@@ -221,8 +221,8 @@ class CommandResultsTest extends LocalShellsTestBase {
                 .isEqualTo("task \"command\" on a: the task still fails after 2 attempts: test exited with status 1");
         assertThat(engine.store().journalPath(result.run()))
                 .content()
-                .contains("(attempt 2)")
-                .doesNotContain("(attempt 3)");
+                .contains("(attempt 3)")
+                .doesNotContain("(attempt 4)");
     }
 
     @Test

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
 /**
  * Keeps the content of private files, and the values of tasks with {@code no_log} or {@code diff: false}, out of
@@ -27,6 +28,10 @@ import java.util.function.Predicate;
  */
 final class ContentConcealer {
     private static final int OTHERS_SEARCH = 01;
+    private static final int STICKY = 01000;
+
+    /** A path with a name from {@code mktemp -d} or from Java. Any other directory has its mode by someone's choice. */
+    private static final Pattern GENERATED_DIRECTORY = Pattern.compile(".*(/tmp\\.\\w{10}|\\d{15})");
 
     private final Set<HostFile> privateFiles = new HashSet<>();
 
@@ -144,10 +149,19 @@ final class ContentConcealer {
 
     /** Returns whether the mode of a file, or of a directory above it, is known to keep other users out. */
     private static boolean isPrivate(PredictedHostState state, String path) {
+        int parentMode = 0;
         for (int slash = path.indexOf('/', 1); slash > 0; slash = path.indexOf('/', slash + 1)) {
-            if (state.findPathState(path.substring(0, slash)).orElse(null) instanceof PathState.Directory directory
-                    && (Integer.parseInt(directory.attributes().mode(), 8) & OTHERS_SEARCH) == 0) {
-                return true;
+            if (state.findPathState(path.substring(0, slash)).orElse(null) instanceof PathState.Directory directory) {
+                int mode = Integer.parseInt(directory.attributes().mode(), 8);
+                // mktemp gives every directory in /tmp the mode 0700, which says nothing about a tree that is built
+                // there.
+                boolean isTopOfTemporaryTree = (parentMode & STICKY) != 0
+                        && slash < path.lastIndexOf('/')
+                        && GENERATED_DIRECTORY.matcher(path.substring(0, slash)).matches();
+                if ((mode & OTHERS_SEARCH) == 0 && !isTopOfTemporaryTree) {
+                    return true;
+                }
+                parentMode = mode;
             }
         }
         return state.findPathState(path)
