@@ -123,12 +123,15 @@ final class GeneralLintRules implements LintRuleSet {
         var beforeCommit = steps.stream()
                 .takeWhile(step -> !step.effects().sets().contains(HostStateFlag.COMMITTED))
                 .toList();
+        boolean hasOutageBegun = false;
         for (var step : beforeCommit) {
+            var type = step.definition().call().type();
+            hasOutageBegun |= type.hasRole(StepExecutionRole.BEGINS_OUTAGE) || type.hasRole(StepExecutionRole.STOPS_MEMBERS);
             if (step.effects().nature() != StepCategory.IRREVERSIBLE) {
                 continue;
             }
-            // The planner adds a checkpoint before the steps that change a cluster.
-            boolean changesCluster = beforeCommit.stream()
+            // Outside an outage, the planner adds a checkpoint before the steps that change a cluster.
+            boolean changesCluster = !hasOutageBegun && beforeCommit.stream()
                     .anyMatch(later -> later.index() > step.index()
                             && later.effects().nature() == StepCategory.CHANGES
                             && StepSafeguards.worksOnCluster(later.definition()));

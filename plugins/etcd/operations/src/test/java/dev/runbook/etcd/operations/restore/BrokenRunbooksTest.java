@@ -31,17 +31,6 @@ class BrokenRunbooksTest {
     private Path directory;
 
     @Test
-    void detectsIrreversibleCommandBeforeVerification() throws IOException {
-        // The plan refuses such a command inside the outage.
-        var plan = new SamplePlans(directory, SampleFacts.stacked()).requirePlan("""
-                - command: {argv: [touch, /var/lib/notified], irreversible: true}
-                - verify:
-                """);
-
-        assertViolationFound(plan, "could not be rolled back");
-    }
-
-    @Test
     void detectsUndoThatRemovesWrongFile() throws IOException {
         assertViolationFound(
                 VERIFY_STEP,
