@@ -102,7 +102,7 @@ class StoppedRunTest extends LocalShellsTestBase {
         assertLogs("init", "gate", "reload");
     }
 
-@Test
+    @Test
     void namesOnlyHandlersWhoseTaskHasRun() throws Exception {
         var stopped = apply(PLAY + """
                     - meta: flush_handlers

@@ -52,7 +52,7 @@ record RunRetention(Catalog catalog, RunStore store, Clock clock) {
     void removeExpiredRuns(RunResult result, List<RunEvent> events, NodeSet fleet, Consumer<String> notices) {
         try {
             var run = PreviousRun.of(result.run(), events);
-            
+
             // The journal is needed to release a lock that remains on a host.
             if (!run.hasEnded() || run.holdsOnlyCopy() || !result.lockedHosts().isEmpty()) {
                 // A run that had stopped before its resume is in a series already.

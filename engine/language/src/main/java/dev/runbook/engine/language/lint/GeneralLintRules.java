@@ -126,15 +126,17 @@ final class GeneralLintRules implements LintRuleSet {
         boolean hasOutageBegun = false;
         for (var step : beforeCommit) {
             var type = step.definition().call().type();
-            hasOutageBegun |= type.hasRole(StepExecutionRole.BEGINS_OUTAGE) || type.hasRole(StepExecutionRole.STOPS_MEMBERS);
+            hasOutageBegun |=
+                    type.hasRole(StepExecutionRole.BEGINS_OUTAGE) || type.hasRole(StepExecutionRole.STOPS_MEMBERS);
             if (step.effects().nature() != StepCategory.IRREVERSIBLE) {
                 continue;
             }
             // Outside an outage, the planner adds a checkpoint before the steps that change a cluster.
-            boolean changesCluster = !hasOutageBegun && beforeCommit.stream()
-                    .anyMatch(later -> later.index() > step.index()
-                            && later.effects().nature() == StepCategory.CHANGES
-                            && StepSafeguards.worksOnCluster(later.definition()));
+            boolean changesCluster = !hasOutageBegun
+                    && beforeCommit.stream()
+                            .anyMatch(later -> later.index() > step.index()
+                                    && later.effects().nature() == StepCategory.CHANGES
+                                    && StepSafeguards.worksOnCluster(later.definition()));
             beforeCommit.stream()
                     .filter(later -> later.index() > step.index())
                     .takeWhile(later -> !changesCluster || !StepSafeguards.worksOnCluster(later.definition()))

@@ -399,7 +399,8 @@ final class ItemRun {
             }
             case Outcome.Message message -> printMessage(evaluated, message);
             case Outcome.Change bound -> prepareChange(evaluated, bound);
-            case Outcome.Command command when command.skipCheck().isPresent() && !owner.hasLeftPathsInDoubt(this) -> checkPaths(evaluated, command);
+            case Outcome.Command command
+            when command.skipCheck().isPresent() && !owner.hasLeftPathsInDoubt(this) -> checkPaths(evaluated, command);
             case Outcome.Command command -> runCommand(evaluated, command);
         }
     }
@@ -552,7 +553,7 @@ final class ItemRun {
         step = Optional.of(written);
         if (isJudged(evaluated)) {
             continueAfterStage(Duration.ZERO, () -> judge(evaluated, readResult(evaluated, written)));
-} else {
+        } else {
             acceptWithoutJudgment(() -> readResult(evaluated, written), changes);
         }
     }

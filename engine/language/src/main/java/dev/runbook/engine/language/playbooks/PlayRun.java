@@ -645,7 +645,8 @@ final class PlayRun {
                 return;
             }
             // Such a task, which often ends a `rescue` section, would fail again in every resume.
-            boolean alwaysFails = task.getModule().equals("fail") && task.listConditions().isEmpty();
+            boolean alwaysFails =
+                    task.getModule().equals("fail") && task.listConditions().isEmpty();
             if (alwaysFails || !stages.offerRetry()) {
                 endPlay();
                 return;

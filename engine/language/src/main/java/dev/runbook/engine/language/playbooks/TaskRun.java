@@ -1,7 +1,5 @@
 package dev.runbook.engine.language.playbooks;
 
-import java.util.HashSet;
-import java.util.Set;
 import dev.runbook.api.model.Problem;
 import dev.runbook.engine.jinja.JinjaException;
 import dev.runbook.engine.jinja.LazyMap;
@@ -10,10 +8,12 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 

@@ -25,7 +25,7 @@ final class UnfinishedSteps {
             var tasks = new HashMap<String, HostTask>();
             var parts = new ArrayList<HostStep>();
             for (var part : written.parts()) {
-                if ( isFinished(results.get(part.key()), written.isJudged())) {
+                if (isFinished(results.get(part.key()), written.isJudged())) {
                     continue;
                 }
                 var task = resolveTriggers(

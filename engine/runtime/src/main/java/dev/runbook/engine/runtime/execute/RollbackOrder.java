@@ -1,12 +1,12 @@
 package dev.runbook.engine.runtime.execute;
 
-import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.Effect;
 import dev.runbook.api.action.PluginAction;
 import dev.runbook.api.action.RollbackStrategy;
 import dev.runbook.api.action.SystemdUnitAction.RestoreUnitState.Baseline;
 import dev.runbook.api.action.UnitActivation;
+import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.engine.runtime.execute.StepActivity.Kind;
 import dev.runbook.engine.runtime.execute.StepRollbackActions.UndoAction;
 import dev.runbook.engine.runtime.execute.UndoWork.Phase;
@@ -298,11 +298,18 @@ final class RollbackOrder {
         var activation =
                 new UnitActivation(step.activity().chooseActivation(mayRunAlready || isKept(step.state())), true);
         var baseline = new Baseline(earlier.getFirst().number(), isKept(step.state()));
-        add(step, earlier.getFirst().number(), Phase.RESTART, pending.withActivation(activation, Optional.of(baseline)), undone);
+        add(
+                step,
+                earlier.getFirst().number(),
+                Phase.RESTART,
+                pending.withActivation(activation, Optional.of(baseline)),
+                undone);
     }
 
     private static boolean stopsServiceBeyondItsBatch(Step step, List<Step> earlier) {
-        return step.kind() == Kind.STOP && step.batch() != 0 && step.batch() != earlier.getFirst().batch();
+        return step.kind() == Kind.STOP
+                && step.batch() != 0
+                && step.batch() != earlier.getFirst().batch();
     }
 
     /**

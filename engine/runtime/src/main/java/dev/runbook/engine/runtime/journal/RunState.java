@@ -181,7 +181,9 @@ public record RunState(
     private static boolean hasStarted(Map<Integer, StepState> steps, Class<? extends Effect> effect) {
         for (var step : steps.values()) {
             for (var host : step.actions().keySet()) {
-                if (!step.hasFailedToStart(host) && step.hasAction(host, (action, status) -> status.hasEverBegun() && action.hasEffect(effect))) {
+                if (!step.hasFailedToStart(host)
+                        && step.hasAction(
+                                host, (action, status) -> status.hasEverBegun() && action.hasEffect(effect))) {
                     return true;
                 }
             }
