@@ -88,7 +88,8 @@ record FileReport(TaskScope scope, Map<String, Object> parameters, String path) 
             content = Long.parseLong(found.get("size")) > MAX_DIFF_BYTES
                     ? Optional.empty()
                     : read(CommandModules.readScript("slurp"), "slurp", path)
-                            .map(FileReport::decode)
+                            // The mode of the file follows its content.
+                            .map(output -> decode(output.split(" ", 2)[0]))
                             .filter(text -> text.indexOf(0) < 0);
         }
         return new Snapshot(found.properties(), content);
