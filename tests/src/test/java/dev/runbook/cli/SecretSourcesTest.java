@@ -133,7 +133,7 @@ class SecretSourcesTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
-            shell: 'echo zq-out; echo zq-error >&2; exit 7', no_log: true                                 | ROLLED_BACK | status 7
+            shell: 'echo zq-out; echo zq-error >&2; exit 7', no_log: true                                 | STUCK       | status 7
             command: zq-program, no_log: true                                                             | ROLLED_BACK | could not be executed
             command: echo zq-try, changed_when: false, register: r, until: not r.stdout, retries: 1, delay: 0, no_log: true    | ROLLED_BACK | `until` condition
             uri: {url: 'http://{{ web }}', method: PUT, body: zq-reply, status_code: 201}, no_log: true   | ROLLED_BACK | HTTP status 200
