@@ -20,7 +20,7 @@ import picocli.CommandLine.Mixin;
         description = {
             "Rolls back a run that has not passed its commit step.",
             "Uses the journal to return every host to its state before the run, or to the last checkpoint if the run"
-                    + " has reached one. Stops at a command that has changed something and has no undo."
+                    + " has reached one. Undoes nothing if a command that has no undo would prevent it."
                     + " To undo a committed run, use `runbook revert`."
         })
 public final class RollbackCommand extends AbstractRunRecoveryCommand {
