@@ -154,7 +154,7 @@ public final class ApplyWorkflow {
                 } else {
                     planned.plan().steps().stream()
                             .flatMap(step -> step.hosts().values().stream())
-                            .flatMap(host -> host.notes().stream())
+                            .flatMap(host -> host.listAllNotes().stream())
                             .distinct()
                             .forEach(note -> terminal.println("  " + note));
                 }

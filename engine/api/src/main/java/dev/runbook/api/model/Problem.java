@@ -9,8 +9,30 @@ import java.util.Optional;
  * @param where the location in a file, on a host or on the command line
  * @param summary a one-line description without a final period
  * @param next a hint for fixing the problem, or an empty string if the summary makes the fix obvious
+ * @param subject what is at fault. Decisions use the code and the subject, and never the summary.
  */
-public record Problem(Severity severity, String code, ProblemLocation where, String summary, String next) {
+public record Problem(
+        Severity severity,
+        String code,
+        ProblemLocation where,
+        String summary,
+        String next,
+        Optional<ProblemSubject> subject) {
+    public Problem(Severity severity, String code, ProblemLocation where, String summary, String next) {
+        this(severity, code, where, summary, next, Optional.empty());
+    }
+
+    /** What is at fault, for a decision that needs more than the code of the problem. */
+    public sealed interface ProblemSubject {
+        /** A file on the host. */
+        @StoredName("subject.file")
+        record HostFileSubject(String path) implements ProblemSubject {}
+
+        /** The network connection to the host. No server has answered, so the host may be down. */
+        @StoredName("subject.connection")
+        record ConnectionSubject() implements ProblemSubject {}
+    }
+
     public sealed interface ProblemLocation {
         /** The location of a problem in a runbook, an inventory or an input value. */
         @StoredName("location.file")
@@ -40,19 +62,27 @@ public record Problem(Severity severity, String code, ProblemLocation where, Str
 
     /** Downgrades an error to a warning. A note stays a note. */
     public Problem asWarning() {
-        return isError() ? new Problem(Severity.WARNING, code, where, summary, next) : this;
+        return isError() ? new Problem(Severity.WARNING, code, where, summary, next, subject) : this;
     }
 
     public Problem asNote() {
-        return new Problem(Severity.NOTE, code, where, summary, next);
+        return new Problem(Severity.NOTE, code, where, summary, next, subject);
     }
 
     public Problem withSummary(String other) {
-        return new Problem(severity, code, where, other, next);
+        return new Problem(severity, code, where, other, next, subject);
     }
 
     public Problem withHint(String other) {
-        return new Problem(severity, code, where, summary, other);
+        return new Problem(severity, code, where, summary, other, subject);
+    }
+
+    public Problem withSubject(ProblemSubject other) {
+        return new Problem(severity, code, where, summary, next, Optional.of(other));
+    }
+
+    public boolean concerns(ProblemSubject other) {
+        return subject.equals(Optional.of(other));
     }
 
     public boolean isError() {

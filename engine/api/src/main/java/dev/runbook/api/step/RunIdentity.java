@@ -23,6 +23,11 @@ public record RunIdentity(String id, String token, Instant planned, Path artifac
         return (parent.equals("/") ? "" : parent) + "/runbook-" + id;
     }
 
+    /** Returns whether a path belongs to this run, as its working directories and its drop-ins do. */
+    public boolean ownsPath(String path) {
+        return path.contains("runbook-" + id);
+    }
+
     /** Returns whether a path is, or is in, a working directory of a run. See {@link #resolveRunDirectoryIn}. */
     public static boolean isInRunDirectory(String path) {
         return RUN_DIRECTORY.matcher(path).find();

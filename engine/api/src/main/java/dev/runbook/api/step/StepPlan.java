@@ -20,6 +20,7 @@ public sealed interface StepPlan {
      * @param diffs the diffs of the files that will change
      * @param commits whether the run can no longer be rolled back once this step has finished on every host
      * @param question a prompt that the operator must confirm, once for all hosts, before the step starts
+     * @param routineNote a note that cannot affect a decision, such as which host does the work. A summary may omit it.
      */
     record PlannedActions(
             List<Action> actions,
@@ -28,8 +29,19 @@ public sealed interface StepPlan {
             List<FileDiff> diffs,
             List<Problem> warnings,
             boolean commits,
-            Optional<ConfirmationPrompt> question)
+            Optional<ConfirmationPrompt> question,
+            Optional<String> routineNote)
             implements StepPlan {
+        public PlannedActions(
+                List<Action> actions,
+                Map<String, Object> outputs,
+                List<String> notes,
+                List<FileDiff> diffs,
+                List<Problem> warnings,
+                boolean commits,
+                Optional<ConfirmationPrompt> question) {
+            this(actions, outputs, notes, diffs, warnings, commits, question, Optional.empty());
+        }
 
         public PlannedActions {
             actions = List.copyOf(actions);
@@ -55,8 +67,13 @@ public sealed interface StepPlan {
             return builder().notes(List.of(note)).build();
         }
 
+        /** Returns a plan without actions, like {@link #noOp}, whose reason a summary may omit. */
+        public static PlannedActions routineNoOp(String note) {
+            return builder().routineNote(Optional.of(note)).build();
+        }
+
         public PlannedActions withActions(List<Action> other) {
-            return new PlannedActions(other, outputs, notes, diffs, warnings, commits, question);
+            return new PlannedActions(other, outputs, notes, diffs, warnings, commits, question, routineNote);
         }
 
         /** Names the result of the user-defined command, because a later task may read that result. */
@@ -67,7 +84,7 @@ public sealed interface StepPlan {
                             ? command.withOptions(command.options().get().withResultName(name))
                             : action)
                     .toList();
-            return new PlannedActions(storing, outputs, notes, diffs, warnings, commits, question);
+            return new PlannedActions(storing, outputs, notes, diffs, warnings, commits, question, routineNote);
         }
 
         public static Builder builder() {
@@ -83,6 +100,7 @@ public sealed interface StepPlan {
             private List<Problem> warnings = List.of();
             private boolean commits;
             private Optional<ConfirmationPrompt> question = Optional.empty();
+            private Optional<String> routineNote = Optional.empty();
 
             private Builder() {}
 
@@ -98,6 +116,11 @@ public sealed interface StepPlan {
 
             public Builder notes(List<String> notes) {
                 this.notes = notes;
+                return this;
+            }
+
+            public Builder routineNote(Optional<String> routineNote) {
+                this.routineNote = routineNote;
                 return this;
             }
 
@@ -122,7 +145,7 @@ public sealed interface StepPlan {
             }
 
             public PlannedActions build() {
-                return new PlannedActions(actions, outputs, notes, diffs, warnings, commits, question);
+                return new PlannedActions(actions, outputs, notes, diffs, warnings, commits, question, routineNote);
             }
         }
     }

@@ -84,6 +84,7 @@ record OtherUserStep<P extends Record>(StepType<P> type, String user) implements
                 planned.diffs(),
                 planned.warnings(),
                 planned.commits(),
-                planned.question());
+                planned.question(),
+                planned.routineNote());
     }
 }

@@ -7,9 +7,11 @@ import dev.runbook.api.facts.Facts;
 import dev.runbook.api.facts.LoginFacts;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.Problem.ProblemSubject.ConnectionSubject;
 import dev.runbook.api.step.FactRequest;
 import dev.runbook.engine.language.catalog.Catalog;
 import dev.runbook.engine.language.inventory.SecretResolver;
+import dev.runbook.engine.transport.ConnectionFailedException;
 import dev.runbook.engine.transport.LoginRejectedException;
 import dev.runbook.engine.transport.Node;
 import dev.runbook.engine.transport.NodeSet;
@@ -124,6 +126,10 @@ public final class FactCollector {
         } catch (UnknownHostKeyException e) {
             return new HostResult.UnreachableHost(
                     Problem.onHost(host, UNKNOWN_HOST_KEY, e.formatMessageWithoutHost(host), e.advice()));
+        } catch (ConnectionFailedException e) {
+            return new HostResult.UnreachableHost(
+                    Problem.onHost(host, "unreachable", e.formatMessageWithoutHost(host), e.advice())
+                            .withSubject(new ConnectionSubject()));
         } catch (NodeUnreachableException e) {
             var code = e instanceof LoginRejectedException refused && refused.isRejectedByTargetHost()
                     ? LOGIN_REFUSED

@@ -100,7 +100,8 @@ final class ContentConcealer {
                                 ? action.conceal()
                                 : action);
             }
-            return new HostPlan(actions, plan.notes(), plan.diffs(), plan.triggers()).withoutDiffsOf(isHidden);
+            return new HostPlan(actions, plan.notes(), plan.diffs(), plan.triggers(), plan.routineNote())
+                .withoutDiffsOf(isHidden);
         });
     }
 

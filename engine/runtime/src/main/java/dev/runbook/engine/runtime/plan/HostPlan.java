@@ -14,28 +14,41 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The plan for one step on one host. If the step has no actions there, {@code notes} explains why.
+ * The plan for one step on one host. If the step has no actions there, a note explains why.
  *
  * @param triggers present for a handler whose actions run only if one of these steps turns out to change its host
+ * @param routineNote a further note that cannot affect a decision, so that a summary may omit it
  */
 public record HostPlan(
-        List<Action> actions, List<String> notes, List<FileDiff> diffs, Optional<List<HandlerTrigger>> triggers) {
+        List<Action> actions,
+        List<String> notes,
+        List<FileDiff> diffs,
+        Optional<List<HandlerTrigger>> triggers,
+        Optional<String> routineNote) {
     /** The maximum number of actions of a step on one host, and also of its undo actions. A copied tree has two for each file. */
     public static final int MAX_ACTIONS = 100_000;
 
     /** The plan for a host on which the step's {@code when} condition is false. */
-    static final HostPlan CONDITION_FALSE =
-            new HostPlan(List.of(), List.of("skipped: the `when` condition is false on this host"), List.of());
+    static final HostPlan CONDITION_FALSE = new HostPlan(
+            List.of(),
+            List.of(),
+            List.of(),
+            Optional.empty(),
+            Optional.of("skipped: the `when` condition is false on this host"));
 
-    /** The plan for a handler on a host that has not notified it. */
     public HostPlan(List<Action> actions, List<String> notes, List<FileDiff> diffs) {
-        this(actions, notes, diffs, Optional.empty());
+        this(actions, notes, diffs, Optional.empty(), Optional.empty());
     }
 
     public HostPlan {
         actions = List.copyOf(actions);
         notes = List.copyOf(notes);
         diffs = List.copyOf(diffs);
+    }
+
+    /** Returns the notes, followed by the routine note. */
+    public List<String> listAllNotes() {
+        return Stream.concat(notes.stream(), routineNote.stream()).toList();
     }
 
     /** Returns the unified diff of each changed file by path, with secrets masked. */
@@ -65,7 +78,7 @@ public record HostPlan(
         var shown = diffs.stream().filter(diff -> !isHidden.test(diff.path())).toList();
         return shown.size() == diffs.size()
                 ? this
-                : new HostPlan(actions, notes, shown, triggers)
+                : new HostPlan(actions, notes, shown, triggers, routineNote)
                         .withNote(
                                 "no diff is shown, because the file is private, or `no_log` or `diff: false` hides it");
     }
@@ -73,11 +86,11 @@ public record HostPlan(
     /** Adds a note, unless the note is empty. */
     HostPlan withNote(String note) {
         var all = Stream.concat(notes.stream(), Stream.of(note).filter(text -> !text.isEmpty()));
-        return new HostPlan(actions, all.toList(), diffs, triggers);
+        return new HostPlan(actions, all.toList(), diffs, triggers, routineNote);
     }
 
     HostPlan withTriggers(Optional<List<HandlerTrigger>> triggers) {
-        return new HostPlan(actions, notes, diffs, triggers);
+        return new HostPlan(actions, notes, diffs, triggers, routineNote);
     }
 
     /** Returns whether the actions, or their undo actions, are more than the journal of a host can number. */

@@ -616,10 +616,15 @@ public final class Planner {
                 recordOutputs(step, scope.host().name(), planned.outputs());
 
                 // The notes about a change can quote its old and new values.
-                var notes = concealment == Concealment.ALL_VALUES && !actions.isEmpty()
-                        ? List.<String>of()
-                        : planned.notes();
-                plans.put(host, new HostPlan(actions, notes, planned.diffs()));
+                boolean hidesNotes = concealment == Concealment.ALL_VALUES && !actions.isEmpty();
+                plans.put(
+                        host,
+                        new HostPlan(
+                                actions,
+                                hidesNotes ? List.of() : planned.notes(),
+                                planned.diffs(),
+                                Optional.empty(),
+                                hidesNotes ? Optional.empty() : planned.routineNote()));
                 planned.question().ifPresent(questions::add);
                 yield planned.commits();
             }

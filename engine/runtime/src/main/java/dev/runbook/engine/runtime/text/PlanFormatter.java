@@ -96,7 +96,7 @@ public record PlanFormatter(OutputStyle style) {
         for (var action : planned.actions()) {
             lines.addAll(renderActionLines(action));
         }
-        planned.notes().forEach(note -> lines.add("        " + style.dim(note)));
+        planned.listAllNotes().forEach(note -> lines.add("        " + style.dim(note)));
         planned.diffs().forEach(diff -> lines.addAll(renderDiffLines(diff)));
         return lines;
     }

@@ -272,7 +272,7 @@ public record PlanSummaryFormatter(OutputStyle style, List<StepCondenser> conden
         // Omit the "edit" action of a file that has a diff, because the diff's heading says the same.
         planned.diffs().forEach(diff -> lines.removeIf(("edit " + diff.path())::equals));
         planned.diffs().forEach(diff -> lines.add(renderDiff(diff, run)));
-        lines.addAll(planned.notes());
+        lines.addAll(planned.listAllNotes());
         lines.replaceAll(line -> line.replace(run, "<run-id>"));
         return lines;
     }

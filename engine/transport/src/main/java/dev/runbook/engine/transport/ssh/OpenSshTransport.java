@@ -127,7 +127,7 @@ record OpenSshTransport(String node, Path socket, RemoteProcessChannel master, L
                     .asJumpHostRejection();
         }
         if (!reason.contains("Permission denied")) {
-            return new NodeUnreachableException(summary + reason, hint);
+            return SshConnector.classifyFailure(summary, reason, hint);
         }
         var refused = new LoginRejectedException(summary + reason, hint);
         return reason.contains("@" + host.address() + ": Permission denied") ? refused : refused.asJumpHostRejection();

@@ -2,6 +2,7 @@ package dev.runbook.engine.transport.ssh;
 
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.engine.formats.ssh.HostConnectionConfig.SshConnection;
+import dev.runbook.engine.transport.ConnectionFailedException;
 import dev.runbook.engine.transport.LoginRejectedException;
 import dev.runbook.engine.transport.UnknownHostKeyException;
 import dev.runbook.engine.transport.UnknownHostKeyException.HostKey;
@@ -31,6 +32,10 @@ public final class SshConnector {
     /** Matches sshj's error for a failed negotiation, which lists the algorithms of both sides. */
     private static final Pattern NO_COMMON_ALGORITHM =
             Pattern.compile("Unable to reach a settlement of \\w+: \\[(?<preferred>[^,]+),.*] and \\[(?<server>.*)]");
+
+    /** Matches the errors of an SSH client that only a running server can cause. */
+    private static final Pattern ANSWER_OF_SERVER =
+            Pattern.compile("(?i)host key|algorithm|no matching|forwarding|prohibited|permission denied");
 
     /** Allows one question about a host key at a time, because a process has one terminal. */
     private static final Object PROMPT_LOCK = new Object();
@@ -157,7 +162,7 @@ public final class SshConnector {
         try (deadline) {
             client.dial(deadline, settings.connectTimeout());
         } catch (UnknownHostException e) {
-            throw new NodeUnreachableException(
+            throw new ConnectionFailedException(
                     node + ": cannot resolve host name " + ssh.address(), "check ansible_host and DNS");
         } catch (IOException e) {
             LOG.warn("{}: the SSH connection failed", node, e);
@@ -195,10 +200,18 @@ public final class SshConnector {
             var reason = deadline.hasExpired()
                     ? "timed out after " + settings.connectTimeout().toSeconds() + " s waiting for the SSH banner"
                     : e.getMessage();
-            throw new NodeUnreachableException(
-                    summary + reason + client.describeProxyErrors(),
+            throw classifyFailure(
+                    summary,
+                    reason + client.describeProxyErrors(),
                     "try `" + SshCommandHints.buildLoginCommand(ssh, jumps) + "` from this machine");
         }
+    }
+
+    /** Returns the exception for a reason that sshj, OpenSSH or a proxy command has given. */
+    static NodeUnreachableException classifyFailure(String prefix, String reason, String hint) {
+        return ANSWER_OF_SERVER.matcher(reason).find()
+                ? new NodeUnreachableException(prefix + reason, hint)
+                : new ConnectionFailedException(prefix + reason, hint);
     }
 
     private static void authenticate(String node, SSHClient client, SshConnection ssh, SshCredentials credentials)

@@ -2,23 +2,25 @@ package dev.runbook.etcd.operations;
 
 import dev.runbook.api.step.StepPlan.FileDiff;
 import dev.runbook.engine.runtime.plan.Plan;
-import java.util.ArrayList;
+import dev.runbook.etcd.core.config.MemberConfigException;
+import dev.runbook.etcd.core.config.StaticPodManifest;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 
 /** A change of {@code --data-dir} in a manifest. The pod's volume, its mount and kubeadm-config repeat the same paths. */
 record DataDirectoryChange(String from, String to) {
-    private static final Pattern FLAG = Pattern.compile("(?m)^ *- --data-dir=(\\S+)( +#.*)?$");
-
     static Optional<DataDirectoryChange> find(FileDiff diff) {
-        var before = FLAG.matcher(diff.before());
-        var after = FLAG.matcher(diff.after());
-        if (before.find() && after.find() && !before.group(1).equals(after.group(1))) {
-            return Optional.of(new DataDirectoryChange(before.group(1), after.group(1)));
+        try {
+            var before = StaticPodManifest.parse(diff.before()).flag("data-dir");
+            var after = StaticPodManifest.parse(diff.after()).flag("data-dir");
+            return before.isPresent() && after.isPresent() && !before.equals(after)
+                    ? Optional.of(new DataDirectoryChange(before.get(), after.get()))
+                    : Optional.empty();
+        } catch (MemberConfigException _) {
+            // The file is not a manifest.
+            return Optional.empty();
         }
-        return Optional.empty();
     }
 
     static Set<DataDirectoryChange> findAll(Plan plan) {
@@ -35,22 +37,20 @@ record DataDirectoryChange(String from, String to) {
         return "change the data directory from " + from + " to " + to;
     }
 
-    /** Returns the diff without the lines that make only this change. */
+    /** Returns the diff of a manifest as if the flag, the mount and the volume already had the new path. */
     FileDiff omitFrom(FileDiff diff) {
-        var setting = Pattern.compile(
-                "([ -]*(?:data-dir=|mountPath: |path: |dataDir: ))\"?" + Pattern.quote(from) + "\"?( +#.*|)");
-        var after = diff.after().lines().toList();
-        var before = new ArrayList<String>();
-        for (var line : diff.before().split("\n", -1)) {
-            var match = setting.matcher(line);
-            if (match.matches() && !after.contains(line)) {
-                var changed =
-                        Set.of(match.group(1) + to + match.group(2), match.group(1) + '"' + to + '"' + match.group(2));
-                before.add(after.stream().filter(changed::contains).findFirst().orElse(line));
-            } else {
-                before.add(line);
+        try {
+            var before = StaticPodManifest.parse(diff.before()).withDataDir(to);
+            var volumes = StaticPodManifest.parse(diff.after()).hostPaths();
+            for (var volume : before.hostPaths().entrySet()) {
+                if (volume.getValue().equals(from) && to.equals(volumes.get(volume.getKey()))) {
+                    before = before.withHostPath(volume.getKey(), to);
+                }
             }
+            return new FileDiff(diff.path(), before.text(), diff.after());
+        } catch (MemberConfigException _) {
+            // The manifest was edited in another way, which the operator must see.
+            return diff;
         }
-        return new FileDiff(diff.path(), String.join("\n", before), diff.after());
     }
 }

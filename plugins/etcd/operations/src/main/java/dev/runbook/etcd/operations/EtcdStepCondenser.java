@@ -1,12 +1,16 @@
 package dev.runbook.etcd.operations;
 
 import dev.runbook.api.action.Action;
+import dev.runbook.api.action.Effect;
+import dev.runbook.api.action.FileAction;
+import dev.runbook.api.step.RunIdentity;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.engine.language.catalog.Catalog;
 import dev.runbook.engine.runtime.plan.HostPlan;
 import dev.runbook.engine.runtime.plan.Plan;
 import dev.runbook.engine.runtime.plan.PlannedStep;
 import dev.runbook.engine.runtime.text.StepCondenser;
+import dev.runbook.etcd.backup.actions.SaveSnapshot;
 import dev.runbook.etcd.backup.actions.StreamSnapshot;
 import dev.runbook.etcd.cluster.kubeadm.KubeadmConfigUpdate;
 import dev.runbook.etcd.cluster.model.ControlPlaneRoles;
@@ -14,7 +18,7 @@ import dev.runbook.etcd.operations.restore.RestoreSnapshot;
 import java.util.ArrayList;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Reduces an etcd step to its name, the settings that it changes, and the notes that can affect a decision. */
 final class EtcdStepCondenser implements StepCondenser {
@@ -24,24 +28,6 @@ final class EtcdStepCondenser implements StepCondenser {
                             + " restart-static-pods release-leader-leases patch-manifest restore switch-data upgrade-etcd drill"
                             + " salvage replay update-etcd-servers update-kubeadm-config")
                     .split(" "));
-
-    /** Matches the start of the notes that only explain how the work is divided. Any other note is shown. */
-    private static final Pattern ROUTINE_NOTE = Pattern.compile(String.join(
-            "|",
-            "checks passed",
-            "(runs|checked) once, on ",
-            "the (snapshot is taken|log is replayed|restore drill runs) on ",
-            "the members are compared with each other only once",
-            "members (start|stop) one at a time",
-            "the restore creates member ",
-            "no controller manager or scheduler",
-            "the component's configuration already has",
-            "the etcd data on this host is not used",
-            "skipped: the `when` condition"));
-
-    /** Matches a line of a manifest or an environment file that sets only the member list or its state. */
-    private static final Pattern MEMBER_LIST_SETTING =
-            Pattern.compile("(?i)[\\s\"-]*(etcd.)?initial.cluster(.state)?[=:] ?\\S*");
 
     /** Returns whether the etcd plugin provides this step type. The automatic update of kubeadm-config does not count. */
     static boolean isEtcdStep(String stepType) {
@@ -66,29 +52,27 @@ final class EtcdStepCondenser implements StepCondenser {
                 }
             } else if (!SELF_EXPLANATORY.contains(step.type())
                     && !action.isAuxiliary()
-                    && !action.describeInPlan().contains("runbook-" + plan.run().id())) {
+                    && !usesWorkingPath(action, plan.run())) {
                 actions.add(action);
             }
         }
-        for (var note : host.notes()) {
-            if (!ROUTINE_NOTE.matcher(note).lookingAt()) {
-                notes.add(note);
-            }
-        }
+        notes.addAll(host.notes());
         var diffs = new ArrayList<StepPlan.FileDiff>();
+        var members = findMemberList(plan);
         for (var diff : host.diffs()) {
             var rest = diff;
-            var members = findMemberList(plan);
             // Only a restore checks that the flag, the mount and the volume lead to the same data.
-            if (members.isPresent()) {
-                rest = omitMemberList(diff, members.get());
-                var change = DataDirectoryChange.find(diff);
-                if (change.isPresent()) {
-                    notes.add(change.get().describe());
-                    rest = change.get().omitFrom(rest);
-                } else if (step.type().equals(KubeadmConfigUpdate.STEP_TYPE)) {
+            if (members.isPresent() && !diff.before().isEmpty()) {
+                if (step.type().equals(KubeadmConfigUpdate.STEP_TYPE)) {
                     for (var shown : DataDirectoryChange.findAll(plan)) {
-                        rest = shown.omitFrom(rest);
+                        rest = KubeadmConfigUpdate.omitDataDirectory(rest, shown.to());
+                    }
+                } else {
+                    rest = new RestoredMemberList(members.get()).omitFrom(diff);
+                    var change = DataDirectoryChange.find(diff);
+                    if (change.isPresent()) {
+                        notes.add(change.get().describe());
+                        rest = change.get().omitFrom(rest);
                     }
                 }
             }
@@ -99,6 +83,19 @@ final class EtcdStepCondenser implements StepCondenser {
         return new HostPlan(actions, notes, diffs);
     }
 
+    /** Returns whether an action works in a directory of the run. An edit that only retains its original there does not. */
+    private static boolean usesWorkingPath(Action action, RunIdentity run) {
+        if (action instanceof SaveSnapshot save) {
+            return run.ownsPath(save.path());
+        }
+        var paths = new ArrayList<>(action.streamAffectedPaths().toList());
+        action.streamEffects(Effect.ReceivesFile.class).forEach(received -> paths.add(received.path()));
+        if (action instanceof FileAction.MovePath || paths.isEmpty()) {
+            return Stream.concat(paths.stream(), action.command().stream()).anyMatch(run::ownsPath);
+        }
+        return paths.stream().allMatch(run::ownsPath);
+    }
+
     private static Optional<String> findMemberList(Plan plan) {
         return plan.steps().stream()
                 .filter(step -> step.roles().contains(ControlPlaneRoles.RESTORES_DATA))
@@ -106,19 +103,5 @@ final class EtcdStepCondenser implements StepCondenser {
                 .filter(RestoreSnapshot.class::isInstance)
                 .map(action -> ((RestoreSnapshot) action).member().initialCluster())
                 .findFirst();
-    }
-
-    /** Removes the lines that install the member list which the restore step already shows. */
-    private static StepPlan.FileDiff omitMemberList(StepPlan.FileDiff diff, String members) {
-        if (diff.before().isEmpty() || !diff.after().contains(members)) {
-            return diff;
-        }
-        var isSetting = MEMBER_LIST_SETTING.asMatchPredicate();
-        var after = new ArrayList<>(diff.after().lines().toList());
-        after.removeIf(line ->
-                isSetting.test(line) && line.matches(".*[=:][ \"']*(existing|" + Pattern.quote(members) + ")[\"']?"));
-        var before = new ArrayList<>(diff.before().lines().toList());
-        before.removeIf(line -> isSetting.test(line) && !after.contains(line));
-        return new StepPlan.FileDiff(diff.path(), String.join("\n", before) + "\n", String.join("\n", after) + "\n");
     }
 }

@@ -111,7 +111,7 @@ public final class JsonOutputMapper {
         return new PlanJsonOutput.HostPlan(
                 host,
                 planned.actions().stream().map(JsonOutputMapper::of).toList(),
-                planned.notes(),
+                planned.listAllNotes(),
                 planned.diffs().stream()
                         .map(diff -> new PlanJsonOutput.Diff(diff.path(), UnifiedDiff.render(diff)))
                         .toList());

@@ -230,7 +230,7 @@ public final class MarkdownSummary {
         planned.actions().stream()
                 .filter(action -> action.direction().appliesToNormalRun())
                 .forEach(action -> lines.add("  " + action.describeInPlan()));
-        planned.notes().forEach(note -> lines.add("  # " + note));
+        planned.listAllNotes().forEach(note -> lines.add("  # " + note));
         planned.diffs().forEach(diff -> lines.addAll(UnifiedDiff.render(diff)));
         return lines;
     }

@@ -472,7 +472,7 @@ public final class SnapshotStep extends ControlPlaneStep<SnapshotStep.Parameters
     private static StepPlan planNoOpForHostNotTakingSnapshot(String chosen, Map<String, Object> outputs) {
         return PlannedActions.builder()
                 .outputs(outputs)
-                .notes(List.of("the snapshot is taken on " + chosen))
+                .routineNote(Optional.of("the snapshot is taken on " + chosen))
                 .build();
     }
 }

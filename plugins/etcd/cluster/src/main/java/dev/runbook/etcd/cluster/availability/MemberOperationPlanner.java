@@ -114,7 +114,7 @@ public record MemberOperationPlanner(
         var first = context.listEtcdMemberHosts().stream().findFirst().orElse(context.host());
         return first.equals(context.host())
                 ? planStepIfClusterIsHealthy(context, plan)
-                : PlannedActions.noOp("runs once, on " + first);
+                : PlannedActions.routineNoOp("runs once, on " + first);
     }
 
     /** Reports learners, alarms other than NOSPACE, and unhealthy members other than the given ones. */

@@ -102,10 +102,9 @@ public final class PostRestoreCheckStep extends ControlPlaneStep<PostRestoreChec
         if (!actions.isEmpty()) {
             return StepPlan.PlannedActions.of(actions.toList());
         }
-        return StepPlan.PlannedActions.noOp(
-                reporter.isEmpty() || reporter.equals(context.host())
-                        ? "skipped: no etcd member is available to query"
-                        : "checked once, on " + reporter);
+        return reporter.isEmpty() || reporter.equals(context.host())
+                ? StepPlan.PlannedActions.noOp("skipped: no etcd member is available to query")
+                : StepPlan.PlannedActions.routineNoOp("checked once, on " + reporter);
     }
 
     /**

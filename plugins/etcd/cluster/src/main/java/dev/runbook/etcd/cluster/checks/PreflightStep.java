@@ -151,7 +151,7 @@ public final class PreflightStep extends ControlPlaneStep<PreflightStep.Paramete
             return new StepPlan.PlanningFailure(refused);
         }
         return StepPlan.PlannedActions.builder()
-                .notes(List.of("checks passed"))
+                .routineNote(Optional.of("checks passed"))
                 .warnings(accepted)
                 .build();
     }

@@ -51,7 +51,7 @@ public final class VerifyKubeletsStep extends ControlPlaneStep<VerifyKubeletsSte
             return context.reportMissingComponent("none of the hosts in this step has an etcd member");
         }
         if (!checker.get().equals(context.host())) {
-            return PlannedActions.noOp("checked once, on " + checker.get());
+            return PlannedActions.routineNoOp("checked once, on " + checker.get());
         }
         var replaced = context.cluster().forSteps().certificates().stream()
                 .filter(file -> file.renewal().isPresent()

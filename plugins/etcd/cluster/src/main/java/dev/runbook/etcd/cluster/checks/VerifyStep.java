@@ -179,6 +179,7 @@ public final class VerifyStep extends ControlPlaneStep<VerifyStep.Parameters> {
         private final Duration deadline;
         private final List<Action> actions = new ArrayList<>();
         private final List<String> notes = new ArrayList<>();
+        private Optional<String> routineNote = Optional.empty();
         private final List<Problem> warnings = new ArrayList<>();
 
         VerificationPlanner(Parameters parameters, ControlPlaneContext context) {
@@ -232,11 +233,12 @@ public final class VerifyStep extends ControlPlaneStep<VerifyStep.Parameters> {
                 }
                 addWaitAction(api.get().createReadinessProbe());
             }
-            return actions.isEmpty() && notes.isEmpty()
+            return actions.isEmpty() && notes.isEmpty() && routineNote.isEmpty()
                     ? PlannedActions.noOp("the step's fields select no check")
                     : PlannedActions.builder()
                             .actions(actions)
                             .notes(notes)
+                            .routineNote(routineNote)
                             .warnings(warnings)
                             .build();
         }
@@ -366,7 +368,8 @@ public final class VerifyStep extends ControlPlaneStep<VerifyStep.Parameters> {
         private void compareMembers(MemberFacts member) {
             var compared = findHealthyHosts();
             if (!compared.getFirst().equals(context.host())) {
-                notes.add("the members are compared with each other only once, on " + compared.getFirst());
+                routineNote =
+                        Optional.of("the members are compared with each other only once, on " + compared.getFirst());
                 return;
             }
             warnings.addAll(MemberChecks.findMembershipWarnings(context.cluster()));

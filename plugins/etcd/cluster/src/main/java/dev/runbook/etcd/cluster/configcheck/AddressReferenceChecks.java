@@ -78,7 +78,9 @@ record AddressReferenceChecks(ComponentConfiguration configuration, List<Compone
         checkAdvertisedUrls("--advertise-client-urls", "--listen-client-urls");
         checkAdvertisedUrls("--initial-advertise-peer-urls", "--listen-peer-urls");
         configuration.find("--etcd-servers").ifPresent(setting -> checkEndpoint(setting, ETCD));
-        configuration.find("server in --kubeconfig").ifPresent(setting -> checkEndpoint(setting, API_SERVER));
+        configuration
+                .find(KubeconfigField.SERVER.settingIn("--kubeconfig"))
+                .ifPresent(setting -> checkEndpoint(setting, API_SERVER));
     }
 
     private void checkOwnership(String name, Certainty certainty) {

@@ -26,7 +26,11 @@ record CertificateReferenceChecks(ComponentConfiguration configuration, Instant 
             new Role("--etcd-certfile", "--etcd-cafile", "", CLIENT),
             new Role("--kubelet-client-certificate", "--client-ca-file", "", CLIENT),
             new Role("--proxy-client-cert-file", "--requestheader-client-ca-file", "", CLIENT),
-            new Role("client-certificate in --kubeconfig", "certificate-authority in --kubeconfig", "", CLIENT));
+            new Role(
+                    KubeconfigField.CLIENT_CERTIFICATE.settingIn("--kubeconfig"),
+                    KubeconfigField.CERTIFICATE_AUTHORITY.settingIn("--kubeconfig"),
+                    "",
+                    CLIENT));
 
     private static final Map<String, String> KEYS = listKeysByCertificate();
 
@@ -34,15 +38,15 @@ record CertificateReferenceChecks(ComponentConfiguration configuration, Instant 
         var keys = new TreeMap<>(Map.of(
                 "tlsCertFile",
                 "tlsPrivateKeyFile",
-                "client-certificate in --kubeconfig",
-                "client-key in --kubeconfig"));
+                KubeconfigField.CLIENT_CERTIFICATE.settingIn("--kubeconfig"),
+                KubeconfigField.CLIENT_KEY.settingIn("--kubeconfig")));
         FilePathFlags.KEY_FLAG_BY_CERTIFICATE_FLAG.forEach(
                 (certificate, key) -> keys.put("--" + certificate, "--" + key));
         return keys;
     }
 
     static boolean isKeyOfCertificate(String setting) {
-        return KEYS.containsValue(setting) || setting.startsWith("client-key in ");
+        return KEYS.containsValue(setting);
     }
 
     void checkAll() {

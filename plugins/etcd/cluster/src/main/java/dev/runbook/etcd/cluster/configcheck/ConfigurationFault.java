@@ -22,6 +22,9 @@ public record ConfigurationFault(
     /** The setting of a fault for which the kubelet rejects the whole manifest. */
     public static final String MANIFEST = "manifest";
 
+    /** The setting of the fault that a component's systemd unit is masked. */
+    public static final String UNIT_MASK = "mask";
+
     public ConfigurationFault(
             String component, String setting, String file, Certainty certainty, String description, String remedy) {
         this(component, setting, file, certainty, description, remedy, Optional.empty());

@@ -1,5 +1,6 @@
 package dev.runbook.etcd.cluster.configcheck;
 
+import dev.runbook.api.model.Sha256;
 import dev.runbook.etcd.cluster.configcheck.ConfigurationFault.Certainty;
 import dev.runbook.etcd.cluster.prerequisites.FilePathFlags;
 import dev.runbook.etcd.core.client.PemCertificates;
@@ -9,6 +10,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
@@ -22,7 +24,7 @@ record FileReferenceResolver(ComponentConfiguration configuration, Optional<Cont
     private static final Pattern FILE_FIELD =
             Pattern.compile(".*clientCAFile|tlsCertFile|tlsPrivateKeyFile|clientConnection\\.kubeconfig");
     private static final Pattern CERTIFICATE_SETTING =
-            Pattern.compile("(?i).*(ca-?file|cert-?file|certificate|certificate-authority)( in .*)?");
+            Pattern.compile("(?i).*(ca-?file|cert-?file|certificate|certificate-authority)");
     private static final Set<String> YAML_FLAGS = Set.of(
             "--audit-policy-file",
             "--encryption-provider-config",
@@ -96,13 +98,18 @@ record FileReferenceResolver(ComponentConfiguration configuration, Optional<Cont
     }
 
     private void resolveInput(String name) {
+        resolveInput(name, (path, text) -> addContent(name, path, text));
+    }
+
+    /** Passes the path on the host and the text of the file that a setting names to {@code reader}. */
+    private void resolveInput(String name, BiConsumer<String, String> reader) {
         configuration
                 .find(name)
                 .filter(setting -> setting.value().startsWith("/"))
                 .ifPresent(setting -> {
                     var mount = findMount(setting.value());
                     if (mounts.isEmpty()) {
-                        readInput(setting, setting.value(), "that file");
+                        readInput(setting, setting.value(), "that file", reader);
                     } else if (mount.isPresent()) {
                         mounts.get()
                                 .toHostPath(setting.value())
@@ -112,19 +119,20 @@ record FileReferenceResolver(ComponentConfiguration configuration, Optional<Cont
                                         path.equals(setting.value())
                                                 ? "that file"
                                                 : "the volume " + mount.get().volume() + " maps that path to " + path
-                                                        + ", which"));
+                                                        + ", which",
+                                        reader));
                     } else if (!setting.value().startsWith(IMAGE_CERTIFICATES)) {
                         rejectUnmounted(setting);
                     }
                 });
     }
 
-    private void readInput(ComponentSetting setting, String path, String subject) {
+    private void readInput(ComponentSetting setting, String path, String subject, BiConsumer<String, String> reader) {
         var file = configuration.resources().lookUpFile(path);
         switch (file.type()) {
             case MISSING -> configuration.rejectPath(setting, Certainty.CERTAIN, subject + " does not exist", path);
             case DIRECTORY -> configuration.rejectPath(setting, Certainty.LIKELY, subject + " is a directory", path);
-            case FILE -> file.text().ifPresent(text -> addContent(setting.name(), path, text));
+            case FILE -> file.text().ifPresent(text -> reader.accept(path, text));
             case OTHER, UNKNOWN -> {}
         }
     }
@@ -133,7 +141,7 @@ record FileReferenceResolver(ComponentConfiguration configuration, Optional<Cont
         configuration.addContent(name, path, text);
         if (CERTIFICATE_SETTING.matcher(name).matches()) {
             addCertificates(name, path, text);
-        } else if (name.endsWith("kubeconfig") && !name.contains(" ")) {
+        } else if (name.endsWith("kubeconfig")) {
             // kubeadm passes the same file to three flags.
             if (name.equals("--kubeconfig")
                     || !configuration.findValue(name).equals(configuration.findValue("--kubeconfig"))) {
@@ -169,7 +177,7 @@ record FileReferenceResolver(ComponentConfiguration configuration, Optional<Cont
     }
 
     private void addFingerprint(String name, String path, String text) {
-        configuration.add(ComponentSetting.ofSecret("the content of " + name, text, path, name));
+        configuration.add(ComponentSetting.ofContent(name, Sha256.hashText(text), path, true));
     }
 
     private void addCertificates(String name, String path, String text) {
@@ -183,13 +191,9 @@ record FileReferenceResolver(ComponentConfiguration configuration, Optional<Cont
                     path + " (" + name + ") contains no valid certificate",
                     "restore " + path + ", or correct the path");
         } else {
-            configuration.add(new ComponentSetting("the content of " + name, chain.describe(), path, name, false));
-            configuration.add(new ComponentSetting(
-                    "the list of names in " + name,
-                    String.join(",", PemCertificates.findNames(chain.first()).orElse(List.of())),
-                    path,
-                    name,
-                    false));
+            configuration.add(ComponentSetting.ofContent(name, chain.describe(), path, false));
+            configuration.add(ComponentSetting.ofCertificateNames(
+                    name, PemCertificates.findNames(chain.first()).orElse(List.of()), path));
         }
     }
 
@@ -206,10 +210,10 @@ record FileReferenceResolver(ComponentConfiguration configuration, Optional<Cont
                     "correct the context in " + path);
             return;
         }
-        configuration.addFields("server in " + name, cluster.path("server"), path, name);
-        addCredential(name, path, cluster, "certificate-authority");
-        addCredential(name, path, user, "client-certificate");
-        addCredential(name, path, user, "client-key");
+        configuration.addFields(KubeconfigField.SERVER.settingIn(name), cluster.path("server"), path, name);
+        addCredential(name, path, cluster, KubeconfigField.CERTIFICATE_AUTHORITY);
+        addCredential(name, path, user, KubeconfigField.CLIENT_CERTIFICATE);
+        addCredential(name, path, user, KubeconfigField.CLIENT_KEY);
     }
 
     private static JsonNode findEntry(JsonNode kubeconfig, String kind, JsonNode name) {
@@ -222,13 +226,20 @@ record FileReferenceResolver(ComponentConfiguration configuration, Optional<Cont
                 .orElseGet(MissingNode::getInstance);
     }
 
-    private void addCredential(String parent, String path, JsonNode entry, String field) {
-        var name = field + " in " + parent;
+    private void addCredential(String parent, String path, JsonNode entry, KubeconfigField credential) {
+        var field = credential.key();
+        var name = credential.settingIn(parent);
+        BiConsumer<String, String> reader = (file, text) -> {
+            configuration.addContent(name, file, text);
+            if (credential != KubeconfigField.CLIENT_KEY) {
+                addCertificates(name, file, text);
+            }
+        };
         var data = entry.path(field + "-data").asString("");
         if (!data.isEmpty()) {
             decodeBase64(data)
                     .ifPresentOrElse(
-                            text -> addContent(name, path, text),
+                            text -> reader.accept(path, text),
                             () -> configuration.addFault(
                                     name,
                                     path,
@@ -237,7 +248,7 @@ record FileReferenceResolver(ComponentConfiguration configuration, Optional<Cont
                                     "restore " + path));
         } else if (entry.path(field).asString("").matches("/\\S+")) {
             configuration.add(new ComponentSetting(name, entry.path(field).asString(""), path, parent, false));
-            resolveInput(name);
+            resolveInput(name, reader);
         }
     }
 

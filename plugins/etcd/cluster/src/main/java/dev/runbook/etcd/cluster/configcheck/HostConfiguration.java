@@ -139,6 +139,13 @@ public record HostConfiguration(
                 .findFirst();
     }
 
+    /** Finds the setting that describes the file to which the setting {@code parent} refers. */
+    public Optional<ComponentSetting> findInFile(String component, String parent, ComponentSetting.Kind kind) {
+        return settings.getOrDefault(component, List.of()).stream()
+                .filter(setting -> setting.kind() == kind && setting.parent().equals(parent))
+                .findFirst();
+    }
+
     /** Returns whether a word is one of the host's addresses, in any notation. */
     public boolean hasAddress(String word) {
         return addresses.stream().anyMatch(address -> NetworkEndpoint.isSameHost(address, word));

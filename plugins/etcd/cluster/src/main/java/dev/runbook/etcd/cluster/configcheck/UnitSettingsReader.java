@@ -50,20 +50,20 @@ record UnitSettingsReader(ComponentConfiguration configuration, SystemdUnitFacts
         // The names of the drop-ins that a run writes contain the ID of the run.
         dropIns.stream()
                 .filter(path -> !path.contains("runbook-"))
-                .forEach(path ->
-                        configuration.add("the drop-in " + path.substring(path.lastIndexOf('/') + 1), "present", path));
+                .forEach(path -> configuration.add(ComponentSetting.ofDropIn(path)));
         Stream.concat(Stream.of(fragment), dropIns.stream()).forEach(path -> texts.put(path, readText(path)));
         texts.forEach((path, text) -> SystemdUnit.listDirectives(text).stream()
                 .filter(directive -> !SKIPPED.contains(directive.name()))
                 .forEach(directive -> configuration.add(directive.name(), directive.value(), path)));
         var state = unit.properties().getOrDefault("LoadState", "loaded");
         if (!state.equals("loaded")) {
+            boolean isMasked = state.equals("masked");
             configuration.addFault(
-                    "LoadState",
+                    isMasked ? ConfigurationFault.UNIT_MASK : "LoadState",
                     texts.lastEntry().getKey(),
                     Certainty.CERTAIN,
                     "systemd cannot start " + unit.unit() + ", whose LoadState is " + state,
-                    state.equals("masked") ? "unmask the unit" : "correct the unit file and its drop-ins");
+                    isMasked ? "unmask the unit" : "correct the unit file and its drop-ins");
             return;
         }
         var service = SystemdUnit.tryParseSystemctlShowOutput(unit.formatProperties());

@@ -127,7 +127,7 @@ public sealed interface RecoverySource {
                         Optional.empty()));
             case MemberDataOnDisk.DataCopy(var data, var modified, var retained, var _) ->
                 Stream.of(new Directory(host.host(), data, false, retained ? Optional.of(modified) : Optional.empty()));
-            case MemberDataOnDisk.UnrecoverableData _ -> Stream.empty();
+            case MemberDataOnDisk.UnrecoverableData _, MemberDataOnDisk.UnreadData _ -> Stream.empty();
         };
     }
 

@@ -110,4 +110,8 @@ public sealed interface MemberDataOnDisk {
 
     @StoredName("disk.unrecoverable")
     record UnrecoverableData(String folder, String reason) implements MemberDataOnDisk {}
+
+    /** Data that may be intact, but was not read because the connection to the host failed. */
+    @StoredName("disk.unread")
+    record UnreadData(String folder, String reason) implements MemberDataOnDisk {}
 }

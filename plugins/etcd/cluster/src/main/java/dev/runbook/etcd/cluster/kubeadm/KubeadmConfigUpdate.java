@@ -68,6 +68,21 @@ public final class KubeadmConfigUpdate {
         return new Plan(plan.run(), plan.runbook(), update.steps, plan.facts(), update.warnings);
     }
 
+    /** Returns the diff of this update without the change to a data directory, if the update makes that change. */
+    public static StepPlan.FileDiff omitDataDirectory(StepPlan.FileDiff diff, String directory) {
+        var setting = new KubeadmSetting.EtcdDataDirectory(directory);
+        try {
+            var before = ClusterConfigurationEditor.parse(diff.before());
+            var after = ClusterConfigurationEditor.parse(diff.after());
+            boolean makesChange = after.recordSetting(setting) && !after.isChanged();
+            return makesChange && before.recordSetting(setting) && before.isChanged()
+                    ? new StepPlan.FileDiff(diff.path(), before.toText(), diff.after())
+                    : diff;
+        } catch (MemberConfigException _) {
+            return diff;
+        }
+    }
+
     /** Returns a host that reports a change to the kubeadm-config ConfigMap since planning, if there is one. */
     public static Optional<String> findHostThatDetectsConfigMapDrift(Plan plan, NodeSet nodes) {
         for (var step : plan.steps()) {

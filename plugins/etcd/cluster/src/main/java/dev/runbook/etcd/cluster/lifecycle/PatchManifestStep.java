@@ -191,7 +191,7 @@ public final class PatchManifestStep extends ControlPlaneStep<PatchManifestStep.
                     e.hint().orElse("edit the configuration manually before the run, and remove this step"));
         }
         if (actions.isEmpty()) {
-            return PlannedActions.noOp("the component's configuration already has the requested values");
+            return PlannedActions.routineNoOp("the component's configuration already has the requested values");
         }
         var problems =
                 new PatchReferenceCheck(parameters, context.facts()).findProblems(context.general(), edit.fileDiffs());

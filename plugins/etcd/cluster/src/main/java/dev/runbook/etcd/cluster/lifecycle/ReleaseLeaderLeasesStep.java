@@ -47,7 +47,7 @@ public final class ReleaseLeaderLeasesStep extends ControlPlaneStep<ReleaseLeade
     public StepPlan plan(Parameters parameters, ControlPlaneContext context) {
         var components = LeaderLeases.findComponents(context.cluster());
         if (components.isEmpty()) {
-            return PlannedActions.noOp("no controller manager or scheduler with leader election was found");
+            return PlannedActions.routineNoOp("no controller manager or scheduler with leader election was found");
         }
         // A leader on another host would keep working next to the new leader until its next renewal fails.
         if (!context.cluster().unreachable().isEmpty()) {
@@ -56,10 +56,9 @@ public final class ReleaseLeaderLeasesStep extends ControlPlaneStep<ReleaseLeade
         }
         var members = context.listEtcdMemberHosts();
         if (members.isEmpty() || !members.getFirst().equals(context.host())) {
-            return PlannedActions.noOp(
-                    members.isEmpty()
-                            ? "no etcd member is configured on this host"
-                            : "runs once, on " + members.getFirst());
+            return members.isEmpty()
+                    ? PlannedActions.noOp("no etcd member is configured on this host")
+                    : PlannedActions.routineNoOp("runs once, on " + members.getFirst());
         }
         var member = context.facts().member().orElseThrow();
         var keys = components.stream()

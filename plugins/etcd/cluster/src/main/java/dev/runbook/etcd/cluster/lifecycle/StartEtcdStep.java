@@ -94,7 +94,10 @@ public final class StartEtcdStep extends ControlPlaneStep<StartEtcdStep.Paramete
             case MemberConfigSource.SystemdUnitSource unit -> startEtcdUnit(context, actions, unit.unit(), deadline);
         };
         return stopped
-                ? StepPlan.PlannedActions.of(actions.toList(), buildPlanNotes(context, actions))
+                ? StepPlan.PlannedActions.builder()
+                        .actions(actions.toList())
+                        .routineNote(describeOrder(context, actions))
+                        .build()
                 : context.createPlanningFailure(
                         "not-stopped",
                         "no earlier step stops the etcd member on this host",
@@ -122,14 +125,14 @@ public final class StartEtcdStep extends ControlPlaneStep<StartEtcdStep.Paramete
                 "set " + setting + " in a `patch-manifest` step for every member, before the members start"));
     }
 
-    private static List<String> buildPlanNotes(ControlPlaneContext context, ActionListBuilder actions) {
+    private static Optional<String> describeOrder(ControlPlaneContext context, ActionListBuilder actions) {
         boolean sequential = actions.toList().stream()
                 .anyMatch(action ->
                         action instanceof WaitForProbeAction await && await.probe() instanceof PeerPortOpenProbe);
         return sequential && createWaitForPreviousMember(context, Duration.ZERO).isPresent()
-                ? List.of("members start one at a time, because the initial corruption check waits up to 7 s for each"
+                ? Optional.of("members start one at a time, because the initial corruption check waits up to 7 s for each"
                         + " peer that is also starting")
-                : List.of();
+                : Optional.empty();
     }
 
     private static boolean startEtcdPod(ControlPlaneContext context, ActionListBuilder actions, Duration deadline) {

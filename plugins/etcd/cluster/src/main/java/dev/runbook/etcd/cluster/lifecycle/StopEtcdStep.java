@@ -87,11 +87,11 @@ public final class StopEtcdStep extends ControlPlaneStep<StopEtcdStep.Parameters
             }
         }
         actions.addWaitForProbe(new Probe.FileUnlockedProbe(member.get().databasePath()), deadline);
-        var notes = new ArrayList<>(buildPlanNotes(context, actions.toList()));
-        if (MemberDiagnostics.isMemberHanging(context.facts())) {
-            notes.add(EXPECTED_KILL_NOTE);
-        }
-        return StepPlan.PlannedActions.of(actions.toList(), notes);
+        return StepPlan.PlannedActions.builder()
+                .actions(actions.toList())
+                .routineNote(describeOrder(context, actions.toList()))
+                .notes(MemberDiagnostics.isMemberHanging(context.facts()) ? List.of(EXPECTED_KILL_NOTE) : List.of())
+                .build();
     }
 
     private static void stopEtcdPod(
@@ -154,15 +154,15 @@ public final class StopEtcdStep extends ControlPlaneStep<StopEtcdStep.Parameters
         return hosts;
     }
 
-    private static List<String> buildPlanNotes(ControlPlaneContext context, List<Action> actions) {
+    private static Optional<String> describeOrder(ControlPlaneContext context, List<Action> actions) {
         boolean waits = actions.stream()
                 .anyMatch(action ->
                         action instanceof WaitForProbeAction await && await.probe() instanceof PeerPortClosedProbe);
         return waits
-                ? List.of("members stop one at a time, with the leader ("
+                ? Optional.of("members stop one at a time, with the leader ("
                         + computeStopOrder(context).getLast()
                         + ") last, because a stopping leader transfers leadership and waits up to 7 s for a"
                         + " peer that is also stopping")
-                : List.of();
+                : Optional.empty();
     }
 }

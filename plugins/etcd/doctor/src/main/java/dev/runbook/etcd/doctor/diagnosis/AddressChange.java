@@ -61,14 +61,11 @@ record AddressChange(
         return Pattern.compile(oldPattern()).matcher(text).find();
     }
 
-    /**
-     * Returns whether a setting must be edited. A member that has data ignores --initial-cluster. A name such as "the
-     * content of --cert-file" describes a file, and is not a setting that can be edited.
-     */
+    /** Returns whether a setting must be edited. A member that has data ignores --initial-cluster. */
     private boolean isOutdated(ComponentSetting setting) {
-        return hasOldAddress(setting.value())
-                && !setting.name().equals("--initial-cluster")
-                && !setting.name().startsWith("the ");
+        return setting.kind() == ComponentSetting.Kind.VALUE
+                && hasOldAddress(setting.value())
+                && !setting.name().equals("--initial-cluster");
     }
 
     private List<String> listFiles(HostFacts on) {

@@ -85,7 +85,8 @@ record AdmissionChecks(ClusterView cluster, ShellCommandBuilder commands) {
         var writes = listFailedWrites().stream()
                 .filter(write -> names(write.error().orElseThrow(), webhook))
                 .toList();
-        var logged = services().stream(Symptom.class).flatMap(symptom -> symptom.evidence().stream());
+        var logged = services().stream(Symptom.class)
+                .flatMap(symptom -> Stream.concat(symptom.evidence().stream(), symptom.loggedError().stream()));
         var error = Stream.concat(writes.stream().map(AdmissionChecks::describe), logged)
                 .filter(line -> names(line, webhook))
                 .findFirst();

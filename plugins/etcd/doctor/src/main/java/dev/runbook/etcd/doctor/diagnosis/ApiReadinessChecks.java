@@ -92,7 +92,7 @@ record ApiReadinessChecks(ClusterView cluster, ShellCommandBuilder commands, Hos
             }
             evidence.add("/readyz: " + failure);
             var direct = cluster.evidence().services().findSymptom(host.host(), API_SERVER);
-            direct.ifPresent(found -> evidence.addAll(found.evidence()));
+            direct.ifPresent(found -> evidence.addAll(createApiServerChecks().describe(found)));
             evidence.addAll(createApiServerChecks().quoteLog());
             return createApiServerChecks().describeSymptom(symptom, List.copyOf(evidence));
         });

@@ -1,6 +1,7 @@
 package dev.runbook.etcd.doctor.diagnosis;
 
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.Problem.ProblemSubject.HostFileSubject;
 import dev.runbook.api.model.SecretMasker;
 import dev.runbook.api.model.Severity;
 import dev.runbook.engine.formats.text.MessageShortener;
@@ -29,6 +30,7 @@ import java.util.stream.Stream;
  * @param steps the recommended step, followed by the alternatives. A step that loses data is never listed before a step
  *     that does not.
  * @param failure the component that fails, if the cause concerns a single component
+ * @param file the path of the file on the host that cannot be used, if the cause states no more than that
  */
 public record Cause(
         CauseKind kind,
@@ -37,7 +39,8 @@ public record Cause(
         String summary,
         List<String> evidence,
         List<NextStep> steps,
-        Optional<ComponentFailure> failure) {
+        Optional<ComponentFailure> failure,
+        Optional<String> file) {
     private static final int MAX_EVIDENCE_LENGTH = 600;
 
     /** The kinds whose summary fits many different faults, so that only the evidence tells the faults apart. */
@@ -63,7 +66,7 @@ public record Cause(
             String summary,
             List<String> evidence,
             List<NextStep> steps) {
-        this(kind, severity, hosts, summary, evidence, steps, Optional.empty());
+        this(kind, severity, hosts, summary, evidence, steps, Optional.empty(), Optional.empty());
     }
 
     /** A component that fails. {@code symptom} states what was observed, and is present only if the reason is unknown. */
@@ -92,7 +95,10 @@ public record Cause(
                 ? List.of(host)
                 : List.<String>of();
         var steps = List.of(NextStep.fromHint(problem.next()));
-        return new Cause(kind, problem.severity(), hosts, problem.summary(), List.of(), steps);
+        var file = problem.subject().orElse(null) instanceof HostFileSubject(var path)
+                ? Optional.of(path)
+                : Optional.<String>empty();
+        return new Cause(kind, problem.severity(), hosts, problem.summary(), List.of(), steps, Optional.empty(), file);
     }
 
     Cause withComponent(String component) {
@@ -105,11 +111,11 @@ public record Cause(
     }
 
     private Cause withFailure(ComponentFailure other) {
-        return new Cause(kind, severity, hosts, summary, evidence, steps, Optional.of(other));
+        return new Cause(kind, severity, hosts, summary, evidence, steps, Optional.of(other), file);
     }
 
     Cause asWarning() {
-        return new Cause(kind, Severity.WARNING, hosts, summary, evidence, steps, failure);
+        return new Cause(kind, Severity.WARNING, hosts, summary, evidence, steps, failure, file);
     }
 
     Cause withAlternative(NextStep step) {
@@ -122,11 +128,11 @@ public record Cause(
     }
 
     Cause withExplanation(CauseKind otherKind, String otherSummary, List<String> otherEvidence) {
-        return new Cause(otherKind, severity, hosts, otherSummary, otherEvidence, steps, failure);
+        return new Cause(otherKind, severity, hosts, otherSummary, otherEvidence, steps, failure, file);
     }
 
     private Cause withSteps(List<NextStep> others) {
-        return new Cause(kind, severity, hosts, summary, evidence, others, failure);
+        return new Cause(kind, severity, hosts, summary, evidence, others, failure, file);
     }
 
     /** Returns what was observed, without the reason that the summary may add. */
@@ -179,7 +185,7 @@ public record Cause(
             var commands = causes.stream().flatMap(cause -> cause.steps.get(steps.size()).commands().stream());
             steps.add(step.withCommands(commands.distinct().toList()));
         }
-        return new Cause(first.kind, first.severity, hosts, first.summary, evidence, steps, first.failure);
+        return new Cause(first.kind, first.severity, hosts, first.summary, evidence, steps, first.failure, first.file);
     }
 
     static String toEvidence(String text) {

@@ -3,6 +3,7 @@ package dev.runbook.etcd.doctor.diagnosis;
 import dev.runbook.api.action.ProbeResult;
 import dev.runbook.api.model.MissingMount;
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.Problem.ProblemSubject.ConnectionSubject;
 import dev.runbook.etcd.cluster.configcheck.HostConfiguration;
 import dev.runbook.etcd.cluster.datadir.RecoverySource;
 import dev.runbook.etcd.cluster.facts.ApiServerFacts;
@@ -56,16 +57,6 @@ final class ClusterView {
      *     empty data directory, and then even has the original cluster ID.
      */
     private record ClusterIdentity(String id, boolean alone) {}
-
-    /**
-     * Matches network connection errors. Errors from sudo, an SSH key or the SSH configuration do not show that the
-     * host is down.
-     */
-    private static final Pattern CONNECTION_FAILURE =
-            Pattern.compile("SSH connection to .* failed|ssh failed to connect|cannot resolve host name");
-
-    private static final Pattern REJECTED_CONNECTION =
-            Pattern.compile("(?i)host key|algorithm|no matching|forwarding|prohibited|permission denied");
 
     private static final Pattern REMOVED = Pattern.compile("member has been permanently removed from the cluster");
 
@@ -174,14 +165,9 @@ final class ClusterView {
     /** Returns the hosts that may be down: SSH does not respond, and neither does a member on the host. */
     List<String> hostsThatMayBeDown() {
         return failedHosts().stream()
-                .filter(host -> isConnectionFailure(connectionFailureOf(host)) && !hasRespondingPeerPort(host))
+                .filter(host -> connectionFailureOf(host).concerns(new ConnectionSubject()))
+                .filter(host -> !hasRespondingPeerPort(host))
                 .toList();
-    }
-
-    private static boolean isConnectionFailure(Problem failure) {
-        return failure.code().equals("unreachable")
-                && CONNECTION_FAILURE.matcher(failure.summary()).find()
-                && !REJECTED_CONNECTION.matcher(failure.summary()).find();
     }
 
     /** Returns whether the member of a host that could not be examined responds to another host. */
@@ -442,7 +428,7 @@ final class ClusterView {
         if (host.member().isEmpty()
                 || host.identity().uid() != 0
                 || findMissingMount(host).isPresent()
-                || (host.memberStatus().isEmpty() && hasConnectionFailedDuringDataRead(host))) {
+                || (host.memberStatus().isEmpty() && hasUnreadData(host))) {
             return MemberDataState.UNKNOWN;
         }
         if (findDisplacedData(host).isPresent()) {
@@ -508,14 +494,8 @@ final class ClusterView {
                         .allMatch(copy -> known.isAheadOf(copy.data().fingerprint())));
     }
 
-    /**
-     * Returns whether the connection to the host failed while the member's data was being read. Only connection errors
-     * start with the host's name.
-     */
-    private static boolean hasConnectionFailedDuringDataRead(HostFacts host) {
-        return findDataOnDisk(host, MemberDataOnDisk.UnrecoverableData.class)
-                .filter(data -> data.reason().matches("(?s)(host )?" + Pattern.quote(host.host()) + "[ :].*"))
-                .isPresent();
+    private static boolean hasUnreadData(HostFacts host) {
+        return findDataOnDisk(host, MemberDataOnDisk.UnreadData.class).isPresent();
     }
 
     /** Describes why a member that has exited cannot start with its data. Returns empty if there is no such evidence. */

@@ -9,6 +9,8 @@ import dev.runbook.engine.formats.text.SpellingSuggester;
 import dev.runbook.etcd.cluster.facts.ApiServerFacts;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.model.KubeadmFiles;
+import dev.runbook.etcd.cluster.model.StartupRequirement;
+import dev.runbook.etcd.cluster.model.StartupRequirement.RequiredPath;
 import dev.runbook.etcd.cluster.planning.ControlPlaneComponent;
 import dev.runbook.etcd.cluster.planning.MemberDiagnostics;
 import dev.runbook.etcd.core.config.startup.EtcdFlags;
@@ -20,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /** Finds out why a component does not start, from its configuration, its files and the fatal message in its log. */
@@ -66,8 +69,49 @@ record ComponentChecks(ClusterView cluster, ShellCommandBuilder commands, HostFa
     }
 
     List<String> quoteLog() {
-        return componentLog().findMostRelevantMessage().map(message -> component + " log: " + message).stream()
+        return componentLog().findMostRelevantMessage().map(this::quote).stream().toList();
+    }
+
+    private String quote(String message) {
+        return component + " log: " + message;
+    }
+
+    /** Returns the evidence of one of the component's symptoms. */
+    List<String> describe(Symptom symptom) {
+        var evidence = new ArrayList<>(symptom.evidence());
+        symptom.loggedError().map(this::quote).ifPresent(evidence::add);
+        return evidence;
+    }
+
+    private List<Symptom> listSymptoms() {
+        return cluster.evidence().services().stream(Symptom.class)
+                .filter(symptom -> symptom.host().equals(host.host())
+                        && symptom.component().equals(component))
                 .toList();
+    }
+
+    /** Returns every line with which evidence may quote the log of the component. */
+    List<String> listLogQuotes() {
+        var quotes = new ArrayList<>(quoteLog());
+        listSymptoms().forEach(symptom -> symptom.loggedError().map(this::quote).ifPresent(quotes::add));
+        return quotes;
+    }
+
+    /** Returns the evidence about those of the given paths that the component needs and lacks. */
+    List<String> describeUnmetPaths(List<String> paths) {
+        return describeUnmetRequirements(
+                requirement -> requirement instanceof RequiredPath required && paths.contains(required.path()));
+    }
+
+    private List<String> describeUnmetRequirements(Predicate<StartupRequirement> isSelected) {
+        var lines = new ArrayList<String>();
+        for (var needed : host.start().orElse(List.of())) {
+            var requirement = needed.requirement();
+            if (requirement.component().equals(component) && isSelected.test(requirement)) {
+                needed.unmetReason().ifPresent(reason -> lines.add(requirement.describe() + ": " + reason));
+            }
+        }
+        return lines;
     }
 
     private Optional<Cause> checkComponentIsConfigured() {
@@ -105,11 +149,7 @@ record ComponentChecks(ClusterView cluster, ShellCommandBuilder commands, HostFa
     }
 
     private Optional<Cause> checkRequiredFiles() {
-        var unmet = host.start().orElse(List.of()).stream()
-                .filter(needed -> needed.requirement().component().equals(component))
-                .flatMap(needed ->
-                        needed.unmetReason().map(reason -> needed.requirement().describe() + ": " + reason).stream())
-                .toList();
+        var unmet = describeUnmetRequirements(_ -> true);
         if (unmet.isEmpty()) {
             return Optional.empty();
         }
@@ -275,10 +315,7 @@ record ComponentChecks(ClusterView cluster, ShellCommandBuilder commands, HostFa
                     .ifPresent(message -> evidence.add(
                             message.contains(START_FAILURE) ? 0 : evidence.size(), "kubelet log: " + message));
             // Only the status of the pod says why a container was killed.
-            cluster.evidence().services().stream(Symptom.class)
-                    .filter(symptom -> symptom.host().equals(host.host())
-                            && symptom.component().equals(component))
-                    .forEach(symptom -> evidence.addAll(0, symptom.evidence()));
+            listSymptoms().forEach(symptom -> evidence.addAll(0, describe(symptom)));
         }
         return Optional.of(
                 describeSymptom("is not running", evidence.stream().distinct().toList()));

@@ -5,6 +5,7 @@ import static dev.runbook.etcd.cluster.planning.ControlPlaneComponent.ETCD;
 import static dev.runbook.etcd.doctor.evidence.ComponentState.KUBELET;
 
 import dev.runbook.engine.runtime.facts.FileFacts;
+import dev.runbook.etcd.cluster.configcheck.ComponentSetting;
 import dev.runbook.etcd.cluster.configcheck.ConfigurationFault;
 import dev.runbook.etcd.cluster.configcheck.ConfigurationFault.Certainty;
 import dev.runbook.etcd.cluster.configcheck.HostConfiguration;
@@ -72,9 +73,13 @@ record ConfigurationChecks(ClusterView cluster, ShellCommandBuilder commands, Ho
             CauseKind.INVENTORY_MISMATCH);
 
     /** If these settings differ, every host is ready, but rejects the tokens or cannot read the objects of the others. */
-    private static final Pattern SHARED = Pattern.compile(
-            "--(etcd-prefix|service-cluster-ip-range)|the content of --"
-                    + "(encryption-provider-config|service-account-.*key-file|(client|root)-ca-file|cluster-signing-cert-file)");
+    private static final Set<String> SHARED_VALUES = Set.of("--etcd-prefix", "--service-cluster-ip-range");
+
+    /** The flags whose files must have the same content on all hosts, for the same reason. */
+    private static final Set<String> SHARED_FILES =
+            Set.of("--encryption-provider-config", "--client-ca-file", "--root-ca-file", "--cluster-signing-cert-file");
+
+    private static final Set<String> DATA_FLAGS = Set.of("--data-dir", "--wal-dir");
 
     private static final Pattern SANDBOX_FAILURE = Pattern.compile("(?i)(create|run) ?(pod)?sandbox");
 
@@ -258,17 +263,25 @@ record ConfigurationChecks(ClusterView cluster, ShellCommandBuilder commands, Ho
     }
 
     private boolean canExplain(ConfigurationFault fault, Cause cause, List<HostFacts> peers) {
-        if (cause.kind() == CauseKind.MISSING_FILE && cause.failure().isEmpty()) {
-            return cause.summary().contains(fault.file());
+        if (cause.file().isPresent()) {
+            return cause.file().get().equals(fault.file());
         }
-        boolean isNamed = fault.setting().startsWith("--") && cause.summary().contains(fault.setting() + " ");
-        if ((fault.certainty() == Certainty.CERTAIN || isNamed)
-                && fault.component().equals(findComponent(cause))) {
+        if (fault.component().equals(findComponent(cause))
+                && (fault.certainty() == Certainty.CERTAIN || isImplicated(fault))) {
             return true;
         }
         return !STARTUP_KINDS.contains(cause.kind())
                 && !isTolerated(fault, peers)
                 && (isSymptom(cause) || isConclusive(fault));
+    }
+
+    /** Returns whether the log of the component names the faulty flag, or the flag hides where the member's data is. */
+    private boolean isImplicated(ConfigurationFault fault) {
+        if (fault.component().equals(ETCD) && host.member().isEmpty() && DATA_FLAGS.contains(fault.setting())) {
+            return true;
+        }
+        var log = new ComponentChecks(cluster, commands, host, fault.component()).listLogQuotes();
+        return fault.setting().startsWith("--") && log.stream().anyMatch(line -> line.contains(fault.setting() + " "));
     }
 
     /** Returns a key that is equal for the failures that have the same explanation. */
@@ -303,13 +316,15 @@ record ConfigurationChecks(ClusterView cluster, ShellCommandBuilder commands, Ho
                     .map(each -> "Symptom: " + each.describeSymptom() + ".")
                     .distinct()
                     .toList();
+            var checks = new ComponentChecks(cluster, commands, host, component);
+            var omitted = new ArrayList<>(checks.describeUnmetPaths(
+                    faults.stream().map(ConfigurationFault::origin).toList()));
             // The log of a container does not say why the kubelet or the runtime fails to run it.
-            boolean isLogRelevant =
-                    isNodeService(component) || !isNodeService(faults.getFirst().component());
-            var details = cause.evidence().stream()
-                    .filter(line -> isLogRelevant || !line.startsWith(component + " log: "))
-                    .filter(line -> faults.stream().noneMatch(fault -> line.startsWith(fault.origin() + ": ")))
-                    .toList();
+            if (!isNodeService(component) && isNodeService(faults.getFirst().component())) {
+                omitted.addAll(checks.listLogQuotes());
+            }
+            var details = new ArrayList<>(cause.evidence());
+            details.removeAll(omitted.stream().map(Cause::toEvidence).toList());
             return describeFaults(faults, differences, concat(symptoms, details), cause.isError());
         }
         if (differences.isEmpty()) {
@@ -394,18 +409,25 @@ record ConfigurationChecks(ClusterView cluster, ShellCommandBuilder commands, Ho
         });
     }
 
+    private static boolean mustBeShared(ComponentSetting setting) {
+        return SHARED_VALUES.contains(setting.name())
+                || setting.isContentOf(SHARED_FILES)
+                || ServiceAccountKeyChecks.isKey(setting);
+    }
+
     private Optional<Cause> checkSharedSettings() {
         var others = cluster.listOtherHosts(host);
         var differences = ControlPlaneComponent.KUBERNETES_COMPONENTS.stream()
                 .filter(component -> !listWorkingPeers(component).isEmpty())
                 .flatMap(component -> new PeerComparison(cluster, component, host, others)
-                        .findDifferences(SHARED.asMatchPredicate()).stream())
+                        .findDifferences(ConfigurationChecks::mustBeShared).stream())
                 .filter(Difference::isMajority)
                 .filter(difference ->
-                        !hasCause(CauseKind.SERVICE_ACCOUNT_KEYS) || !ServiceAccountKeyChecks.isKey(difference.name()))
+                        !hasCause(CauseKind.SERVICE_ACCOUNT_KEYS) || !ServiceAccountKeyChecks.isKey(difference.setting()))
                 // The other components use a client CA only for their metrics.
                 .filter(difference -> difference.component().equals(API_SERVER)
-                        || !difference.name().endsWith("--client-ca-file"))
+                        || !(difference.name().equals("--client-ca-file")
+                                || difference.setting().isContentOf(List.of("--client-ca-file"))))
                 .toList();
         return differences.stream().findFirst().map(first -> {
             var summary = first.name() + " of " + first.component()

@@ -4,6 +4,7 @@ import static dev.runbook.etcd.doctor.evidence.ComponentState.KUBELET;
 
 import dev.runbook.etcd.cluster.configcheck.ComponentSetting;
 import dev.runbook.etcd.cluster.configcheck.HostConfiguration;
+import dev.runbook.etcd.cluster.configcheck.KubeconfigField;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,18 +17,20 @@ import java.util.regex.Pattern;
  * lets a kubelet act only for the node that its certificate names. The name of an etcd member does not matter.
  */
 record NodeNameChecks(ClusterView cluster, ShellCommandBuilder commands, HostFacts host) {
-    private static final String CERTIFICATE = "the content of client-certificate in --kubeconfig";
+    private static final String CERTIFICATE = KubeconfigField.CLIENT_CERTIFICATE.settingIn("--kubeconfig");
     private static final Pattern NODE_USER = Pattern.compile("CN=system:node:([a-z0-9][a-z0-9.-]*)[, ]");
     private static final String OVERRIDE = "--hostname-override";
     private static final String KUBEADM_FLAGS = "/var/lib/kubelet/kubeadm-flags.env";
 
     /** Returns the node name in the kubelet's client certificate. */
     static Optional<String> findCertifiedName(HostConfiguration configuration) {
-        var user = NODE_USER.matcher(configuration
-                .find(KUBELET, CERTIFICATE)
-                .map(ComponentSetting::value)
-                .orElse(""));
+        var user = NODE_USER.matcher(
+                findCertificate(configuration).map(ComponentSetting::value).orElse(""));
         return user.find() ? Optional.of(user.group(1)) : Optional.empty();
+    }
+
+    private static Optional<ComponentSetting> findCertificate(HostConfiguration configuration) {
+        return configuration.findInFile(KUBELET, CERTIFICATE, ComponentSetting.Kind.CONTENT);
     }
 
     Optional<Cause> findCause() {
@@ -41,7 +44,7 @@ record NodeNameChecks(ClusterView cluster, ShellCommandBuilder commands, HostFac
             return Optional.empty();
         }
         var old = certified.get();
-        var file = findSetting(host, CERTIFICATE).orElseThrow().file();
+        var file = findCertificate(cluster.configurationOf(host)).orElseThrow().file();
         var override = findSetting(host, OVERRIDE);
         var evidence = new ArrayList<String>();
         evidence.add("The kubelet takes the node name " + name + " from "

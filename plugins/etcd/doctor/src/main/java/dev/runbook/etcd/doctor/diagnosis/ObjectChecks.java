@@ -63,7 +63,7 @@ record ObjectChecks(ClusterView cluster, ShellCommandBuilder commands) {
                         ? " Do not delete the CustomResourceDefinition, which would delete all its objects."
                         : ""));
         var cause = Cause.inCluster(CauseKind.API_EXTENSION, summary, List.of(extension.problem()), step);
-        if (extension.type().equals("apiservice") && extension.problem().endsWith("does not exist.")) {
+        if (extension.type().equals("apiservice") && extension.isServiceMissing()) {
             var command = formatKubectl(List.of("delete", "apiservice/" + name));
             return cause.withRepair(Optional.of(
                     NextStep.createHarmlessStep("If the extension was uninstalled, delete its APIService.", command)));

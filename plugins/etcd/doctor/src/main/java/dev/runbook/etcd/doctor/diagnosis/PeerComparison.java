@@ -72,15 +72,16 @@ record PeerComparison(ClusterView cluster, String component, HostFacts host, Lis
     }
 
     /** Returns the differences in the selected settings. If a path differs, it stands for the content of its file. */
-    List<Difference> findDifferences(Predicate<String> isSelected) {
+    List<Difference> findDifferences(Predicate<ComponentSetting> isSelected) {
         if (peers.isEmpty() || listSettings(cluster, host, component).isEmpty()) {
             return List.of();
         }
         return Stream.of(host, peers.getFirst())
                 .flatMap(each -> listSettings(cluster, each, component).stream())
+                .filter(isSelected)
                 .map(ComponentSetting::name)
                 .distinct()
-                .filter(isSelected.and(HISTORICAL.asMatchPredicate().negate()))
+                .filter(HISTORICAL.asMatchPredicate().negate())
                 .flatMap(name -> compare(name).stream())
                 .flatMap(found -> traceToOrigin(found).stream())
                 .distinct()

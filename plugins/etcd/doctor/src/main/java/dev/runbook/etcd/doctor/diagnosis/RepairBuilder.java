@@ -77,7 +77,7 @@ record RepairBuilder(ClusterView cluster, ShellCommandBuilder commands, HostFact
     }
 
     Optional<NextStep> unmask(ConfigurationFault fault) {
-        if (!fault.description().endsWith("LoadState is masked")
+        if (!fault.setting().equals(ConfigurationFault.UNIT_MASK)
                 || fault.component().equals(ETCD)) {
             return Optional.empty();
         }
@@ -95,6 +95,7 @@ record RepairBuilder(ClusterView cluster, ShellCommandBuilder commands, HostFact
         var key = setting.name().replaceFirst(".*\\.", "");
         var manifest = host.manifest(component).filter(file -> file.path().equals(setting.file()));
         if (!difference.isMajority()
+                || setting.kind() != ComponentSetting.Kind.VALUE
                 || wanted.isPresent() != difference.theirs().isPresent()
                 || !Stream.of(key, own.orElse(key), wanted.orElse(key)).allMatch(PLAIN_VALUE.asMatchPredicate())
                 || DATA_SETTING.matcher(component + " " + setting.name()).matches()

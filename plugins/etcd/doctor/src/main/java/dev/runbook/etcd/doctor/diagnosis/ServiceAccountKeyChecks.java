@@ -2,6 +2,7 @@ package dev.runbook.etcd.doctor.diagnosis;
 
 import static dev.runbook.etcd.cluster.planning.ControlPlaneComponent.API_SERVER;
 
+import dev.runbook.etcd.cluster.configcheck.ComponentSetting;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.doctor.diagnosis.PeerComparison.Difference;
 import java.util.ArrayList;
@@ -17,11 +18,13 @@ record ServiceAccountKeyChecks(ClusterView cluster, ShellCommandBuilder commands
     /** The components that read the keys, which they do only when they start. */
     static final List<String> READERS = List.of(API_SERVER, "kube-controller-manager");
 
-    private static final String PUBLIC_KEY = "the content of --service-account-key-file";
+    private static final String PUBLIC_KEY = "--service-account-key-file";
 
-    static boolean isKey(String setting) {
-        return setting.matches(
-                "the content of (--service-account-key-file|--service-account-signing-key-file|--service-account-private-key-file)");
+    private static final List<String> KEY_FLAGS =
+            List.of(PUBLIC_KEY, "--service-account-signing-key-file", "--service-account-private-key-file");
+
+    static boolean isKey(ComponentSetting setting) {
+        return setting.isContentOf(KEY_FLAGS);
     }
 
     Optional<Cause> findCause() {
@@ -31,7 +34,7 @@ record ServiceAccountKeyChecks(ClusterView cluster, ShellCommandBuilder commands
                     .findDifferences(ServiceAccountKeyChecks::isKey));
         }
         // Other checks report a wrong path or a missing file, so only differences in content are kept.
-        differences.removeIf(difference -> !isKey(difference.name())
+        differences.removeIf(difference -> !isKey(difference.setting())
                 || difference.own().isEmpty()
                 || difference.theirs().isEmpty());
         if (differences.isEmpty() || !cluster.isWorking(findSource(differences.getFirst()), API_SERVER)) {
@@ -46,7 +49,7 @@ record ServiceAccountKeyChecks(ClusterView cluster, ShellCommandBuilder commands
         // A key rotation changes the public and the private key at different times, so a single different key may
         // be intended.
         boolean isPair = differences.size() > 1
-                && differences.stream().anyMatch(difference -> difference.name().equals(PUBLIC_KEY));
+                && differences.stream().anyMatch(difference -> difference.setting().parent().equals(PUBLIC_KEY));
         var summary =
                 (isPair ? "the service account key pair" : "a service account key") + " differs from the other hosts";
         evidence.add(

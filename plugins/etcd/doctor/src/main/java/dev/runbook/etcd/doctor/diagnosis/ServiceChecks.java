@@ -37,8 +37,6 @@ record ServiceChecks(ClusterView cluster, ShellCommandBuilder commands) {
             "must be logged in|\\(Unauthorized\\)|User \"[^\"]*\" cannot |error loading config file|^error: (?:tls:"
                     + " |unable to load root|invalid configuration)|Error in configuration");
 
-    private static final String MISNAMED_ENDPOINT = "the control plane endpoint has a certificate for other names";
-
     /** How long after the expiry of a Lease a takeover is overdue. A candidate that restarts begins its wait anew. */
     private static final Duration TAKEOVER_PERIOD = Duration.ofSeconds(45);
 
@@ -123,10 +121,14 @@ record ServiceChecks(ClusterView cluster, ShellCommandBuilder commands) {
         return failed > 0 && failed == services().stream(EndpointRequest.class).count();
     }
 
-    private String describeEndpointFailure() {
+    private boolean isEndpointMisnamed() {
         var errors = listFailedEndpointRequests().stream().flatMap(request -> request.error().stream());
-        return isEndpointDown() && errors.allMatch(error -> error.contains("x509: certificate is valid for"))
-                ? MISNAMED_ENDPOINT
+        return isEndpointDown() && errors.allMatch(error -> error.contains("x509: certificate is valid for"));
+    }
+
+    private String describeEndpointFailure() {
+        return isEndpointMisnamed()
+                ? "the control plane endpoint has a certificate for other names"
                 : "the control plane endpoint does not respond";
     }
 
@@ -143,7 +145,7 @@ record ServiceChecks(ClusterView cluster, ShellCommandBuilder commands) {
         var advice = "If the listed names belong to an API server of this cluster, add the name of the endpoint to"
                 + " certSANs, and issue apiserver.crt again on every host. A renewal keeps the old names. Otherwise,"
                 + " point the endpoint to this cluster.";
-        if (!summary.equals(MISNAMED_ENDPOINT)) {
+        if (!isEndpointMisnamed()) {
             summary += ErrorChain.findReason(List.copyOf(evidence))
                     .map(ErrorChain::toClause)
                     .orElse("");
@@ -233,11 +235,11 @@ record ServiceChecks(ClusterView cluster, ShellCommandBuilder commands) {
     private Cause describeSymptom(HostFacts host, Symptom symptom) {
         var component = symptom.component();
         var checks = new ComponentChecks(cluster, commands, host, component);
-        var evidence = new ArrayList<>(symptom.evidence());
-        if (evidence.stream().noneMatch(line -> line.startsWith(component + " log: "))) {
+        var evidence = new ArrayList<>(checks.describe(symptom));
+        if (symptom.loggedError().isEmpty()) {
             evidence.addAll(checks.quoteLog());
         }
-        if (symptom.summary().equals(Symptom.UNREGISTERED)) {
+        if (symptom.kind() == Symptom.Kind.UNREGISTERED_NODE) {
             var advice = "Restart the kubelet, which registers the node. Then restore the node's labels and taints.";
             var restart = commands.buildRepair(advice, host, List.of(ComponentChecks.RESTART_KUBELET));
             var other = NextStep.createManualStep(ComponentChecks.CHECK_NODE_NAME);

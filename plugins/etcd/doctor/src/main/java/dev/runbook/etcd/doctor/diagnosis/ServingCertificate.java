@@ -46,8 +46,8 @@ record ServingCertificate(ClusterView cluster, HostFacts host, Role role) {
         return role.component;
     }
 
-    private Optional<ComponentSetting> findSetting(String name) {
-        return cluster.configurationOf(host).find(role.component, name);
+    private Optional<ComponentSetting> findNames(String flag) {
+        return cluster.configurationOf(host).findInFile(role.component, flag, ComponentSetting.Kind.CERTIFICATE_NAMES);
     }
 
     /** Returns the path on the host, or an empty string if the host has no such certificate. */
@@ -56,18 +56,21 @@ record ServingCertificate(ClusterView cluster, HostFacts host, Role role) {
     }
 
     private String findValue(String flag) {
-        return findSetting(flag).map(ComponentSetting::value).orElse("");
+        return cluster.configurationOf(host)
+                .find(role.component, flag)
+                .map(ComponentSetting::value)
+                .orElse("");
     }
 
     private String findPath(String flag) {
-        return findSetting("the list of names in " + flag)
+        return findNames(flag)
                 .map(ComponentSetting::file)
                 .orElse("");
     }
 
     /** Returns the DNS names and IP addresses for which the certificate is valid. */
     List<String> listNames() {
-        return findSetting("the list of names in " + role.certificateFlag)
+        return findNames(role.certificateFlag)
                 .map(setting -> List.of(setting.value().split(",", -1)))
                 .orElse(List.of());
     }

@@ -112,8 +112,7 @@ final class ClusterObjectReader {
         }
         if (node.isEmpty()) {
             if (findNodeName(host).isPresent() && !nodes.isEmpty()) {
-                var evidence = "The node " + name + " does not exist.";
-                found.add(new Symptom(host.host(), KUBELET, Symptom.UNREGISTERED, evidence));
+                found.add(Symptom.ofUnregisteredNode(host.host(), name));
             } else {
                 found.add(new SkippedCheck("the node", Optional.of(host.host()), "no node has the name of the host"));
             }

@@ -23,7 +23,18 @@ final class ExtensionReader {
 
     private final Kubectl server;
     private final List<ServiceObservation> found = new ArrayList<>();
-    private final Map<String, Optional<String>> problemsByService = new HashMap<>();
+    private final Map<String, Optional<ServiceProblem>> problemsByService = new HashMap<>();
+
+    /** Why a backend cannot serve requests, as a complete sentence. */
+    private record ServiceProblem(String description, boolean isServiceMissing) {
+        static ServiceProblem of(String namespace, String name, String fault, boolean isServiceMissing) {
+            return new ServiceProblem("The Service " + namespace + "/" + name + " " + fault + ".", isServiceMissing);
+        }
+
+        BrokenExtension breaks(String type, String name) {
+            return new BrokenExtension(type, name, description, isServiceMissing);
+        }
+    }
 
     ExtensionReader(Kubectl server) {
         this.server = server;
@@ -40,8 +51,9 @@ final class ExtensionReader {
         for (var api : server.list("/apis/apiregistration.k8s.io/v1/apiservices")) {
             var available = Kubectl.findCondition(api, "Available");
             if (readText(available, "/status").equals("False")) {
-                var problem = checkService(api.at("/spec/service")).orElse(readText(available, "/message"));
-                found.add(new BrokenExtension("apiservice", readText(api, "/metadata/name"), problem));
+                var problem = checkService(api.at("/spec/service"))
+                        .orElse(new ServiceProblem(readText(available, "/message"), false));
+                found.add(problem.breaks("apiservice", readText(api, "/metadata/name")));
             }
         }
         var conversions = server.project("customresourcedefinitions.v1.apiextensions.k8s.io", CONVERSIONS);
@@ -51,7 +63,7 @@ final class ExtensionReader {
         for (var line : conversions.body().lines().toList()) {
             var name = line.split(" ", 2)[0];
             checkService(Kubectl.parseJson(line.substring(name.length())))
-                    .ifPresent(problem -> found.add(new BrokenExtension("crd", name, problem)));
+                    .ifPresent(problem -> found.add(problem.breaks("crd", name)));
         }
         return found;
     }
@@ -69,42 +81,45 @@ final class ExtensionReader {
         var name = readText(webhook, "/name");
         var problem = checkService(webhook.at("/clientConfig/service"));
         if (readText(webhook, "/failurePolicy").equals("Ignore")) {
-            problem.ifPresent(text -> found.add(new BrokenExtension(type, configuration, text)));
+            problem.ifPresent(fault -> found.add(fault.breaks(type, configuration)));
         } else {
-            found.add(new RequiredWebhook(name, type + "/" + configuration, resources, problem));
+            found.add(new RequiredWebhook(
+                    name, type + "/" + configuration, resources, problem.map(ServiceProblem::description)));
         }
     }
 
     /** Returns why a Service cannot serve requests. The reference is missing if the backend has a URL instead. */
-    private Optional<String> checkService(JsonNode reference) throws NodeUnreachableException, RequestFailedException {
+    private Optional<ServiceProblem> checkService(JsonNode reference)
+            throws NodeUnreachableException, RequestFailedException {
         var namespace = encode(readText(reference, "/namespace"));
         var name = encode(readText(reference, "/name"));
         var port = reference.path("port").asString("443");
         var key = namespace + "/" + name + ":" + port;
         if (!name.isEmpty() && !problemsByService.containsKey(key)) {
-            var problem = findProblem(namespace, name, port);
-            problemsByService.put(key, problem.map(text -> "The Service " + namespace + "/" + name + " " + text + "."));
+            problemsByService.put(key, findProblem(namespace, name, port));
         }
         return problemsByService.getOrDefault(key, Optional.empty());
     }
 
-    private Optional<String> findProblem(String namespace, String name, String port)
+    private Optional<ServiceProblem> findProblem(String namespace, String name, String port)
             throws NodeUnreachableException, RequestFailedException {
         var services = server.list("/api/v1/namespaces/" + namespace + "/services?fieldSelector=metadata.name=" + name);
         if (services.isEmpty()) {
-            return Optional.of("does not exist");
+            return Optional.of(ServiceProblem.of(namespace, name, "does not exist", true));
         }
         if (readText(services.getFirst(), "/spec/type").equals("ExternalName")) {
             return Optional.empty();
         }
         if (!services.getFirst().at("/spec/ports").findValuesAsString("port").contains(port)) {
-            return Optional.of("has no port " + port);
+            return Optional.of(ServiceProblem.of(namespace, name, "has no port " + port, false));
         }
         var slices = server.list("/apis/discovery.k8s.io/v1/namespaces/" + namespace
                 + "/endpointslices?labelSelector=kubernetes.io/service-name=" + name);
         boolean hasBackend = slices.stream()
                 .flatMap(slice -> slice.path("endpoints").valueStream())
                 .anyMatch(endpoint -> endpoint.at("/conditions/ready").asBoolean(true));
-        return hasBackend ? Optional.empty() : Optional.of("has no ready endpoint");
+        return hasBackend
+                ? Optional.empty()
+                : Optional.of(ServiceProblem.of(namespace, name, "has no ready endpoint", false));
     }
 }

@@ -92,7 +92,8 @@ record HostEvidenceCollector(NodeSet nodes, HostFacts host, Clock clock) {
         }
         var authorities = configuration.settings().values().stream()
                 .flatMap(List::stream)
-                .filter(setting -> setting.name().matches("the content of --.*ca-file"))
+                .filter(setting -> setting.kind() == ComponentSetting.Kind.CONTENT
+                        && setting.parent().endsWith("ca-file"))
                 .map(ComponentSetting::file)
                 .distinct()
                 .toList();

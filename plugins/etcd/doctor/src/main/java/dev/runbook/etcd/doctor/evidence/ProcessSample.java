@@ -48,8 +48,8 @@ record ProcessSample(String host, String component, String output) {
                     why -> found.add(new SkippedCheck("the health of " + component, Optional.of(host), why)));
         }
         findElectionError()
-                .map(error -> List.of(component + " log: " + error))
-                .map(log -> new Symptom(host, component, "cannot take part in the leader election", log, true))
+                .map(error -> new Symptom(host, component, "cannot take part in the leader election", List.of(), true)
+                        .withLoggedError(Optional.of(error)))
                 .ifPresent(found::add);
         find("denial")
                 .flatMap(line -> ComponentLog.parse(line).findLastMessage(Pattern.compile("forbidden")))

@@ -97,14 +97,13 @@ record ServiceCollector(NodeSet nodes, ClusterFacts facts, BiConsumer<String, No
     /** Describes a process that has exited, with the message that it left in its log. */
     List<ServiceObservation> describeExit(RunningProcess process, Clock clock) {
         return run(process.host(), () -> {
-            var evidence = new ArrayList<String>();
-            evidence.add("The process exited about " + process.age().toSeconds()
-                    + " s after its start. Earlier restarts: " + process.restarts() + ".");
-            new HostEvidenceCollector(nodes, facts.of(process.host()), clock)
+            var evidence = "The process exited about " + process.age().toSeconds()
+                    + " s after its start. Earlier restarts: " + process.restarts() + ".";
+            var message = new HostEvidenceCollector(nodes, facts.of(process.host()), clock)
                     .readLog(process.component(), Instant.MIN)
-                    .findMostRelevantMessage()
-                    .ifPresent(message -> evidence.add(process.component() + " log: " + message));
-            return List.of(new Symptom(process.host(), process.component(), "keeps restarting", evidence, false));
+                    .findMostRelevantMessage();
+            return List.of(new Symptom(process.host(), process.component(), "keeps restarting", evidence)
+                    .withLoggedError(message));
         });
     }
 

@@ -23,15 +23,50 @@ public sealed interface ServiceObservation {
      * A sign that a component fails, although its process may be running.
      *
      * @param summary a statement whose subject is the component, such as "fails its health check"
-     * @param dependsOnApi whether a fault of the API on any host can produce the symptom
+     * @param loggedError the message in the component's log that shows or explains the symptom
      */
-    record Symptom(String host, String component, String summary, List<String> evidence, boolean dependsOnApi)
+    record Symptom(
+            String host,
+            String component,
+            Kind kind,
+            String summary,
+            List<String> evidence,
+            Optional<String> loggedError)
             implements ServiceObservation {
-        public static final String UNREGISTERED = "has not registered its node";
+        public enum Kind {
+            /** No fault of the API can produce the symptom. */
+            DIRECT,
+            /** A fault of the API on any host can produce the symptom. */
+            DEPENDS_ON_API,
+            /** The API has no Node for a running kubelet. */
+            UNREGISTERED_NODE
+        }
+
+        public Symptom(String host, String component, String summary, List<String> evidence, boolean dependsOnApi) {
+            this(host, component, dependsOnApi ? Kind.DEPENDS_ON_API : Kind.DIRECT, summary, evidence, Optional.empty());
+        }
 
         /** Creates a symptom that no fault of the API can produce. */
         public Symptom(String host, String component, String summary, String evidence) {
             this(host, component, summary, List.of(evidence), false);
+        }
+
+        public static Symptom ofUnregisteredNode(String host, String node) {
+            return new Symptom(
+                    host,
+                    ComponentState.KUBELET,
+                    Kind.UNREGISTERED_NODE,
+                    "has not registered its node",
+                    List.of("The node " + node + " does not exist."),
+                    Optional.empty());
+        }
+
+        Symptom withLoggedError(Optional<String> message) {
+            return new Symptom(host, component, kind, summary, evidence, message);
+        }
+
+        public boolean dependsOnApi() {
+            return kind == Kind.DEPENDS_ON_API;
         }
     }
 
@@ -52,8 +87,10 @@ public sealed interface ServiceObservation {
      * An object that extends the API with a backend that cannot serve requests.
      *
      * @param type the type of the object, as kubectl accepts it
+     * @param isServiceMissing whether the Service of the backend does not exist at all
      */
-    record BrokenExtension(String type, String name, String problem) implements ServiceObservation {}
+    record BrokenExtension(String type, String name, String problem, boolean isServiceMissing)
+            implements ServiceObservation {}
 
     /** The reason why a running member could not start again with the files that it has. */
     record MemberFileFault(String host, String description, boolean lacksPermission) implements ServiceObservation {}

@@ -4,6 +4,7 @@ import static dev.runbook.etcd.cluster.facts.FactEdits.copy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.Problem.ProblemSubject.HostFileSubject;
 import dev.runbook.etcd.cluster.configcheck.ComponentSetting;
 import dev.runbook.etcd.cluster.configcheck.ConfigurationFault;
 import dev.runbook.etcd.cluster.configcheck.ConfigurationFault.Certainty;
@@ -27,7 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ConfigurationChecksTest {
     private static final String API_SERVER = "kube-apiserver";
     private static final String MANIFEST = "/etc/kubernetes/manifests/kube-apiserver.yaml";
-    private static final String KEY = "the content of --service-account-key-file";
+    private static final String KEY = "--service-account-key-file";
 
     private final SampleCluster cluster = SampleCluster.stacked();
 
@@ -48,12 +49,9 @@ class ConfigurationChecksTest {
                 "hash1"));
         values.putAll(changes);
         var settings = values.entrySet().stream()
-                .map(entry -> new ComponentSetting(
-                        entry.getKey(),
-                        entry.getValue(),
-                        MANIFEST,
-                        "",
-                        entry.getKey().equals(KEY)))
+                .map(entry -> entry.getKey().equals(KEY)
+                        ? ComponentSetting.ofContent(KEY, entry.getValue(), MANIFEST, true)
+                        : new ComponentSetting(entry.getKey(), entry.getValue(), MANIFEST, "", false))
                 .toList();
         cluster.setEvidence(
                 "cp" + number,
@@ -151,8 +149,8 @@ class ConfigurationChecksTest {
                 "cp2", "configuration", new HostConfiguration(Map.of(), List.of(faults), Map.of(), List.of()));
     }
 
-    private void addProblemToCp2(String code, String summary) {
-        var problems = List.of(Problem.onHost("cp2", code, summary, "plan again"));
+    private void addProblemToCp2(Problem problem) {
+        var problems = List.of(problem);
         cluster.editFacts("cp2", host -> copy(host, Map.of("problems", problems)));
     }
 
@@ -162,7 +160,8 @@ class ConfigurationChecksTest {
                 .map(component -> new ConfigurationFault(
                         component, "--ca", "/ca.crt", Certainty.CERTAIN, "/ca.crt is empty", "restore it"))
                 .toArray(ConfigurationFault[]::new));
-        addProblemToCp2("bad-certificate", "cannot read /ca.crt");
+        addProblemToCp2(Problem.onHost("cp2", "bad-certificate", "cannot read /ca.crt", "plan again")
+                .withSubject(new HostFileSubject("/ca.crt")));
         cluster.setUnit("cp2", "kubelet.service", "failed");
 
         assertThat(diagnoseFailureOfCp2().evidence())
@@ -175,7 +174,7 @@ class ConfigurationChecksTest {
     void advisesRemedyOfFaultThatMakesMemberUnreadable() {
         setFaultsOfCp2(new ConfigurationFault(
                 "etcd", "--data-dir", "/etcd.yaml", Certainty.LIKELY, "no volume", "mount a volume"));
-        addProblemToCp2("member-config", "--data-dir /data is not mounted");
+        addProblemToCp2(Problem.onHost("cp2", "member-config", "--data-dir /data is not mounted", "plan again"));
         cluster.editFacts("cp2", host -> copy(host, Map.of("member", Optional.empty())));
 
         assertThat(cluster.diagnose().causes().getFirst().steps().getFirst().description())
@@ -217,7 +216,7 @@ class ConfigurationChecksTest {
         var settings = List.of(
                 new ComponentSetting("--config", "/a", MANIFEST, "", false),
                 new ComponentSetting("caFile", "/ca.crt", "/a", "--config", false),
-                new ComponentSetting("the content of caFile", "CN=ca", "/ca.crt", "caFile", false));
+                ComponentSetting.ofContent("caFile", "CN=ca", "/ca.crt", false));
         List.of("cp1", "cp3").forEach(host -> setConfiguration(host, settings));
         setConfiguration("cp2", List.of(new ComponentSetting("--config", "/b", MANIFEST, "", false)));
 
@@ -253,7 +252,7 @@ class ConfigurationChecksTest {
     void printsCommandThatUnmasksUnit() {
         setFaultsOfCp2(new ConfigurationFault(
                 "kubelet",
-                "LoadState",
+                ConfigurationFault.UNIT_MASK,
                 "/unit",
                 Certainty.CERTAIN,
                 "systemd cannot start kubelet.service, whose LoadState is masked",

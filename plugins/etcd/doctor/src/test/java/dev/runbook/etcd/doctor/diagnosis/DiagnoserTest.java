@@ -286,7 +286,7 @@ class DiagnoserTest {
 
     @Test
     void doesNotReportDataAsCorruptAfterReadTimeout() {
-        var timedOut = new MemberDataOnDisk.UnrecoverableData("/var/lib/etcd", "etcd1 is not responding: timed out");
+        var timedOut = new MemberDataOnDisk.UnreadData("/var/lib/etcd", "timed out");
         var cluster = external().eraseData("etcd2").eraseData("etcd3").stopMember("etcd1");
         assertThat(listKinds(cluster.editFacts("etcd1", host -> host.withMemberDataOnDisk(List.of(timedOut)))))
                 .containsExactly(CauseKind.COMPONENT_STOPPED, CauseKind.MEMBER_DATA_LOST);

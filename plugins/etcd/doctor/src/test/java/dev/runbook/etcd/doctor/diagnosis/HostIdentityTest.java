@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.etcd.cluster.configcheck.ComponentSetting;
 import dev.runbook.etcd.cluster.configcheck.HostConfiguration;
+import dev.runbook.etcd.cluster.configcheck.KubeconfigField;
 import dev.runbook.etcd.cluster.facts.FactEdits;
 import java.util.List;
 import java.util.Map;
@@ -11,12 +12,16 @@ import org.junit.jupiter.api.Test;
 
 /** Checks the states that resemble a new name, a new address or foreign keys, in which the usual repair would do harm. */
 class HostIdentityTest {
-    private static final String CERTIFICATE = "the content of client-certificate in --kubeconfig";
+    private static final String CERTIFICATE = KubeconfigField.CLIENT_CERTIFICATE.settingIn("--kubeconfig");
 
     private final SampleCluster cluster = SampleCluster.stacked();
 
     private static ComponentSetting createSetting(String name, String value, String file) {
         return new ComponentSetting(name, value, file, "", false);
+    }
+
+    private static ComponentSetting createContent(String parent, String value, String file) {
+        return ComponentSetting.ofContent(parent, value, file, false);
     }
 
     private void configure(String host, String address, Map<String, List<ComponentSetting>> settings) {
@@ -46,7 +51,7 @@ class HostIdentityTest {
                         "kubelet",
                         List.of(
                                 createSetting("--hostname-override", name, "/kubelet.env"),
-                                createSetting(
+                                createContent(
                                         CERTIFICATE,
                                         "a certificate for CN=system:node:" + certified + ",O=system:nodes",
                                         "/client.pem"))));
@@ -59,10 +64,10 @@ class HostIdentityTest {
                 Map.of(
                         "kube-apiserver",
                         List.of(
-                                createSetting("the content of --service-account-key-file", key, "/sa.pub"),
-                                createSetting("the content of --service-account-signing-key-file", key, "/sa.key")),
+                                createContent("--service-account-key-file", key, "/sa.pub"),
+                                createContent("--service-account-signing-key-file", key, "/sa.key")),
                         "kube-controller-manager",
-                        List.of(createSetting("the content of --service-account-private-key-file", key, "/sa.key"))));
+                        List.of(createContent("--service-account-private-key-file", key, "/sa.key"))));
     }
 
     private List<Cause> findCauses(CauseKind kind) {

@@ -7,6 +7,7 @@ import dev.runbook.api.facts.SystemdUnitFacts;
 import dev.runbook.api.model.HostQueryResult.FileSystemInfo;
 import dev.runbook.api.model.MissingMount;
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.Problem.ProblemSubject.ConnectionSubject;
 import dev.runbook.api.model.SuggestedCommand.Invocation;
 import dev.runbook.engine.formats.ssh.HostConnectionConfig;
 import dev.runbook.engine.transport.NodeLockRequest;
@@ -375,7 +376,10 @@ final class SampleCluster {
     }
 
     SampleCluster timeOutSsh(String host) {
-        return failSsh(host, "unreachable", "SSH connection to " + addresses.get(host) + " port 22 failed: timed out");
+        var summary = "SSH connection to " + addresses.get(host) + " port 22 failed: timed out";
+        failSsh(host, "unreachable", summary);
+        failures.computeIfPresent(host, (_, problem) -> problem.withSubject(new ConnectionSubject()));
+        return this;
     }
 
     SampleCluster removeFromInventory(String host) {

@@ -294,10 +294,10 @@ class ServiceChecksTest {
         var diagnosis = assertDiagnosis(
                 respondWith(OK, OK)
                         .observe(
-                                new BrokenExtension("mutatingwebhookconfiguration", "w", missing),
-                                new BrokenExtension("apiservice", "v1.a", missing),
-                                new BrokenExtension("apiservice", "v1.b", "The Service a/c has no ready endpoint."),
-                                new BrokenExtension("crd", "gears", missing),
+                                new BrokenExtension("mutatingwebhookconfiguration", "w", missing, true),
+                                new BrokenExtension("apiservice", "v1.a", missing, true),
+                                new BrokenExtension("apiservice", "v1.b", "The Service a/c has no ready endpoint.", false),
+                                new BrokenExtension("crd", "gears", missing, true),
                                 new ControllerFault("job-controller", "A Job waits.", false, List.of()),
                                 new ControllerFault(
                                         "job-controller", "No binding.", true, List.of("create", "binding"))),
@@ -326,7 +326,7 @@ class ServiceChecksTest {
                         .observe(
                                 new Symptom(
                                         "cp2", SCHEDULER, "cannot take part in the leader election", List.of(), true),
-                                new Symptom("cp3", KUBELET, Symptom.UNREGISTERED, "The node cp3 does not exist.")),
+                                Symptom.ofUnregisteredNode("cp3", "cp3")),
                 "Degraded",
                 "cp3: kubelet has not registered its node",
                 "cp1: kube-apiserver is running but not ready, and the cause is unknown",
@@ -338,7 +338,7 @@ class ServiceChecksTest {
     void reportsLossOfAllSchedulersBeforeLossOfRedundancy() {
         var cluster = stacked()
                 .setDisk("cp1", "freeBytes", 500L)
-                .observe(new Symptom("cp3", KUBELET, Symptom.UNREGISTERED, "Deleted."));
+                .observe(Symptom.ofUnregisteredNode("cp3", "cp3"));
         List.of("cp1", "cp2", "cp3").forEach(host -> cluster.observe(new Symptom(host, SCHEDULER, "fails", "Broken.")));
         assertThat(cluster.diagnose().causes())
                 .extracting(Cause::formatTitle)

@@ -45,7 +45,7 @@ public final class DisarmAlarmStep extends ControlPlaneStep<DisarmAlarmStep.Para
                 .findFirst()
                 .orElse(context.host());
         if (!first.equals(context.host())) {
-            return StepPlan.PlannedActions.noOp("runs once, on " + first);
+            return StepPlan.PlannedActions.routineNoOp("runs once, on " + first);
         }
         return MaintenancePlanner.planMaintenanceStep(
                 context,

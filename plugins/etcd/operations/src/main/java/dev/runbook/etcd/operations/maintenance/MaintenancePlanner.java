@@ -70,6 +70,7 @@ final class MaintenancePlanner {
                 .actions(planned.actions())
                 .outputs(planned.outputs())
                 .notes(planned.notes())
+                .routineNote(planned.routineNote())
                 .diffs(planned.diffs())
                 .warnings(warnings)
                 .build();

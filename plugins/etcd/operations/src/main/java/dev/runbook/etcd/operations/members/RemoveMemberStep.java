@@ -184,7 +184,9 @@ public final class RemoveMemberStep extends ControlPlaneStep<RemoveMemberStep.Pa
                         "install etcdctl on a host with a healthy member (Debian package: etcd-client)");
             }
             if (!context.host().equals(chosen.get())) {
-                return buildPlan(List.of(), List.of("runs once, on " + chosen.get()), cluster);
+                return createPlanBuilder(cluster)
+                        .routineNote(Optional.of("runs once, on " + chosen.get()))
+                        .build();
             }
             var after = adjustQuorumForAddedMember(cluster.computeQuorumWithoutMembers(removed::equals));
             return buildPlan(
@@ -203,12 +205,12 @@ public final class RemoveMemberStep extends ControlPlaneStep<RemoveMemberStep.Pa
          * need it on any of them.
          */
         private StepPlan buildPlan(List<Action> actions, List<String> notes, LiveEtcdCluster cluster) {
+            return createPlanBuilder(cluster).actions(actions).notes(notes).build();
+        }
+
+        private StepPlan.PlannedActions.Builder createPlanBuilder(LiveEtcdCluster cluster) {
             var initial = cluster.buildInitialCluster(findMembers(cluster)).toString();
-            return StepPlan.PlannedActions.builder()
-                    .actions(actions)
-                    .outputs(Map.of("initial_cluster", initial))
-                    .notes(notes)
-                    .build();
+            return StepPlan.PlannedActions.builder().outputs(Map.of("initial_cluster", initial));
         }
 
         private List<String> buildPlanNotes(

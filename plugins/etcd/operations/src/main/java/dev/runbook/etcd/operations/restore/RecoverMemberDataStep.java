@@ -190,7 +190,8 @@ public final class RecoverMemberDataStep extends ControlPlaneStep<RecoverMemberD
                                     ? best.etcd().map(this::planWalReplay).orElseGet(this::planDatabaseCopy)
                                     : List.of())
                     .outputs(Map.of("path", target.toString(), "host", best.host()))
-                    .notes(isSourceHost ? buildSourceHostNotes() : buildNotesForHostWithDiscardedData())
+                    .notes(isSourceHost ? buildSourceHostNotes() : listOwnExclusionReasons())
+                    .routineNote(isSourceHost ? Optional.empty() : describeUnusedData())
                     .warnings(findWarnings(isSourceHost))
                     .build();
         }
@@ -251,18 +252,19 @@ public final class RecoverMemberDataStep extends ControlPlaneStep<RecoverMemberD
             return notes;
         }
 
-        private List<String> buildNotesForHostWithDiscardedData() {
+        private Optional<String> describeUnusedData() {
+            return survivors.ranked().stream().anyMatch(survivor -> survivor.host().equals(context.host()))
+                    ? Optional.of("the etcd data on this host is not used, because the data on " + best.host()
+                            + " was selected; the plan for that host compares the raft logs of all members")
+                    : Optional.empty();
+        }
+
+        private List<String> listOwnExclusionReasons() {
             var host = context.host();
-            var notes = new ArrayList<String>();
-            if (survivors.ranked().stream().anyMatch(survivor -> survivor.host().equals(host))) {
-                notes.add("the etcd data on this host is not used, because the data on " + best.host()
-                        + " was selected; the plan for that host compares the raft logs of all members");
-            }
-            survivors.exclusionReasons().stream()
+            return survivors.exclusionReasons().stream()
                     .filter(reason -> reason.startsWith(host + ": "))
                     .map(reason -> reason.substring(host.length() + 2))
-                    .forEach(notes::add);
-            return notes;
+                    .toList();
         }
 
         private List<Action> planWalReplay(SnapshotRestoreBinary server) {
@@ -487,6 +489,8 @@ public final class RecoverMemberDataStep extends ControlPlaneStep<RecoverMemberD
                         }
                         case MemberDataOnDisk.UnrecoverableData(var directory, var reason) ->
                             exclusionReasons.add(host + ": the data in " + directory + " cannot be used: " + reason);
+                        case MemberDataOnDisk.UnreadData(var directory, var reason) ->
+                            exclusionReasons.add(host + ": the data in " + directory + " was not read: " + reason);
                     }
                 }
             }

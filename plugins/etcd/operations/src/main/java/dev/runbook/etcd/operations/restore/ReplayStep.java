@@ -144,7 +144,7 @@ public final class ReplayStep extends ControlPlaneStep<ReplayStep.Parameters> {
         }
         if (!host.get().equals(context.host())) {
             return StepPlan.PlannedActions.builder()
-                    .notes(List.of("the log is replayed on " + host.get()))
+                    .routineNote(Optional.of("the log is replayed on " + host.get()))
                     .build();
         }
         return switch (context.snapshots().read(replay.get().snapshot())) {

@@ -166,16 +166,18 @@ public final class RestoreDrillStep extends ControlPlaneStep<RestoreDrillStep.Pa
                     ? new RevisionBump.AutomaticBump().computeBumpAmount(context.cluster(), snapshot.revision())
                     : OptionalLong.empty();
             var prediction = context.snapshots().predictRevisionAndHash(snapshot.path(), bump);
+            Optional<String> routineNote = Optional.empty();
             if (host.facts().host().equals(context.host())) {
                 addDrillActions(host, bump, prediction);
             } else {
-                notes.add("the restore drill runs on " + host.facts().host());
+                routineNote = Optional.of("the restore drill runs on " + host.facts().host());
             }
             return StepPlan.PlannedActions.builder()
                     .actions(actions)
                     .outputs(Map.of(
                             "host", host.facts().host(), "revision", prediction.revision(), "keys", snapshot.keys()))
                     .notes(notes)
+                    .routineNote(routineNote)
                     .build();
         }
 

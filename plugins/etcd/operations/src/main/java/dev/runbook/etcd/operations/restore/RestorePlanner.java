@@ -276,8 +276,6 @@ final class RestorePlanner {
             new SystemdUnitManager(context, unit.unit(), context.timeoutOrDefault(Duration.ofMinutes(2)))
                     .installStartConditionDropIn(actions);
         }
-        notes.add("the restore creates member " + spec.memberId() + " of cluster " + spec.clusterId() + ", at revision "
-                + spec.revision());
         return StepPlan.PlannedActions.builder()
                 .actions(actions.toList())
                 .outputs(Map.of(
@@ -287,6 +285,8 @@ final class RestorePlanner {
                         "member_id", spec.memberId(),
                         "revision", spec.revision()))
                 .notes(notes)
+                .routineNote(Optional.of("the restore creates member " + spec.memberId() + " of cluster "
+                        + spec.clusterId() + ", at revision " + spec.revision()))
                 .warnings(warnings)
                 .build();
     }

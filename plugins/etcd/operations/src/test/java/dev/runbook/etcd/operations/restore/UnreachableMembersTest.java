@@ -141,7 +141,7 @@ class UnreachableMembersTest {
     }
 
     private static List<String> notes(Plan plan, int step, String host) {
-        return Objects.requireNonNull(plan.steps().get(step).hosts().get(host)).notes();
+        return Objects.requireNonNull(plan.steps().get(step).hosts().get(host)).listAllNotes();
     }
 
     @Test

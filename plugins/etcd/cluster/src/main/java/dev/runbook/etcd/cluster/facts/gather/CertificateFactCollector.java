@@ -4,6 +4,7 @@ import dev.runbook.api.action.HostQuery;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.Problem.ProblemSubject.HostFileSubject;
 import dev.runbook.engine.runtime.facts.CachingHostQueryClient;
 import dev.runbook.etcd.cluster.facts.CertificateFacts;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
@@ -70,7 +71,8 @@ public record CertificateFactCollector(CachingHostQueryClient host, List<Problem
                     "bad-certificate",
                     path + " is not a valid certificate: " + e.getMessage(),
                     "restore the file from a backup or from another host; do not let kubeadm generate a new"
-                            + " CA, because the other hosts would not trust it"));
+                            + " CA, because the other hosts would not trust it")
+                    .withSubject(new HostFileSubject(path)));
             return Stream.of();
         }
     }

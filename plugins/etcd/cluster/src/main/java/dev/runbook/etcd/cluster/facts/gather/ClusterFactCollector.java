@@ -117,7 +117,7 @@ public final class ClusterFactCollector implements FactGatherer {
         try {
             found.addAll(new DataCopyFinder(new CachingHostQueryClient(fleet.node(host.host())), member).findCopies());
         } catch (NodeUnreachableException e) {
-            found.add(new MemberDataOnDisk.UnrecoverableData(member.data().path(), String.valueOf(e.getMessage())));
+            found.add(new MemberDataOnDisk.UnreadData(member.data().path(), String.valueOf(e.getMessage())));
         }
         return found.isEmpty() ? host : host.withMemberDataOnDisk(found);
     }

@@ -200,7 +200,7 @@ public final class MemberDataFactCollector {
         return facts.withHost(host.withMemberDataOnDisk(all));
     }
 
-    /** Reads the member data in a directory. A failed connection is reported as unrecoverable data. */
+    /** Reads the member data in a directory. A failed connection is reported as unread data. */
     public static MemberDataOnDisk readMemberDataOnHost(
             NodeSet fleet, HostFacts host, String directory, Optional<String> walDirectory) {
         try {
@@ -208,7 +208,7 @@ public final class MemberDataFactCollector {
                             new CachingHostQueryClient(fleet.node(host.host())), directory, walDirectory)
                     .collect();
         } catch (NodeUnreachableException e) {
-            return new MemberDataOnDisk.UnrecoverableData(directory, String.valueOf(e.getMessage()));
+            return new MemberDataOnDisk.UnreadData(directory, String.valueOf(e.getMessage()));
         }
     }
 }

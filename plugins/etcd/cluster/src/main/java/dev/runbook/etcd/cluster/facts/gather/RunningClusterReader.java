@@ -124,7 +124,7 @@ public record RunningClusterReader(NodeSet fleet, ClusterFacts facts) {
                             .collect(Collectors.toList());
         } catch (NodeUnreachableException e) {
             return List.of(
-                    new MemberDataOnDisk.UnrecoverableData(member.data().path(), String.valueOf(e.getMessage())));
+                    new MemberDataOnDisk.UnreadData(member.data().path(), String.valueOf(e.getMessage())));
         }
     }
 
