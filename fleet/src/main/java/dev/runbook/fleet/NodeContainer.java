@@ -42,6 +42,12 @@ final class NodeContainer extends GenericContainer<NodeContainer> {
         Capability.LINUX_IMMUTABLE
     };
 
+    /**
+     * Three times the default weight. A kubeadm cluster uses CPU time for as long as it exists, so the tests need less
+     * time in total if other clusters wait for it.
+     */
+    private static final int NESTED_CONTAINER_CPU_SHARES = 3 * 1024;
+
     /** Copies all files in one request, because the container engine starts a process for each request. */
     private record FileArchive(Map<String, NodeFile> files) implements Transferable {
         @Override
@@ -98,6 +104,7 @@ final class NodeContainer extends GenericContainer<NodeContainer> {
             case NESTED_CONTAINERS ->
                 host.withCapAdd(NESTED_CONTAINER_CAPABILITIES)
                         .withSecurityOpts(List.of("seccomp=unconfined", "apparmor=unconfined"))
+                        .withCpuShares(NESTED_CONTAINER_CPU_SHARES)
                         .withDeviceCgroupRules(List.of("a *:* rwm"))
                         .withTmpFs(Map.of("/run", "exec", "/run/lock", "", "/tmp", "exec"));
         }

@@ -44,7 +44,8 @@ save() {
     describe_host >description
     list_versions >versions
     cut -z -d' ' -f2- versions | sort -z >paths
-    cut -z -d' ' -f2- paths | sort -z |
+    # Most of the image is libraries and documents. They are not copied, so "restore" fails if one has changed.
+    sed -zE '\#^[^d] /usr/(share|lib/[^/]*-linux-gnu)/#d' paths | cut -z -d' ' -f2- | sort -z |
         tar --create --file files.tar --absolute-names --hard-dereference --xattrs --numeric-owner \
             --no-recursion --null --files-from -
 }

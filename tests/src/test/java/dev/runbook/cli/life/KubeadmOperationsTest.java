@@ -11,6 +11,7 @@ import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.CliResult;
 import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlane;
+import dev.runbook.cli.testing.ControlPlaneState;
 import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.ExpiredCertificates;
 import dev.runbook.cli.testing.FleetGuard;
@@ -131,59 +132,18 @@ class KubeadmOperationsTest {
         harness.assertRestored();
     }
 
+    /** One restore serves both checks, because the start of three API servers is the most expensive part of a test. */
     @Test
     @Order(3)
     @Tag("smoke")
-    void clientsAndKubeletObserveRestoredClusterState() throws IOException, GeneralSecurityException {
-        cluster.awaitSettled();
-        try (var namespace = WatchedNamespace.create(fleet)) {
-            var oldContainer = runPod(namespace, "before-backup");
-            var snapshot = cluster.backUp(program, directory.resolve("backup.db"), LoginAccount.OPS);
-            namespace.change();
-            runPod(namespace, "after-backup");
-            var exits = MemberExitRecorder.startRecording(cluster);
+    void clientsObserveRestoreIntoNewDirectoryThatIsThenReverted() throws IOException, GeneralSecurityException {
+        var observed = assertClientsObserveRestore("examples/textbook-restore.yml", LoginAccount.ROOT);
 
-            var restored = program.run(cluster.applyArguments(
-                    CliRunner.shippedRunbook("restore.yml"), LoginAccount.SRE, "snapshot=" + snapshot));
-
-            var exitStatuses = exits.stopRecording();
-            assertThat(restored.expect(ExitCode.DONE).stdout())
-                    .contains("This restore deletes ", " It recreates ", " It reverts ")
-                    .contains("cp1, cp2, cp3: https://<address>:6443/readyz returns HTTP 200");
-            System.out.println(restored);
-            assertThat(restored.listSteadyLines()).hasSizeLessThanOrEqualTo(CliResult.MAX_RESTORE_LINES);
-            ExpectedRestoreState.read(program, restored).assertMatches(cluster);
-            assertThat(exitStatuses.values())
-                    .allSatisfy(status -> assertThat(status).hasSize(1).doesNotContain(MemberExitRecorder.KILLED));
-            namespace.watcher().awaitContent(WatchedNamespace.AT_BACKUP, WatchedNamespace.WATCH_LIMIT);
-            Poller.pollUntil(
-                    "removal of the pod after-backup from the worker",
-                    POD_TIMEOUT,
-                    () -> findContainerId(fleet, "after-backup"));
-            assertThat(findContainerId(fleet, "before-backup")).isEqualTo(oldContainer);
-            runPod(namespace, "after-restore");
-            fleet.runKubectl("delete", "namespace", namespace.name(), "--wait=false")
-                    .requireSuccess("delete the namespace");
-        }
-    }
-
-    @Test
-    @Order(4)
-    void restoresIntoNewDirectoryAndRevertsToFormerDirectory() {
-        var harness = FaultTestHarness.create(cluster, directory);
-        var lost = cluster.writeUniqueObject("lost");
-
-        var restored = program.run(cluster.applyArguments(
-                CliRunner.shippedRunbook("examples/textbook-restore.yml"),
-                LoginAccount.ROOT,
-                "snapshot=" + harness.snapshot()));
-
-        assertThat(restored.expect(ExitCode.DONE).stdout())
+        var restored = observed.result();
+        assertThat(restored.stdout())
                 .containsOnlyOnce("change the data directory from /var/lib/etcd to /var/lib/etcd-restored")
                 .doesNotContain("mountPath:", "dataDir:");
-        harness.assertRestored();
         assertDataDirectory("/var/lib/etcd-restored");
-        assertThat(cluster.objectPresence(lost)).isEqualTo(cluster.sameForAllNodes(false));
 
         // Routine commands must work with the new directory, and must keep the data that the revert needs.
         cluster.backUp(program, directory.resolve("later.db"), LoginAccount.ROOT);
@@ -193,8 +153,20 @@ class KubeadmOperationsTest {
         program.run(cluster.argumentsForRun("revert", restored.runId())).expect(ExitCode.DONE);
 
         cluster.awaitHealthy();
-        assertThat(cluster.objectPresence(lost)).isEqualTo(cluster.sameForAllNodes(true));
+        assertThat(cluster.objectPresence(observed.lostObject())).isEqualTo(cluster.sameForAllNodes(true));
         assertDataDirectory("/var/lib/etcd");
+        deleteNamespace(observed.namespace());
+    }
+
+    /** The full suite runs this runbook after a second cluster and after a lost quorum. */
+    @Test
+    @Order(4)
+    @Tag("thorough")
+    void clientsObserveShippedRestoreThatFitsOnOneScreen() throws IOException, GeneralSecurityException {
+        var observed = assertClientsObserveRestore("restore.yml", LoginAccount.SRE);
+
+        assertThat(observed.result().listSteadyLines()).hasSizeLessThanOrEqualTo(CliResult.MAX_RESTORE_LINES);
+        deleteNamespace(observed.namespace());
     }
 
     /** The runbook first runs salvage.yml to extract a snapshot from the surviving member. */
@@ -316,6 +288,53 @@ class KubeadmOperationsTest {
         } finally {
             host.exec("echo " + original + " >/proc/sys/kernel/panic").requireSuccess("reset the parameter");
         }
+    }
+
+    /** A finished restore, the namespace that its clients use, and an object that the restore has removed. */
+    private record ObservedRestore(CliResult result, String namespace, String lostObject) {}
+
+    /** Restores a new backup, and asserts that a watching client and the worker's kubelet follow the restored state. */
+    private ObservedRestore assertClientsObserveRestore(String runbook, LoginAccount login)
+            throws IOException, GeneralSecurityException {
+        cluster.awaitSettled();
+        try (var namespace = WatchedNamespace.create(fleet)) {
+            var oldContainer = runPod(namespace, "before-backup");
+            var saved = cluster.writeUniqueObject("saved");
+            var snapshot = cluster.backUp(program, directory.resolve("backup.db"), LoginAccount.OPS);
+            var lost = cluster.writeUniqueObject("lost");
+            namespace.change();
+            runPod(namespace, "after-backup");
+            var exits = MemberExitRecorder.startRecording(cluster);
+
+            var restored =
+                    program.run(cluster.applyArguments(CliRunner.shippedRunbook(runbook), login, "snapshot=" + snapshot));
+
+            var exitStatuses = exits.stopRecording();
+            assertThat(restored.expect(ExitCode.DONE).stdout())
+                    .contains("This restore deletes ", " It recreates ", " It reverts ")
+                    .contains("cp1, cp2, cp3: https://<address>:6443/readyz returns HTTP 200");
+            System.out.println(restored);
+            ExpectedRestoreState.read(program, restored).assertMatches(cluster);
+            assertThat(exitStatuses.values())
+                    .allSatisfy(status -> assertThat(status).hasSize(1).doesNotContain(MemberExitRecorder.KILLED));
+            cluster.awaitHealthy();
+            assertThat(cluster.objectPresence(saved)).isEqualTo(cluster.sameForAllNodes(true));
+            assertThat(cluster.objectPresence(lost)).isEqualTo(cluster.sameForAllNodes(false));
+            assertThat(ControlPlaneState.readLocks(cluster)).isEqualTo(cluster.sameForAllNodes(""));
+
+            namespace.watcher().awaitContent(WatchedNamespace.AT_BACKUP, WatchedNamespace.WATCH_LIMIT);
+            Poller.pollUntil(
+                    "removal of the pod after-backup from the worker",
+                    POD_TIMEOUT,
+                    () -> findContainerId(fleet, "after-backup"));
+            assertThat(findContainerId(fleet, "before-backup")).isEqualTo(oldContainer);
+            runPod(namespace, "after-restore");
+            return new ObservedRestore(restored, namespace.name(), lost);
+        }
+    }
+
+    private void deleteNamespace(String name) {
+        fleet.changeObject("DELETE", "/api/v1/namespaces/" + name, "");
     }
 
     /** Starts a member again without its data, and asserts that doctor notices the stopped member and then the others. */

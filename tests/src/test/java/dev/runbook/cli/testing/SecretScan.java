@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 public final class SecretScan implements AutoCloseable {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
-    /** Most processes are older than the scan, so the run under test has not started them. They are read less often. */
+    /** A process gets its arguments just after its start, so a process that has outlived two full scans is read less often. */
     private static final int ROUNDS_PER_FULL_SCAN = 25;
 
     private final Set<String> olderProcesses = new HashSet<>(listProcesses());
@@ -53,6 +53,7 @@ public final class SecretScan implements AutoCloseable {
     private void watchArguments() {
         var files = new HashMap<String, RandomAccessFile>();
         var buffer = new byte[8192];
+        Set<String> inLastFullScan = Set.of();
         try {
             for (int round = 0; !Thread.currentThread().isInterrupted(); round++) {
                 boolean isFull = round % ROUNDS_PER_FULL_SCAN == 0;
@@ -60,6 +61,10 @@ public final class SecretScan implements AutoCloseable {
                 files.entrySet()
                         .removeIf(process -> (isFull || !olderProcesses.contains(process.getKey()))
                                 && !scanArguments(process.getKey(), process.getValue(), buffer));
+                if (isFull) {
+                    olderProcesses.addAll(inLastFullScan);
+                    inLastFullScan = Set.copyOf(files.keySet());
+                }
                 // A new process may get the ID of one that has exited.
                 olderProcesses.retainAll(files.keySet());
                 LockSupport.parkNanos(POLL_INTERVAL.toNanos());
