@@ -6,14 +6,14 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * Selects the cases of a test that repeats one check for every fault or crash point. The full suite runs a fixed third
+ * Selects the cases of a test that repeats one check for every fault or crash point. The full suite runs a fixed fifth
  * of the cases. {@code -Dsweep=all} runs all of them, as the thorough part {@code sweeps} does for the tag {@code sweep}.
  */
 public final class Sweep {
     public static final boolean IS_COMPLETE = "all".equals(System.getProperty("sweep"));
 
     /** The distance between two selected cases. */
-    public static final int STRIDE = IS_COMPLETE ? 1 : 3;
+    public static final int STRIDE = IS_COMPLETE ? 1 : 5;
 
     private Sweep() {}
 

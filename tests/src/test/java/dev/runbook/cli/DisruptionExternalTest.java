@@ -2,6 +2,7 @@ package dev.runbook.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.runbook.Sweep;
 import dev.runbook.cli.CrashTestHarness.Successor;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.CliResult;
@@ -71,9 +72,11 @@ class DisruptionExternalTest {
      * -Dcrash.points=every} uses all records.
      */
     @TestFactory
+    @Tag("sweep")
     Stream<DynamicTest> recoversCrashedRunUsingControllerJournal() {
         return createCrashTests(
-                CrashPoint.selectByProperty(harness.points(), "crash.points", 2), Successor.WITH_LOCAL_JOURNAL);
+                CrashPoint.selectByProperty(harness.points(), "crash.points", Sweep.count(2)),
+                Successor.WITH_LOCAL_JOURNAL);
     }
 
     /**

@@ -2,6 +2,7 @@ package dev.runbook.cli.differential;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.runbook.Sweep;
 import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.cli.differential.NeighbourOracle.Property;
@@ -37,9 +38,10 @@ import org.junit.jupiter.api.io.TempDir;
  * properties {@code seed} (the first seed) and {@code sequences} select the sequences.
  */
 @Tag("slow")
+@Tag("sweep")
 class RevertSequencesTest {
     private static final long FIRST_SEED = Long.getLong("seed", 1);
-    private static final int SEQUENCES = Integer.getInteger("sequences", 8);
+    private static final int SEQUENCES = Integer.getInteger("sequences", Sweep.IS_COMPLETE ? 8 : 4);
 
     @TempDir
     private Path directory;

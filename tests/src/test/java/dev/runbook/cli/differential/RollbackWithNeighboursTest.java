@@ -26,10 +26,11 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("sweep")
 class RollbackWithNeighboursTest {
     private static final long FIRST_SEED = Long.getLong("seed", 1);
-    private static final int SEQUENCES = Integer.getInteger("sequences", Sweep.count(120));
 
     /** The smallest sample to which the minimum shares apply. */
     private static final int SAMPLE_SIZE = 40;
+
+    private static final int SEQUENCES = Integer.getInteger("sequences", Sweep.IS_COMPLETE ? 120 : SAMPLE_SIZE);
 
     /** The minimum share of the sequences, in percent. An engine that refuses or stops too often misses these. */
     private static final Map<Observation, Integer> MINIMUM_SHARES = Map.of(

@@ -65,6 +65,8 @@ class PackagesExternalTest {
                 "--network=host",
                 "--volume=" + PACKAGES + ":/dist:ro",
                 "--volume=" + fleet + ":" + fleet + ":ro",
+                // These commands end before the optimizing compiler pays off.
+                "--env=RUNBOOK_JAVA_OPTIONS=-XX:TieredStopAtLevel=1",
                 "--entrypoint=sh",
                 image,
                 "-c",

@@ -170,75 +170,6 @@ class SystemdLifeTest implements CompletionCheck.Subject {
     }
 
     @Test
-    @Order(3)
-    @Completes("drill")
-    void runsRestoreDrillWithoutAffectingLiveCluster() {
-        writeLargeKeys();
-        var snapshot = backUp("drill.db");
-        var before = ControlPlaneState.of(members);
-        var running = runOnAll("systemctl show -P MainPID etcd");
-
-        try (var writers = BackgroundWriters.startOn(members)) {
-            writers.collectResults(1);
-            var drill = apply("drill", "snapshot=" + snapshot);
-            var writes = writers.collectResults(1);
-
-            System.out.println("writes during the drill: " + writes);
-            assertThat(writes)
-                    .allSatisfy((_, written) -> assertThat(written.failed()).isEmpty());
-            assertThat(drill.stdout())
-                    .contains("3 members agree on the cluster ID, leader and KV hash", " keys at ")
-                    .containsPattern(
-                            "etcd\\d: recovered in \\d+\\.\\d s, measured from the start of the transfer to the"
-                                    + " end of verification");
-        }
-        assertThat(DrillLeftovers.findOn(members)).isEqualTo(members.sameForAllNodes(DrillLeftovers.NONE));
-        assertThat(runOnAll("systemctl show -P MainPID etcd")).isEqualTo(running);
-        before.assertUnchanged(members);
-    }
-
-    @Test
-    @Order(4)
-    @Completes("maintain")
-    void reclaimsSpaceOfDeletedKeys() {
-        writeLargeKeys();
-        fleet.runEtcdctl(first, "del", "--prefix", "/large/").requireSuccess("delete the large keys");
-        ledger.awaitWrite();
-
-        apply("maintain", "{\"rule\": \"db_size > 0\", \"keep\": 1}");
-
-        assertThat(runOnAll("stat -c %s /var/lib/etcd/default/member/snap/db").values())
-                .as("the database sizes")
-                .allMatch(size -> Long.parseLong(size) < 20_000_000);
-    }
-
-    @Test
-    @Order(5)
-    @Completes("make-room")
-    void acceptsWritesAgainAfterDatabaseWasFull() {
-        for (var node : fleet.nodes()) {
-            run(node, "echo ETCD_QUOTA_BACKEND_BYTES=16777216 >>/etc/default/etcd; systemctl restart etcd");
-        }
-        members.awaitHealthy();
-        run(first, PKI + """
-                for _ in $(seq 60); do
-                    head -c 675000 /dev/zero | base64 -w0 | %s put /registry/widgets/shop/noisy 2>&1 | grep 'space exceeded' && exit
-                done
-                """.formatted(ETCDCTL));
-        assertThat(fleet.runEtcdctl(last, "put", "refused", "1").stderr()).contains("database space exceeded");
-
-        var room = apply("make-room", "quota_mib=64");
-
-        assertThat(room.stdout()).containsPattern("MiB widgets in shop: \\d+ revisions, 1 current ");
-        assertThat(fleet.runEtcdctl(last, "alarm", "list").requireSuccess("list the alarms"))
-                .isEmpty();
-        assertThat(runOnAll(
-                        PKI + "curl -sS --cacert ca.crt --cert peer.crt --key peer.key https://127.0.0.1:2379/metrics"
-                                + " | grep ^etcd_server_quota_backend_bytes"))
-                .isEqualTo(members.sameForAllNodes("etcd_server_quota_backend_bytes 6.7108864e+07"));
-    }
-
-    @Test
     @Order(6)
     @Completes("renew-certificates")
     void renewsCertificatesThatExpireSoon() throws IOException {
@@ -436,6 +367,76 @@ class SystemdLifeTest implements CompletionCheck.Subject {
 
         assertThat(restored.stdout()).contains("/var/lib/runbook-etcd-archive/log-");
         ledger.acceptRestore(fleet, kept, firstLost, lastLost);
+    }
+
+    /** The stages with large values come last, because every later restart, join and recovery would read them from the log. */
+    @Test
+    @Order(20)
+    @Completes("drill")
+    void runsRestoreDrillWithoutAffectingLiveCluster() {
+        writeLargeKeys();
+        var snapshot = backUp("drill.db");
+        var before = ControlPlaneState.of(members);
+        var running = runOnAll("systemctl show -P MainPID etcd");
+
+        try (var writers = BackgroundWriters.startOn(members)) {
+            writers.collectResults(1);
+            var drill = apply("drill", "snapshot=" + snapshot);
+            var writes = writers.collectResults(1);
+
+            System.out.println("writes during the drill: " + writes);
+            assertThat(writes)
+                    .allSatisfy((_, written) -> assertThat(written.failed()).isEmpty());
+            assertThat(drill.stdout())
+                    .contains("3 members agree on the cluster ID, leader and KV hash", " keys at ")
+                    .containsPattern(
+                            "etcd\\d: recovered in \\d+\\.\\d s, measured from the start of the transfer to the"
+                                    + " end of verification");
+        }
+        assertThat(DrillLeftovers.findOn(members)).isEqualTo(members.sameForAllNodes(DrillLeftovers.NONE));
+        assertThat(runOnAll("systemctl show -P MainPID etcd")).isEqualTo(running);
+        before.assertUnchanged(members);
+    }
+
+    @Test
+    @Order(21)
+    @Completes("maintain")
+    void reclaimsSpaceOfDeletedKeys() {
+        writeLargeKeys();
+        fleet.runEtcdctl(first, "del", "--prefix", "/large/").requireSuccess("delete the large keys");
+        ledger.awaitWrite();
+
+        apply("maintain", "{\"rule\": \"db_size > 0\", \"keep\": 1}");
+
+        assertThat(runOnAll("stat -c %s /var/lib/etcd/default/member/snap/db").values())
+                .as("the database sizes")
+                .allMatch(size -> Long.parseLong(size) < 20_000_000);
+    }
+
+    @Test
+    @Order(22)
+    @Completes("make-room")
+    void acceptsWritesAgainAfterDatabaseWasFull() {
+        for (var node : fleet.nodes()) {
+            run(node, "echo ETCD_QUOTA_BACKEND_BYTES=16777216 >>/etc/default/etcd; systemctl restart etcd");
+        }
+        members.awaitHealthy();
+        run(first, PKI + """
+                for _ in $(seq 60); do
+                    head -c 675000 /dev/zero | base64 -w0 | %s put /registry/widgets/shop/noisy 2>&1 | grep 'space exceeded' && exit
+                done
+                """.formatted(ETCDCTL));
+        assertThat(fleet.runEtcdctl(last, "put", "refused", "1").stderr()).contains("database space exceeded");
+
+        var room = apply("make-room", "quota_mib=64");
+
+        assertThat(room.stdout()).containsPattern("MiB widgets in shop: \\d+ revisions, 1 current ");
+        assertThat(fleet.runEtcdctl(last, "alarm", "list").requireSuccess("list the alarms"))
+                .isEmpty();
+        assertThat(runOnAll(
+                        PKI + "curl -sS --cacert ca.crt --cert peer.crt --key peer.key https://127.0.0.1:2379/metrics"
+                                + " | grep ^etcd_server_quota_backend_bytes"))
+                .isEqualTo(members.sameForAllNodes("etcd_server_quota_backend_bytes 6.7108864e+07"));
     }
 
     private CliResult apply(String runbook, String... values) {

@@ -82,13 +82,20 @@ class CiDocTest {
                 "GITHUB_STEP_SUMMARY", summary.toString());
     }
 
-    /** The inventory has one host, because {@code ProverTest} runs the failure scenarios of three hosts. */
+    /** The last command proves a short runbook, because {@code ProverTest} runs the failure scenarios of the restore. */
     @Test
     void runsExampleGithubJobWithShippedRunbooks() throws Exception {
-        var inventory = checkout.resolve("inventory/stacked.yml");
-        Files.writeString(inventory, Files.readString(inventory).replaceAll("(?m)^ +cp[23]: .*\n", ""));
+        var job = readJobCommands("GitHub Actions");
 
-        var commandResults = run(readJobCommands("GitHub Actions"), githubEnvironment());
+        var commandResults = new ArrayList<>(run(job.subList(0, job.size() - 1), githubEnvironment()));
+        Files.writeString(checkout.resolve("runbooks/restore.yml"), """
+            hosts: etcd
+            inputs: {snapshot: path}
+            steps:
+              - preflight: {snapshot: '{{ inputs.snapshot }}'}
+              - copy: {dest: /etc/kubernetes/mark, content: new}
+            """);
+        commandResults.addAll(run(List.of(job.getLast()), githubEnvironment()));
 
         assertThat(commandResults).hasSize(5).allSatisfy(each -> each.expect(ExitCode.DONE));
         assertThat(commandResults).allSatisfy(each -> assertThat(each.stderr()).doesNotContain("::error"));

@@ -120,7 +120,7 @@ class CrashAtEveryRecordTest {
     void leavesEveryHostFullyChangedOrUnchangedAfterCrash(RecordType kind) throws IOException {
         for (var fault : HostFault.values()) {
             for (boolean forward : List.of(true, false)) {
-                if (!Sweep.includes(kind.ordinal() + fault.ordinal() + (forward ? 0 : 1))) {
+                if (!Sweep.includes(kind.ordinal() + 2 * fault.ordinal() + (forward ? 0 : 1))) {
                     continue;
                 }
                 var description = fault + (forward ? ", resumed" : ", rolled back");
