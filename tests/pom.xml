@@ -15,8 +15,9 @@
   <properties>
     <!-- A class on a cluster waits about half of the time. LongestFirstOrderer decides which classes start first. -->
     <test.classesPerCore>2</test.classesPerCore>
-    <!-- Commands run in this JVM, so it has the options of the launcher, but more memory for concurrent commands. -->
-    <test.jvm>@../src/dist/java.options -Xms384m -Xmn192m</test.jvm>
+    <!-- Commands run in this JVM, so it has the options of the launcher, but more memory for concurrent commands.
+         The limits on inlining save time in the optimizing compiler. -->
+    <test.jvm>@../src/dist/java.options -Xms768m -Xmn384m -XX:MaxInlineLevel=6 -XX:FreqInlineSize=150 -XX:InlineSmallCode=1000</test.jvm>
     <!-- There is no jar to install. -->
     <maven.install.skip>true</maven.install.skip>
   </properties>

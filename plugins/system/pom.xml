@@ -14,8 +14,9 @@
   <description>The step types for files, services and commands.</description>
 
   <properties>
-    <!-- The checksum of a secret is three times faster with the product's options, which optimize cryptography early. -->
-    <test.jvm>@../../src/dist/java.options</test.jvm>
+    <!-- The checksum of a secret is three times faster with the product's options, which optimize cryptography early.
+         The other options save time in the garbage collector and in the optimizing compiler. -->
+    <test.jvm>@../../src/dist/java.options -Xms512m -Xmn384m -XX:MaxInlineLevel=6 -XX:FreqInlineSize=150 -XX:InlineSmallCode=1000</test.jvm>
     <!-- Many tests wait for processes, timeouts or the disk. -->
     <test.classesPerCore>2</test.classesPerCore>
   </properties>

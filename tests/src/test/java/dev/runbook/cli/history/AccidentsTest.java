@@ -2,6 +2,7 @@ package dev.runbook.cli.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.runbook.Sweep;
 import dev.runbook.cli.history.SampleApplication.Tool;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.CliResult;
@@ -31,9 +32,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class AccidentsTest {
     /** The number of generated accidents without the archive. The same number follows with the archive. */
-    private static final int ACCIDENTS = Integer.getInteger("accidents", 2);
+    private static final int ACCIDENTS = Integer.getInteger("accidents", Sweep.count(2));
 
-    private static final long SEED = Long.getLong("seed", 1);
+    /** The sample is the two middle accidents of the complete sweep, one for each source of old values. */
+    private static final long SEED = Long.getLong("seed", Sweep.IS_COMPLETE ? 1 : 2);
+
     private static final String READ_POLICY = "k get pv $ns -o 'jsonpath={.spec.persistentVolumeReclaimPolicy}'";
 
     @TempDir
@@ -366,6 +369,7 @@ class AccidentsTest {
     }
 
     @Test
+    @Tag("sweep")
     void undoesGeneratedAccidentsIfHistoryRanBeforeTheCompaction() throws IOException {
         undoAll(generated.subList(0, ACCIDENTS), true);
     }
@@ -373,6 +377,7 @@ class AccidentsTest {
     /** Runs last, because the other tests need a cluster without an archive. */
     @Test
     @Order(Integer.MAX_VALUE)
+    @Tag("sweep")
     void undoesGeneratedAccidentsFromTheArchive() throws IOException {
         cluster.runbook("apply", "continuous-backup", "-y", "-e", "min_free_percent=0")
                 .expect(ExitCode.DONE);
