@@ -132,7 +132,7 @@ class KubeadmOperationsTest {
         harness.assertRestored();
     }
 
-    /** One restore serves both checks, because the start of three API servers is the most expensive part of a test. */
+    /** One restore serves both checks, because starting three API servers is expensive. */
     @Test
     @Order(3)
     @Tag("smoke")
@@ -306,8 +306,8 @@ class KubeadmOperationsTest {
             runPod(namespace, "after-backup");
             var exits = MemberExitRecorder.startRecording(cluster);
 
-            var restored =
-                    program.run(cluster.applyArguments(CliRunner.shippedRunbook(runbook), login, "snapshot=" + snapshot));
+            var restored = program.run(
+                    cluster.applyArguments(CliRunner.shippedRunbook(runbook), login, "snapshot=" + snapshot));
 
             var exitStatuses = exits.stopRecording();
             assertThat(restored.expect(ExitCode.DONE).stdout())

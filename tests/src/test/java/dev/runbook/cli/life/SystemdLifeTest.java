@@ -369,7 +369,7 @@ class SystemdLifeTest implements CompletionCheck.Subject {
         ledger.acceptRestore(fleet, kept, firstLost, lastLost);
     }
 
-    /** The stages with large values come last, because every later restart, join and recovery would read them from the log. */
+    /** The stages with large values come last, because every later restart, join and recovery would read the values. */
     @Test
     @Order(20)
     @Completes("drill")

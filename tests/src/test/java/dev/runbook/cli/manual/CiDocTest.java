@@ -82,7 +82,7 @@ class CiDocTest {
                 "GITHUB_STEP_SUMMARY", summary.toString());
     }
 
-    /** The last command proves a short runbook, because {@code ProverTest} runs the failure scenarios of the restore. */
+    /** The last command proves a short runbook, because {@code ProverTest} proves the restore. */
     @Test
     void runsExampleGithubJobWithShippedRunbooks() throws Exception {
         var job = readJobCommands("GitHub Actions");

@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 public final class SecretScan implements AutoCloseable {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
-    /** A process gets its arguments just after its start, so a process that has outlived two full scans is read less often. */
+    /** A process gets its arguments just after its start, so it is read less often after two full scans. */
     private static final int ROUNDS_PER_FULL_SCAN = 25;
 
     private final Set<String> olderProcesses = new HashSet<>(listProcesses());
