@@ -172,26 +172,33 @@ class SystemdLifeTest implements CompletionCheck.Subject {
     @Test
     @Order(6)
     @Completes("renew-certificates")
-    void renewsCertificatesThatExpireSoon() throws IOException {
+    void renewsCertificatesThatExpireSoonOrLackTheClientUsage() throws IOException {
         var caKey = fleet.directory().resolve("etcd-ca.key");
         runOnAll(PKI + """
                 cat >/run/ca.key <<'END'
                 %s
                 END
+                echo extendedKeyUsage=serverAuth,clientAuth >/run/server.ext
+                echo extendedKeyUsage=serverAuth >/run/peer.ext
                 for role in server peer; do
                     openssl x509 -x509toreq -in $role.crt -signkey $role.key -copy_extensions copy |
-                        openssl x509 -req -copy_extensions copy -CA ca.crt -CAkey /run/ca.key -set_serial 7 -days 2 -out short.crt
+                        openssl x509 -req -copy_extensions copy -CA ca.crt -CAkey /run/ca.key -set_serial 7 -days 2 \\
+                            -extfile /run/$role.ext -out short.crt
                     chown etcd: short.crt; mv short.crt $role.crt
                 done
                 rm /run/ca.key
                 """.formatted(Files.readString(caKey)));
         var checkServedCertificates = PKI + """
                 for port in 2379 2380; do
-                    openssl s_client -connect "$(hostname -i):$port" -cert peer.crt -key peer.key </dev/null 2>/dev/null |
+                    openssl s_client -connect "$(hostname -i):$port" -cert server.crt -key server.key </dev/null 2>/dev/null |
                         openssl x509 -noout -checkend $((300 * 86400)) || :
                 done | uniq
                 """;
         assertThat(runOnAll(checkServedCertificates)).isEqualTo(members.sameForAllNodes("Certificate will expire"));
+        // The open connections keep the cluster working, but the members could not connect again.
+        var refused = attempt(CliRunner.shippedRunbook("make-room.yml"), List.of(), "quota_mib=4000");
+        assertThat(refused.expect(ExitCode.PREFLIGHT).stderr())
+                .contains("error[cannot-restart]", "/etc/etcd/pki/peer.crt", "lacks the extended key usage clientAuth");
 
         apply("renew-certificates", "ca_keys=" + caKey);
 

@@ -28,10 +28,15 @@ public sealed interface Probe
 
     /**
      * Returns whether this probe must succeed before a rollback starts to undo the probe's step on a host. Such a probe
-     * holds at any point of its step, so it is also repeated whenever the step continues after a pause.
+     * must hold at any point of its step.
      */
     default boolean isRollbackPrecondition() {
         return false;
+    }
+
+    /** Returns whether this probe holds at any point of its step, so that it is repeated after a pause. */
+    default boolean holdsThroughoutStep() {
+        return isRollbackPrecondition();
     }
 
     /**

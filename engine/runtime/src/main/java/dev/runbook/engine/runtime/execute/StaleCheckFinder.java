@@ -90,7 +90,7 @@ public final class StaleCheckFinder {
                 .filter(index -> actions.get(index)
                         .streamEffects(Effect.WaitsFor.class)
                         .anyMatch(wait -> !hasBegunChange
-                                || (hasRemainingChange && wait.probe().isRollbackPrecondition())))
+                                || (hasRemainingChange && wait.probe().holdsThroughoutStep())))
                 .boxed()
                 .toList();
     }

@@ -24,6 +24,7 @@ import dev.runbook.etcd.cluster.facts.gather.MemberDataFactCollector;
 import dev.runbook.etcd.cluster.facts.gather.ProbeFactCollector;
 import dev.runbook.etcd.cluster.facts.gather.RunningClusterReader;
 import dev.runbook.etcd.cluster.facts.gather.UnreachableMemberCheck;
+import dev.runbook.etcd.cluster.handshake.HandshakeProbe;
 import dev.runbook.etcd.cluster.kubeadm.ReplaceKubeadmConfigAction;
 import dev.runbook.etcd.cluster.lifecycle.PatchManifestStep;
 import dev.runbook.etcd.cluster.lifecycle.ReleaseLeaderLeasesStep;
@@ -85,6 +86,7 @@ public final class ClusterCapability implements Capability {
                 ContainerRunningProbe.class,
                 ContainerStoppedProbe.class,
                 StartupRequirementsProbe.class,
+                HandshakeProbe.class,
                 ReplaceKubeadmConfigAction.class,
                 VerifyLogUnchangedAction.class,
                 MoveLeader.class,

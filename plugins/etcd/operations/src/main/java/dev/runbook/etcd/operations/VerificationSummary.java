@@ -165,7 +165,7 @@ public final class VerificationSummary {
      * order of actions are excluded.
      */
     private static boolean isFinalStateCheck(Probe probe) {
-        return !(probe.isRollbackPrecondition()
+        return !(probe.holdsThroughoutStep()
                 || probe instanceof PeerPortOpenProbe
                 || probe instanceof PeerPortClosedProbe);
     }

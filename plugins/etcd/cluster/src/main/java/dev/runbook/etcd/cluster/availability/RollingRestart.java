@@ -17,6 +17,7 @@ import dev.runbook.etcd.cluster.facts.ControlPlaneService;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
 import dev.runbook.etcd.cluster.facts.MemberStatusResult;
+import dev.runbook.etcd.cluster.handshake.HandshakeProbe;
 import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
 import dev.runbook.etcd.cluster.model.ExpectedMemberState;
 import dev.runbook.etcd.cluster.planning.ActionListBuilder;
@@ -109,6 +110,8 @@ public final class RollingRestart {
                         new QuorumSafetyProbe(quorum.member(), List.of(), 0), wait.deadline(), wait.direction());
             case ApiServerRedundancyProbe(var own, var _) ->
                 new WaitForProbeAction(new ApiServerRedundancyProbe(own, List.of()), wait.deadline(), wait.direction());
+            case HandshakeProbe _ ->
+                new WaitForProbeAction(new HandshakeProbe(List.of()), wait.deadline(), wait.direction());
             case Probe _ -> action;
         };
     }

@@ -1,13 +1,10 @@
 package dev.runbook.etcd.cluster.checks;
 
-import static dev.runbook.api.model.UrlHostFormatter.parseAddress;
-
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.engine.runtime.facts.FileFacts;
 import dev.runbook.etcd.cluster.binaries.EtcdServerBinary;
 import dev.runbook.etcd.cluster.datadir.DefragTempFileCheck;
-import dev.runbook.etcd.cluster.facts.CertificateFacts;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.EtcdctlHints;
 import dev.runbook.etcd.cluster.facts.HostFacts;
@@ -25,11 +22,8 @@ import dev.runbook.etcd.cluster.planning.EtcdAuthChecks;
 import dev.runbook.etcd.cluster.planning.MemberDiagnostics;
 import dev.runbook.etcd.cluster.planning.SuggestedCommands;
 import dev.runbook.etcd.core.config.startup.EtcdVersion;
-import java.net.URI;
-import java.net.URISyntaxException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -70,7 +64,6 @@ final class MemberChecks {
             problems.addAll(checkConfiguration(context.facts(), found));
             DefragTempFileCheck.checkForLeftoverTempFiles(context.host(), found.data())
                     .ifPresent(problems::add);
-            problems.addAll(checkPeerCertificate(context.facts(), found));
             if (found.live() instanceof ReachableMemberStatus status) {
                 problems.addAll(checkAlarms(context, status));
                 problems.addAll(checkMembership(context, found, status));
@@ -199,7 +192,7 @@ final class MemberChecks {
 
     /** Reports members that are running but unreachable, so that they are not mistaken for members that are down. */
     private static List<Problem> checkReachability(ControlPlaneContext context) {
-        if (context.shouldRenewExpiredCertificates()) {
+        if (context.renewsUnusableCertificates()) {
             return List.of();
         }
         return Stream.of(
@@ -297,65 +290,5 @@ final class MemberChecks {
                         : "finish the upgrade on every member first, or configure the member to start the etcd version"
                                 + " that it currently runs");
         return Optional.of(older ? found : found.asWarning());
-    }
-
-    /**
-     * Checks that a member's peer certificate is valid for its peer URLs. Existing connections survive the replacement
-     * of a certificate, but after a restart the members must verify each other again, and a restored cluster would then
-     * fail to reach quorum.
-     */
-    private static List<Problem> checkPeerCertificate(HostFacts facts, MemberFacts member) {
-        var path = Optional.ofNullable(member.flags().get("peer-cert-file"));
-        // If the peer certificate file contains a chain, the first certificate is the member's own.
-        var names = path.flatMap(file -> facts.certificates().stream()
-                        .filter(certificate -> certificate.path().equals(file))
-                        .findFirst())
-                .flatMap(CertificateFacts::names)
-                .filter(found -> !found.isEmpty());
-        if (names.isEmpty()) {
-            return List.of();
-        }
-        return member.peerUrls().stream()
-                .filter(url -> url.startsWith("https://"))
-                .flatMap(url -> extractHost(url).stream())
-                .distinct()
-                .filter(host -> names.get().stream().noneMatch(name -> matchesHost(name, host)))
-                .map(host -> Problem.onHost(
-                        facts.host(),
-                        "peer-certificate-names",
-                        path.get() + " is valid for " + String.join(", ", names.get())
-                                + ", but the member's peer URL uses " + host
-                                + "; the other members would reject the certificate after a restart",
-                        "issue a new certificate that includes " + host
-                                + " in its SANs. Check all names with `openssl x509 -noout -text` before you"
-                                + " install it, because etcd reloads the certificate on the next connection"))
-                .toList();
-    }
-
-    private static Optional<String> extractHost(String url) {
-        try {
-            var authority = Optional.ofNullable(new URI(url).getRawAuthority());
-            return authority.map(text -> text.replaceFirst(":\\d+$", "").replaceAll("[\\[\\]]", ""));
-        } catch (URISyntaxException e) {
-            return Optional.empty();
-        }
-    }
-
-    /**
-     * Matches a certificate name against a host as Go's x509 package does. IP addresses are compared by value, DNS
-     * names are case-insensitive, and a wildcard matches one label.
-     */
-    private static boolean matchesHost(String name, String host) {
-        var address = parseAddress(host);
-        if (address.isPresent()) {
-            return address.equals(parseAddress(name));
-        }
-        var hostName = host.toLowerCase(Locale.ROOT);
-        var certificateName = name.toLowerCase(Locale.ROOT);
-        int dot = hostName.indexOf('.');
-        return certificateName.equals(hostName)
-                || (certificateName.startsWith("*.")
-                        && dot > 0
-                        && certificateName.substring(1).equals(hostName.substring(dot)));
     }
 }

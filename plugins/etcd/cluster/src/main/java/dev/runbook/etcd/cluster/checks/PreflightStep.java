@@ -13,6 +13,7 @@ import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.etcd.cluster.binaries.EtcdServerBinary;
 import dev.runbook.etcd.cluster.binaries.SnapshotRestoreBinary;
+import dev.runbook.etcd.cluster.components.RestartReadiness;
 import dev.runbook.etcd.cluster.datadir.DataConflict;
 import dev.runbook.etcd.cluster.datadir.DefragTempFileCheck;
 import dev.runbook.etcd.cluster.facts.ClusterFactRequest;
@@ -21,7 +22,6 @@ import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
 import dev.runbook.etcd.cluster.facts.MemberStatusResult;
 import dev.runbook.etcd.cluster.facts.PeerUrls;
-import dev.runbook.etcd.cluster.facts.StartupPrerequisite;
 import dev.runbook.etcd.cluster.model.ControlPlaneFlag;
 import dev.runbook.etcd.cluster.model.StartupRequirement;
 import dev.runbook.etcd.cluster.planning.ControlPlaneComponent;
@@ -94,8 +94,11 @@ public final class PreflightStep extends ControlPlaneStep<PreflightStep.Paramete
 
     @Override
     public StepConditions declarePreAndPostconditions(RawStepParameter parameters) {
-        return StepConditions.of(StepCategory.OBSERVES)
-                .withStateFlagsToSet(ControlPlaneFlag.CHECKED, ControlPlaneFlag.ALARMS_ACCEPTED);
+        var flags = new ArrayList<>(List.of(ControlPlaneFlag.CHECKED, ControlPlaneFlag.ALARMS_ACCEPTED));
+        if (parameters.field("allow").items().stream().anyMatch(code -> code.hasValue(RestartReadiness.CODE))) {
+            flags.add(ControlPlaneFlag.RESTART_FAULTS_ACCEPTED);
+        }
+        return StepConditions.of(StepCategory.OBSERVES).withStateFlagsToSet(flags.toArray(ControlPlaneFlag[]::new));
     }
 
     @Override
@@ -229,7 +232,13 @@ public final class PreflightStep extends ControlPlaneStep<PreflightStep.Paramete
         problems.addAll(checkKubelet(context));
         problems.addAll(checkContainerNameClashes(facts));
         ApiServerChecks.findUnstoppableServer(context).ifPresent(problems::add);
-        problems.addAll(checkRestartPrerequisites(facts));
+        problems.addAll(checkImagePullPolicies(facts));
+        // A restore starts every service again. In any other run, the step that starts a service reports its faults.
+        if (parameters.snapshot().isPresent()) {
+            for (var unmet : facts.listUnmetPrerequisites()) {
+                problems.addAll(new RestartReadiness(context).explain(unmet, true));
+            }
+        }
         return problems;
     }
 
@@ -297,17 +306,12 @@ public final class PreflightStep extends ControlPlaneStep<PreflightStep.Paramete
         return unit != null && unit.isStopped() && context.isStateFlagSetByLaterStep(ControlPlaneFlag.MEMBER_STOPPED);
     }
 
-    /**
-     * Checks that every service that the run stops can start again, both with the new data and in a rollback. A running
-     * service may be unable to restart, because its files may have changed since it started.
-     */
-    private static List<Problem> checkRestartPrerequisites(HostFacts facts) {
+    private static List<Problem> checkImagePullPolicies(HostFacts facts) {
         var problems = new ArrayList<Problem>();
         for (var found : facts.start().orElse(List.of())) {
-            if (found.unmetReason().isPresent()) {
-                problems.add(createCannotRestartProblem(
-                        facts.host(), found, found.unmetReason().get()));
-            } else if (found.requirement() instanceof StartupRequirement.RequiredImage image && image.alwaysPulled()) {
+            if (found.unmetReason().isEmpty()
+                    && found.requirement() instanceof StartupRequirement.RequiredImage image
+                    && image.alwaysPulled()) {
                 problems.add(Problem.onHost(
                                 facts.host(),
                                 "image-pulled-at-start",
@@ -321,21 +325,6 @@ public final class PreflightStep extends ControlPlaneStep<PreflightStep.Paramete
             }
         }
         return problems;
-    }
-
-    private static Problem createCannotRestartProblem(String host, StartupPrerequisite found, String reason) {
-        return Problem.onHost(
-                host,
-                "cannot-restart",
-                found.requirement().component() + " would fail to restart: it needs "
-                        + found.requirement().describe() + ", but " + reason,
-                switch (found.requirement()) {
-                    case StartupRequirement.RequiredPath _ ->
-                        "restore the required file or directory, and do not restart "
-                                + found.requirement().component() + " until you have done so";
-                    case StartupRequirement.RequiredImage image ->
-                        "run `crictl pull " + image.name() + "` on this host";
-                });
     }
 
     private static List<Problem> checkSnapshot(

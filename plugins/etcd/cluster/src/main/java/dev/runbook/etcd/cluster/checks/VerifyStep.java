@@ -291,7 +291,7 @@ public final class VerifyStep extends ControlPlaneStep<VerifyStep.Parameters> {
         private Optional<StepPlan> rejectOrSkipIfUnverifiable() {
             if (parameters.members() == MemberHealthRequirement.ALL) {
                 var problem = MemberDiagnostics.checkForPermanentlyUnreachableMember(context.facts());
-                if (problem.isEmpty() || context.shouldRenewExpiredCertificates()) {
+                if (problem.isEmpty() || context.renewsUnusableCertificates()) {
                     return Optional.empty();
                 }
                 return Optional.of(StepPlan.PlanningFailure.createFailure(problem.get()));

@@ -6,12 +6,16 @@ import dev.runbook.etcd.cluster.facts.MemberFacts;
 import dev.runbook.etcd.cluster.facts.MemberStatusResult;
 import dev.runbook.etcd.cluster.facts.MemberStatusResult.ReachableMemberStatus;
 import dev.runbook.etcd.cluster.facts.StartupPrerequisite;
+import dev.runbook.etcd.cluster.handshake.HandshakeProbe;
+import dev.runbook.etcd.cluster.model.ControlPlaneFlag;
 import dev.runbook.etcd.cluster.model.ExpectedMemberState;
 import dev.runbook.etcd.cluster.model.StartupRequirement;
+import dev.runbook.etcd.cluster.model.StartupRequirement.RequiredConnection;
 import dev.runbook.etcd.cluster.planning.ActionListBuilder;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
 import dev.runbook.etcd.cluster.probes.MemberStateProbe;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -39,21 +43,43 @@ public final class ServiceRestartChecks {
     }
 
     /**
-     * Adds a check of the startup prerequisites that were met at planning time. Skips prerequisites that the user
-     * allowed to be missing.
+     * Adds a check of the startup prerequisites that are met, or that an earlier step may have repaired. Skips
+     * prerequisites that the user allowed to be missing.
      *
      * @param components the components to check, or an empty collection for all components on the host
      */
     public static void checkPrerequisites(
             ControlPlaneContext context, ActionListBuilder actions, Collection<String> components) {
-        List<StartupRequirement> needs = context.facts().start().orElse(List.of()).stream()
-                .filter(found -> found.unmetReason().isEmpty())
-                .map(StartupPrerequisite::requirement)
-                .filter(need -> components.isEmpty() || components.contains(need.component()))
-                .toList();
+        boolean isAccepted = context.isStateFlagSetByEarlierStep(ControlPlaneFlag.RESTART_FAULTS_ACCEPTED);
+        List<StartupPrerequisite> faults = isAccepted
+                ? context.facts().listUnmetPrerequisites()
+                : new RestartReadiness(context).listRemainingFaults(context.facts());
+        List<StartupRequirement> needs = new ArrayList<>();
+        List<RequiredConnection> connections = new ArrayList<>();
+        for (StartupPrerequisite found : context.facts().start().orElse(List.of())) {
+            StartupRequirement need = found.requirement();
+            if (faults.contains(found) || !(components.isEmpty() || components.contains(need.component()))) {
+                continue;
+            }
+            if (need instanceof RequiredConnection connection) {
+                if (faults.stream().noneMatch(fault -> preventsHandshake(fault.requirement(), connection))) {
+                    connections.add(connection);
+                }
+            } else if (need.isCheckedOnHost() && !(need instanceof StartupRequirement.RequiredUnitReload)) {
+                // A pending reload is checked only in the plan, because the run itself changes units.
+                needs.add(need);
+            }
+        }
         if (!needs.isEmpty()) {
             actions.addWaitForProbe(new StartupRequirementsProbe(needs), PREREQUISITES_TIMEOUT);
         }
+        if (!connections.isEmpty() && !isAccepted) {
+            actions.addWaitForProbe(new HandshakeProbe(connections), PREREQUISITES_TIMEOUT);
+        }
+    }
+
+    private static boolean preventsHandshake(StartupRequirement fault, RequiredConnection connection) {
+        return !(fault instanceof RequiredConnection) && fault.component().equals(connection.component());
     }
 
     /**

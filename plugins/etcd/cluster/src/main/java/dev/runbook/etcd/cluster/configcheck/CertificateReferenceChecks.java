@@ -13,8 +13,8 @@ import java.util.TreeMap;
 
 /** Checks that each certificate of a component matches its key, its issuer, its purpose and the advertised names. */
 record CertificateReferenceChecks(ComponentConfiguration configuration, Instant now) {
-    private static final String SERVER = "1.3.6.1.5.5.7.3.1";
-    private static final String CLIENT = "1.3.6.1.5.5.7.3.2";
+    private static final String SERVER = PemCertificates.SERVER_USAGE;
+    private static final String CLIENT = PemCertificates.CLIENT_USAGE;
 
     /** The names of the settings that belong to a certificate. An empty name means that there is no such setting. */
     private record Role(String certificate, String authority, String address, String usage) {}

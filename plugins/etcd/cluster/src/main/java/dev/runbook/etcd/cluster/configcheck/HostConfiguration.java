@@ -19,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -56,8 +57,28 @@ public record HostConfiguration(
 
     /** Reads and checks the configuration, with one round trip for each level of references. Requires root. */
     public static HostConfiguration collect(HostFacts host, QueryRunner runner) throws NodeUnreachableException {
+        return collect(host, runner, resources -> readComponents(host, resources));
+    }
+
+    /** Like {@link #collect}, but omits the runtime, which no run restarts, and also checks the values of settings. */
+    public static HostConfiguration collectForRestart(HostFacts host, QueryRunner runner)
+            throws NodeUnreachableException {
+        return collect(host, runner, resources -> {
+            var components = new ArrayList<>(readControlPlane(host, resources));
+            var kubelet = host.units().get(KUBELET + ".service");
+            if (kubelet != null && CONTROL_PLANE.stream().anyMatch(name -> host.manifest(name).isPresent())) {
+                components.add(readService(KUBELET, kubelet, Map.of(), resources));
+            }
+            components.forEach(component -> new StartupValueChecks(component, host).checkAll());
+            return components;
+        });
+    }
+
+    private static HostConfiguration collect(
+            HostFacts host, QueryRunner runner, Function<HostResources, List<ComponentConfiguration>> reader)
+            throws NodeUnreachableException {
         var resources = new HostResources();
-        var components = readComponents(host, resources);
+        var components = reader.apply(resources);
         for (var queries = resources.takePendingQueries();
                 !queries.isEmpty();
                 queries = resources.takePendingQueries()) {
@@ -65,7 +86,7 @@ public record HostConfiguration(
             for (int index = 0; index < queries.size(); index++) {
                 resources.addResult(queries.get(index), results.get(index));
             }
-            components = readComponents(host, resources);
+            components = reader.apply(resources);
         }
         var settings = new LinkedHashMap<String, List<ComponentSetting>>();
         var faults = new ArrayList<ConfigurationFault>();
@@ -82,6 +103,12 @@ public record HostConfiguration(
                 || CONTROL_PLANE.stream().anyMatch(name -> host.manifest(name).isPresent())) {
             components.addAll(readRuntimeAndKubelet(host, resources));
         }
+        components.addAll(readControlPlane(host, resources));
+        return components;
+    }
+
+    private static List<ComponentConfiguration> readControlPlane(HostFacts host, HostResources resources) {
+        var components = new ArrayList<ComponentConfiguration>();
         for (var name : CONTROL_PLANE) {
             Optional<MemberFacts> member = name.equals(ETCD) ? host.member() : Optional.empty();
             var unit =

@@ -1,6 +1,7 @@
 package dev.runbook.etcd.cluster.facts;
 
 import dev.runbook.api.model.Problem;
+import dev.runbook.etcd.core.client.PemCertificates;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -63,6 +64,12 @@ public record CertificateFile(
         return role == CertificateRole.CONTROL_PLANE
                 && !authority
                 && (path.endsWith("/apiserver.crt") || names.contains("kubernetes.default.svc"));
+    }
+
+    /** Returns whether this certificate is written as PEM, and has a {@link PemCertificates#fingerprint}. */
+    public boolean hasFingerprint(String fingerprint) {
+        var parsed = PemCertificates.parseValid(written);
+        return !parsed.certificates().isEmpty() && parsed.fingerprint().equals(fingerprint);
     }
 
     /** Returns whether this certificate has expired and will be renewed by the run. */

@@ -5,7 +5,9 @@ import dev.runbook.api.facts.SystemdUnitFacts;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.Problem;
 import dev.runbook.engine.runtime.facts.FileFacts;
+import dev.runbook.etcd.cluster.model.StartupRequirement;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -133,6 +135,64 @@ public record HostFacts(
                 encryption,
                 paths,
                 apiServer);
+    }
+
+    public HostFacts withMorePrerequisites(List<StartupPrerequisite> more) {
+        var all = new ArrayList<>(start.orElse(List.of()));
+        all.addAll(more);
+        return new HostFacts(
+                host,
+                identity,
+                clockSkew,
+                tools,
+                manifests,
+                units,
+                containers,
+                member,
+                certificates,
+                problems,
+                Optional.of(all),
+                surviving,
+                encryption,
+                paths,
+                apiServer);
+    }
+
+    public List<StartupPrerequisite> listUnmetPrerequisites() {
+        return start.orElse(List.of()).stream()
+                .filter(found -> found.unmetReason().isPresent())
+                .toList();
+    }
+
+    /** Returns whether a requirement concerns one of the {@link #certificates} that has expired. */
+    public boolean isCertificateExpired(StartupRequirement need) {
+        return need instanceof StartupRequirement.RequiredTlsFile file
+                && certificates.stream()
+                        .anyMatch(certificate -> certificate.path().equals(file.path())
+                                && certificate.notAfter().isBefore(identity.clock()));
+    }
+
+    /** Returns the fault that the renewal of a certificate on this host repairs. */
+    public Optional<StartupRequirement.RequiredTlsFile> findFaultRepairedByRenewal(CertificateFile certificate) {
+        if (!certificate.host().equals(host)) {
+            return Optional.empty();
+        }
+        for (StartupPrerequisite unmet : listUnmetPrerequisites()) {
+            if (unmet.requirement() instanceof StartupRequirement.RequiredTlsFile file
+                    && file.renewal().isPresent()
+                    && certificate.hasFingerprint(file.renewal().get().fingerprint())) {
+                return Optional.of(file);
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Returns whether the container or the unit of a component, such as {@code kube-apiserver}, is running. */
+    public boolean isComponentRunning(String component) {
+        if (component.equals("etcd") && member.isPresent()) {
+            return isMemberRunning(member.get());
+        }
+        return manifest(component).isPresent() ? runsContainer(component) : isUnitActive(component + ".service");
     }
 
     /** Returns the host path with symbolic links resolved, or the given path if no link was recorded for it. */

@@ -50,7 +50,7 @@ public final class RestartApiServerStep extends ControlPlaneStep<RestartApiServe
             return context.reportMissingComponent("no API server is configured on this host");
         }
         var deadline = context.computeTimeoutForDatabaseSize(Duration.ofMinutes(5));
-        boolean renewsExpired = context.shouldRenewExpiredCertificates();
+        boolean renewsExpired = context.renewsUnusableCertificates();
         var actions = new ActionListBuilder(context.predictedHostState());
         ServiceRestartChecks.checkPrerequisites(context, actions);
         // An API server with an expired certificate may never have been ready, so a rollback must not wait for it.

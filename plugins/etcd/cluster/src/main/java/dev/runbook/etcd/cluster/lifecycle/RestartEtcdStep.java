@@ -8,6 +8,7 @@ import dev.runbook.api.step.StepPlan;
 import dev.runbook.etcd.cluster.availability.MemberConfigChange;
 import dev.runbook.etcd.cluster.availability.MemberOperationPlanner;
 import dev.runbook.etcd.cluster.availability.MemberRestart;
+import dev.runbook.etcd.cluster.availability.RestartReadinessRule;
 import dev.runbook.etcd.cluster.model.ControlPlaneFlag;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
 import dev.runbook.etcd.cluster.planning.ControlPlaneStep;
@@ -20,7 +21,8 @@ public final class RestartEtcdStep extends ControlPlaneStep<RestartEtcdStep.Para
     public record Parameters(
             @Doc("Map of flag names, without leading dashes, to values. A member that already has these values is"
                     + " not restarted.")
-            Map<String, String> flags) {}
+            Map<String, String> flags)
+            implements RestartReadinessRule.SetsEtcdFlags {}
 
     public RestartEtcdStep() {
         super(

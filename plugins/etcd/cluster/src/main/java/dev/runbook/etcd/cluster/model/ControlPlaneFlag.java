@@ -20,6 +20,8 @@ public enum ControlPlaneFlag implements HostStateFlag {
     VERIFIED(HostScope.MEMBERS),
     /** The user has been warned about pre-existing etcd alarms, so these alarms do not fail verification. */
     ALARMS_ACCEPTED(HostScope.CLUSTER),
+    /** The user has accepted that a member or an API server may be unable to start. */
+    RESTART_FAULTS_ACCEPTED(HostScope.CLUSTER),
     /** The cluster has been verified to have no alarms and to accept writes. */
     WRITES_VERIFIED(HostScope.CLUSTER),
     /** Every API server can decrypt with the run's new encryption key. */

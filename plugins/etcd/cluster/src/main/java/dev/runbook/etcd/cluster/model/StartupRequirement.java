@@ -1,16 +1,30 @@
 package dev.runbook.etcd.cluster.model;
 
 import dev.runbook.api.model.StoredName;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** A file or image that must be present on a host for a control plane component to start. */
+/** Something that a control plane component needs on a host in order to start and to join the cluster. */
 public sealed interface StartupRequirement {
     /** Returns the component that has the requirement, such as {@code etcd} or {@code kubelet}. */
     String component();
 
-    /** Describes the required file or image, without naming the component that needs it. */
+    /** Describes what is required, without naming the component that needs it. */
     String describe();
+
+    /** Returns the files on the host whose change may meet the requirement. */
+    default List<String> listFiles() {
+        return List.of();
+    }
+
+    /** Returns whether {@code prerequisites.sh} can check the requirement. The controller checks the others. */
+    default boolean isCheckedOnHost() {
+        return switch (this) {
+            case RequiredPath _, RequiredImage _, RequiredUnit _, RequiredUnitReload _ -> true;
+            case RequiredSetting _, RequiredTlsFile _, RequiredConnection _ -> false;
+        };
+    }
 
     /**
      * A path that a component needs to read as {@code user}, or as root if no user is set. Symbolic links are followed.
@@ -25,6 +39,11 @@ public sealed interface StartupRequirement {
         @Override
         public String describe() {
             return path;
+        }
+
+        @Override
+        public List<String> listFiles() {
+            return List.of(path);
         }
 
         /**
@@ -46,6 +65,112 @@ public sealed interface StartupRequirement {
         @Override
         public String describe() {
             return "image " + name;
+        }
+    }
+
+    /**
+     * A unit that systemd can start, with a user that exists and a binary that runs.
+     *
+     * @param flags the names of flags that the binary must know, without leading dashes
+     */
+    @StoredName("requirement.unit")
+    record RequiredUnit(String component, String unit, List<String> flags) implements StartupRequirement {
+        public RequiredUnit {
+            flags = List.copyOf(flags);
+        }
+
+        @Override
+        public String describe() {
+            return unit;
+        }
+    }
+
+    /** A unit whose files systemd has loaded. Otherwise, a run's reload would apply unchecked settings. */
+    @StoredName("requirement.unit-reload")
+    record RequiredUnitReload(String component, String unit) implements StartupRequirement {
+        @Override
+        public String describe() {
+            return "the loaded settings of " + unit;
+        }
+    }
+
+    /** A valid value of the setting {@code name} in a file. The facts list this requirement only if it is unmet. */
+    @StoredName("requirement.setting")
+    record RequiredSetting(String component, String file, String name) implements StartupRequirement {
+        @Override
+        public String describe() {
+            return "a valid " + file;
+        }
+
+        @Override
+        public List<String> listFiles() {
+            return List.of(file);
+        }
+    }
+
+    /**
+     * A certificate, or a file with CAs or TLS settings, that must suit the other end of a connection. The facts list
+     * this requirement only if it is unmet.
+     *
+     * @param renewal the renewal that repairs the file, if there is one
+     */
+    @StoredName("requirement.tls-file")
+    record RequiredTlsFile(String component, String path, Optional<Renewal> renewal) implements StartupRequirement {
+        @Override
+        public String describe() {
+            return path;
+        }
+
+        @Override
+        public List<String> listFiles() {
+            return List.of(path);
+        }
+    }
+
+    /**
+     * What a renewal must add to a certificate, apart from a new validity period.
+     *
+     * @param fingerprint the hash that identifies the faulty certificate, whose path may contain symbolic links
+     * @param names the missing DNS names and IP addresses
+     * @param usages the OIDs of the missing extended key usages
+     */
+    record Renewal(String fingerprint, List<String> names, List<String> usages) {
+        public Renewal {
+            names = List.copyOf(names);
+            usages = List.copyOf(usages);
+        }
+    }
+
+    /**
+     * A TLS connection from a member to a peer, or from an API server to a member.
+     *
+     * @param serverHost the inventory name of the host at the other end, if it is known
+     * @param target the address of the server, and the files of the client
+     */
+    @StoredName("requirement.connection")
+    record RequiredConnection(String component, Optional<String> serverHost, EtcdConnectionConfig target)
+            implements StartupRequirement {
+        public boolean isToPeer() {
+            return component.equals("etcd");
+        }
+
+        @Override
+        public String describe() {
+            return "a new connection to " + target.url()
+                    + target.tls()
+                            .flatMap(EtcdConnectionConfig.TlsFiles::identity)
+                            .map(identity -> " with " + identity.certificate())
+                            .orElse("");
+        }
+
+        @Override
+        public List<String> listFiles() {
+            var files = new ArrayList<String>();
+            target.tls().ifPresent(tls -> {
+                tls.caFile().ifPresent(files::add);
+                tls.identity().ifPresent(own -> files.addAll(List.of(own.certificate(), own.key())));
+            });
+            return files;
         }
     }
 

@@ -97,9 +97,22 @@ public final class ControlPlaneContext {
                 .toList();
     }
 
-    /** Returns whether this run renews a certificate that had already expired at planning time. */
-    public boolean shouldRenewExpiredCertificates() {
-        return cluster().forSteps().shouldRenewExpiredCertificates(run().planned());
+    /**
+     * Returns whether this run renews a certificate that had already expired at planning time, or repairs a faulty
+     * certificate while a running member has no leader. The renewal may then bring services back that are down now.
+     */
+    public boolean renewsUnusableCertificates() {
+        var facts = cluster();
+        if (facts.forSteps().shouldRenewExpiredCertificates(run().planned())) {
+            return true;
+        }
+        boolean repairs = facts.forSteps().certificates().stream()
+                .anyMatch(file -> file.renewal().isPresent()
+                        && facts.of(file.host()).findFaultRepairedByRenewal(file).isPresent());
+        return repairs
+                && facts.hosts().values().stream()
+                        .anyMatch(host -> host.isComponentRunning(ControlPlaneComponent.ETCD)
+                                && host.findMemberStatusIfLeaderKnown().isEmpty());
     }
 
     /** Returns the facts of the hosts that this step runs on, in inventory order. */

@@ -5,6 +5,8 @@ rb_check_prerequisite() { # kind name user
     rb_problem=
     case $1 in
     image) rb_check_image "$2" ;;
+    unit) rb_check_unit "$2" "$3" ;;
+    loaded-unit) rb_check_unit_is_loaded "$2" ;;
     *) if [ -e "$2" ]; then rb_check_existing_path "$1" "$2" "$3"; else rb_check_missing_path "$1" "$2"; fi ;;
     esac
 }
@@ -49,7 +51,7 @@ rb_check_missing_path() { # kind path
 
 # Succeeds if the user can read the path. The kernel performs the check, so that groups, ACLs and all parent directories
 # are taken into account.
-rb_can_read() { # user path
+rb_can_read() { # user path [operator of test]
     [ "$rb_uid" = 0 ] || return 0
     case $1 in root | 0)
         [ -r "$2" ]
@@ -58,9 +60,103 @@ rb_can_read() { # user path
     esac
     if rb_has_command setpriv; then
         rb_group=$(id -g -- "$1" 2>/dev/null) || return 1
-        setpriv --reuid "$1" --regid "$rb_group" --init-groups -- test -r "$2" </dev/null 2>/dev/null
+        setpriv --reuid "$1" --regid "$rb_group" --init-groups -- test "${3:--r}" "$2" </dev/null 2>/dev/null
     elif rb_has_command runuser; then
-        runuser -u "$1" -- test -r "$2" </dev/null 2>/dev/null
+        runuser -u "$1" -- test "${3:--r}" "$2" </dev/null 2>/dev/null
+    fi
+}
+
+# Sets the rb_need_ variables to the properties of a unit. Fails if systemd does not answer.
+rb_read_unit_needs() { # unit
+    rb_output=$(timeout 10 systemctl show \
+        -p LoadState,NeedDaemonReload,FragmentPath,DropInPaths,EnvironmentFiles,ExecStart,MainPID,User \
+        -- "$1" 2>/dev/null) || return 1
+    rb_need_state=loaded rb_need_reload=no rb_need_fragment='' rb_need_files='' rb_need_binary='' rb_need_pid=0
+    rb_need_user=''
+    while IFS= read -r rb_line; do
+        rb_value=${rb_line#*=}
+        case $rb_line in
+        LoadState=*) rb_need_state=$rb_value ;;
+        NeedDaemonReload=*) rb_need_reload=$rb_value ;;
+        FragmentPath=*) rb_need_fragment=$rb_value ;;
+        DropInPaths=* | EnvironmentFiles=*) rb_need_files="$rb_need_files ${rb_value% (ignore_errors=*}" ;;
+        'ExecStart={ path='*) rb_value=${rb_value#*path=} && rb_need_binary=${rb_value%% ;*} ;;
+        MainPID=*) rb_need_pid=$rb_value ;;
+        User=*) rb_need_user=$rb_value ;;
+        esac
+    done <<EOF
+$rb_output
+EOF
+}
+
+rb_check_unit() { # unit flag-names
+    rb_read_unit_needs "$1" || return 0
+    if [ "$rb_need_state" != loaded ]; then
+        rb_problem="its LoadState is $rb_need_state${rb_need_fragment:+ ($rb_need_fragment)}"
+        return 0
+    fi
+    # A missing binary is a prerequisite of its own.
+    [ -x "$rb_need_binary" ] || return 0
+    if [ -n "$rb_need_user" ] && ! rb_can_read "$rb_need_user" "$rb_need_binary" -x; then
+        rb_problem="user $rb_need_user does not exist or cannot execute $rb_need_binary"
+        return 0
+    fi
+    case $rb_need_pid:${rb_need_binary##*/} in
+    0:*) ;;
+    *:etcd) rb_check_replaced_binary 'etcd Version' ;;
+    *:kube-apiserver)
+        rb_check_replaced_binary Kubernetes
+        [ -n "$rb_problem" ] || rb_check_new_flags "$2"
+        ;;
+    esac
+}
+
+# Runs the binary of a unit, unless the running process was started from the same file or the file is a wrapper.
+rb_check_replaced_binary() { # start-of-version
+    # shellcheck disable=SC3013 # -ef is in dash, bash and busybox
+    if [ "$rb_need_binary" -ef "/proc/$rb_need_pid/exe" ]; then return 0; fi
+    if head -c 2 -- "$rb_need_binary" | grep -q '#!'; then return 0; fi
+    rb_need_status=0
+    rb_output=$(timeout 20 "$rb_need_binary" --version </dev/null 2>/dev/null) || rb_need_status=$?
+    case $rb_need_status:$rb_output in
+    0:*"$1"* | 124:*) ;;
+    *) rb_problem="$rb_need_binary was replaced by a file that does not report its version" ;;
+    esac
+}
+
+# Looks up the flags that the running process lacks in the help. The help omits deprecated flags that still work.
+rb_check_new_flags() { # flag-names
+    rb_list=$(tr '\0=' '  ' <"/proc/$rb_need_pid/cmdline") || return 0
+    rb_need_help=
+    for rb_need_flag in $1; do
+        case " $rb_list " in *" --$rb_need_flag "* | *" -$rb_need_flag "*) continue ;; esac
+        [ -n "$rb_need_help" ] || rb_need_help=$(timeout 20 "$rb_need_binary" --help </dev/null 2>&1) || return 0
+        case $rb_need_help in
+        *"--$rb_need_flag"[[:space:]]*) ;;
+        *--etcd-servers*)
+            # shellcheck disable=SC2086 # a file name with a space is only left out of the message
+            rb_file=$(grep -ls -e "-$rb_need_flag" -- $rb_need_files "$rb_need_fragment" | head -n 1)
+            rb_problem="$rb_need_binary does not know the flag --$rb_need_flag${rb_file:+ in $rb_file}"
+            return 0
+            ;;
+        esac
+    done
+}
+
+# NeedDaemonReload misses a new file that overrides the unit of a package. It is also true for all units once any unit
+# was enabled without a reload (systemd 257), which the root slice reveals.
+rb_check_unit_is_loaded() { # unit
+    rb_read_unit_needs "$1" || return 0
+    rb_file=/etc/systemd/system/$1
+    # shellcheck disable=SC3013 # -ef is in dash, bash and busybox
+    if [ -e "$rb_file" ] && ! [ "$rb_file" -ef "$rb_need_fragment" ]; then
+        rb_problem="systemd has not loaded $rb_file"
+    elif [ "$rb_need_reload" = yes ] &&
+        [ "$(timeout 10 systemctl show -p NeedDaemonReload -- -.slice 2>/dev/null)" = NeedDaemonReload=no ]; then
+        rb_problem="one of these files has changed without a daemon-reload: $rb_need_fragment"
+        for rb_file in "/etc/systemd/system/$1.d"/*.conf; do
+            [ ! -e "$rb_file" ] || rb_problem="$rb_problem, $rb_file"
+        done
     fi
 }
 

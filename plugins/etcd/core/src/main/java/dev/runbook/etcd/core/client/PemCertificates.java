@@ -22,6 +22,9 @@ public record PemCertificates(List<X509Certificate> certificates) {
     /** The extended key usage of a client certificate (RFC 5280, 4.2.1.12). */
     public static final String CLIENT_USAGE = "1.3.6.1.5.5.7.3.2";
 
+    /** The extended key usage of a server certificate. */
+    public static final String SERVER_USAGE = "1.3.6.1.5.5.7.3.1";
+
     private static final String ANY_USAGE = "2.5.29.37.0";
     private static final int FINGERPRINT_LENGTH = 12;
 
@@ -72,6 +75,11 @@ public record PemCertificates(List<X509Certificate> certificates) {
         return certificates.getFirst();
     }
 
+    /** Returns a hash that identifies the first certificate. Serial numbers are not unique with every CA. */
+    public String fingerprint() {
+        return Sha256.hashText(HexFormat.of().formatHex(first().getSignature()));
+    }
+
     /** Describes what equivalent files on other hosts have in common, even after a renewal. */
     public String describe() {
         var first = certificates.getFirst();
@@ -110,6 +118,11 @@ public record PemCertificates(List<X509Certificate> certificates) {
         } catch (CertificateParsingException invalid) {
             return false;
         }
+    }
+
+    /** Names {@link #CLIENT_USAGE} or {@link #SERVER_USAGE} for a message. */
+    public static String describeUsage(String usage) {
+        return "the extended key usage " + (usage.equals(CLIENT_USAGE) ? "clientAuth" : "serverAuth");
     }
 
     public boolean isTrustedBy(PemCertificates authorities) {

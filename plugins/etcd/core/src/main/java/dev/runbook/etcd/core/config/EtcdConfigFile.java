@@ -20,7 +20,9 @@ import org.snakeyaml.engine.v2.nodes.NodeTuple;
 public final class EtcdConfigFile {
     /** The flags that etcd's configuration file nests in its client and peer transport security sections. */
     private static final List<String> SECURITY =
-            List.of("cert-file", "key-file", "client-cert-auth", "trusted-ca-file", "auto-tls", "crl-file");
+            List.of(("cert-file key-file client-cert-file client-key-file client-cert-auth trusted-ca-file auto-tls"
+                            + " crl-file")
+                    .split(" ", -1));
 
     private final ParsedYamlDocument yaml;
 

@@ -30,6 +30,7 @@ import tools.jackson.databind.JsonNode;
 public final class EncryptionConfiguration {
     private static final int NONCE_BYTES = 24;
     private static final int TAG_BYTES = 16;
+    private static final List<String> PROVIDERS = List.of("aescbc", "aesgcm", "secretbox", "kms", "identity");
 
     /** An encryption key. {@code toString} omits the secret. */
     private record EncryptionKey(String provider, String name, ByteString secret) {
@@ -80,6 +81,37 @@ public final class EncryptionConfiguration {
             }
         }
         return new EncryptionConfiguration(keys, plugins);
+    }
+
+    /** Returns why an API server rejects a configuration when it starts. The reason never contains a secret. */
+    public static Optional<String> findStartupProblem(String text) {
+        EncryptionConfiguration configuration;
+        try {
+            configuration = parse(text);
+        } catch (IllegalArgumentException e) {
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
+        for (EncryptionKey key : configuration.keys) {
+            List<Integer> lengths = key.provider().equals("secretbox") ? List.of(32) : List.of(16, 24, 32);
+            if (!lengths.contains(key.secret().size())) {
+                return Optional.of("the secret of the " + key + " has " + key.secret().size() + " bytes");
+            }
+        }
+        JsonNode tree = KubernetesYaml.readTree(text);
+        if (!Set.of("EncryptionConfiguration", "EncryptionConfig").contains(tree.path("kind").asString(""))) {
+            return Optional.of("the kind is not EncryptionConfiguration");
+        }
+        for (JsonNode resource : tree.path("resources")) {
+            if (resource.path("providers").isEmpty()) {
+                return Optional.of("an entry of `resources` has no providers");
+            }
+            for (JsonNode provider : resource.path("providers")) {
+                if (PROVIDERS.stream().filter(provider::hasNonNull).count() != 1) {
+                    return Optional.of("each provider must be exactly one of " + String.join(", ", PROVIDERS));
+                }
+            }
+        }
+        return Optional.empty();
     }
 
     private static EncryptionKey parseKey(String algorithm, JsonNode key) {

@@ -128,4 +128,24 @@ class EncryptionConfigurationTest {
         assertThatThrownBy(() -> configurationWithKey("aescbc", "key1", "'*hunter2*'"))
                 .hasMessage("the secret of encryption key key1 is not valid base64");
     }
+
+    @Test
+    void explainsWhyApiServerWouldRejectConfiguration() {
+        String valid = """
+            kind: EncryptionConfiguration
+            resources:
+            - resources: [secrets]
+              providers:
+              - aescbc: {keys: [{name: first, secret: MDEyMzQ1Njc4OWFiY2RlZg==}]}
+              - identity: {}
+            """;
+
+        assertThat(EncryptionConfiguration.findStartupProblem(valid)).isEmpty();
+        assertThat(EncryptionConfiguration.findStartupProblem(valid.replace("MDEy", "")))
+                .contains("the secret of the aescbc key first has 13 bytes");
+        assertThat(EncryptionConfiguration.findStartupProblem(valid.replace("aescbc", "aes-cbc")))
+                .isPresent();
+        assertThat(EncryptionConfiguration.findStartupProblem(valid.replace("kind", "type")))
+                .isPresent();
+    }
 }

@@ -131,7 +131,7 @@ public record Cause(
         return new Cause(otherKind, severity, hosts, otherSummary, otherEvidence, steps, failure, file);
     }
 
-    private Cause withSteps(List<NextStep> others) {
+    Cause withSteps(List<NextStep> others) {
         return new Cause(kind, severity, hosts, summary, evidence, others, failure, file);
     }
 

@@ -149,7 +149,7 @@ record ComponentChecks(ClusterView cluster, ShellCommandBuilder commands, HostFa
     }
 
     private Optional<Cause> checkRequiredFiles() {
-        var unmet = describeUnmetRequirements(_ -> true);
+        var unmet = describeUnmetRequirements(RestartChecks::isFileOrImage);
         if (unmet.isEmpty()) {
             return Optional.empty();
         }

@@ -164,7 +164,8 @@ public final class Diagnoser {
         if (found.stream().noneMatch(Cause::isError)) {
             found.addAll(listUnexplainedSymptoms());
         }
-        var causes = Cause.mergeAcrossHosts(ConfigurationChecks.explain(cluster, commands, found)).stream()
+        var explained = ConfigurationChecks.explain(cluster, commands, found);
+        var causes = Cause.mergeAcrossHosts(new RestartChecks(cluster, commands).review(explained)).stream()
                 .sorted(Comparator.comparing((Cause cause) -> Impact.of(cause, cluster))
                         .thenComparing(Cause::kind))
                 .toList();

@@ -2,6 +2,8 @@ package dev.runbook.etcd.operations.certificates;
 
 import dev.runbook.api.model.UrlHostFormatter;
 import dev.runbook.etcd.cluster.facts.CertificateFile;
+import dev.runbook.etcd.cluster.facts.ClusterFacts;
+import dev.runbook.etcd.cluster.model.StartupRequirement;
 import java.net.InetAddress;
 import java.time.Instant;
 import java.util.List;
@@ -9,7 +11,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** Decides which certificates must be renewed. */
-record CertificateRenewalPolicy(CertificateRenewalRequest request) {
+record CertificateRenewalPolicy(CertificateRenewalRequest request, ClusterFacts cluster) {
     private static final String LABEL = "[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?";
     private static final Pattern DNS_NAME = Pattern.compile("(?![0-9.]+$)(\\*\\.)?" + LABEL + "(\\." + LABEL + ")*");
 
@@ -32,7 +34,20 @@ record CertificateRenewalPolicy(CertificateRenewalRequest request) {
     boolean isDueForRenewal(CertificateFile certificate, Instant now) {
         return certificate.role() != CertificateFile.CertificateRole.UNMANAGED
                 && (expiresSoon(certificate, now)
+                        || findRepair(certificate).isPresent()
                         || !findMissingSans(certificate).isEmpty());
+    }
+
+    /** Returns what a renewal must change so that etcd accepts the certificate on a new connection. */
+    private Optional<StartupRequirement.Renewal> findRepair(CertificateFile certificate) {
+        return Optional.ofNullable(cluster.hosts().get(certificate.host()))
+                .flatMap(host -> host.findFaultRepairedByRenewal(certificate))
+                .flatMap(StartupRequirement.RequiredTlsFile::renewal);
+    }
+
+    /** Returns the OIDs of the extended key usages that a renewal adds. */
+    List<String> findMissingUsages(CertificateFile certificate) {
+        return findRepair(certificate).map(StartupRequirement.Renewal::usages).orElse(List.of());
     }
 
     boolean expiresSoon(CertificateFile certificate, Instant now) {
@@ -44,7 +59,7 @@ record CertificateRenewalPolicy(CertificateRenewalRequest request) {
 
     List<String> findMissingSans(CertificateFile certificate) {
         if (!certificate.isApiServerCertificate()) {
-            return List.of();
+            return findRepair(certificate).map(StartupRequirement.Renewal::names).orElse(List.of());
         }
         var present = certificate.names().stream()
                 .map(CertificateRenewalPolicy::canonicalizeSan)

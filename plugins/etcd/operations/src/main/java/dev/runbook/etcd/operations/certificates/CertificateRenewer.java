@@ -28,17 +28,15 @@ import java.util.Optional;
  */
 final class CertificateRenewer {
     private final CertificateRenewalRequest settings;
-    private final CertificateRenewalPolicy policy;
     private final ControllerFileAccess localFiles;
     private final Instant now;
     private final Map<X509Certificate, SigningCa> signingCas = new HashMap<>();
     private final Map<SigningRequest, X509Certificate> signed = new HashMap<>();
 
-    private record SigningRequest(X509Certificate old, List<String> addedSans) {}
+    private record SigningRequest(X509Certificate old, List<String> addedSans, List<String> addedUsages) {}
 
     CertificateRenewer(CertificateRenewalRequest settings, ControllerFileAccess localFiles, Instant now) {
         this.settings = settings;
-        this.policy = new CertificateRenewalPolicy(settings);
         this.localFiles = localFiles;
         this.now = now;
     }
@@ -53,11 +51,12 @@ final class CertificateRenewer {
      */
     ClusterFacts renewAndAddToFacts(ClusterFacts gathered, NodeSet fleet, boolean simulated) throws IOException {
         var facts = CertificateFileCollector.addCertificatesToFacts(gathered, fleet);
+        var policy = new CertificateRenewalPolicy(settings, facts);
         var all = new ArrayList<CertificateFile>();
         try {
-            loadCaKeys(facts.forSteps().certificates(), fleet);
+            loadCaKeys(facts.forSteps().certificates(), policy, fleet);
             for (var file : facts.forSteps().certificates()) {
-                all.add(file.withRenewal(renewCertificate(file, simulated)));
+                all.add(file.withRenewal(renewCertificate(file, policy, simulated)));
             }
         } catch (GeneralSecurityException | EtcdClientException | NodeUnreachableException e) {
             throw new IOException(e.getMessage(), e);
@@ -65,7 +64,8 @@ final class CertificateRenewer {
         return facts.withOnDemandFacts(facts.forSteps().withCertificates(all));
     }
 
-    private Optional<String> renewCertificate(CertificateFile file, boolean simulated) throws GeneralSecurityException {
+    private Optional<String> renewCertificate(CertificateFile file, CertificateRenewalPolicy policy, boolean simulated)
+            throws GeneralSecurityException {
         var old = EncodedCertificate.of(file.written());
         if (simulated && !file.authority()) {
             var signer = new SigningCa(generateKey().getPrivate());
@@ -82,10 +82,11 @@ final class CertificateRenewer {
             return Optional.empty();
         }
         // A copy of a kubeconfig gets the same certificate as its original, so that the files stay identical.
-        var request = new SigningRequest(old.certificate(), policy.findMissingSans(file));
+        var request = new SigningRequest(old.certificate(), policy.findMissingSans(file), policy.findMissingUsages(file));
         var certificate = signed.get(request);
         if (certificate == null) {
-            certificate = signer.get().renew(old.certificate(), now, settings.validity(), request.addedSans());
+            certificate = signer.get()
+                    .renew(old.certificate(), now, settings.validity(), request.addedSans(), request.addedUsages());
             signed.put(request, certificate);
         }
         return Optional.of(old.replaceWith(certificate));
@@ -111,7 +112,7 @@ final class CertificateRenewer {
     }
 
     /** Loads the CA keys: ca.key next to ca.crt (kubeadm), or ca-key.pem next to ca.pem (kubespray and cfssl). */
-    private void loadCaKeys(List<CertificateFile> files, NodeSet fleet)
+    private void loadCaKeys(List<CertificateFile> files, CertificateRenewalPolicy policy, NodeSet fleet)
             throws IOException, CertificateException, EtcdClientException, NodeUnreachableException {
         if (files.stream().noneMatch(file -> policy.isDueForRenewal(file, now))) {
             return;

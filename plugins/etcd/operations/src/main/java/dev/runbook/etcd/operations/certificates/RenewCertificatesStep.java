@@ -24,6 +24,7 @@ import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
 import dev.runbook.etcd.cluster.planning.ControlPlaneStep;
 import dev.runbook.etcd.cluster.planning.RunDirectories;
 import dev.runbook.etcd.cluster.snapshot.SnapshotReader;
+import dev.runbook.etcd.core.client.PemCertificates;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -74,9 +75,9 @@ public final class RenewCertificatesStep extends ControlPlaneStep<RenewCertifica
             sans.forEach(CertificateRenewalPolicy::requireValidSan);
         }
 
-        CertificateRenewalPolicy policy() {
-            return new CertificateRenewalPolicy(new CertificateRenewalRequest(
-                    Duration.ofDays(days), Duration.ofDays(withinDays == 0 ? days : withinDays), caKeys, sans));
+        CertificateRenewalRequest request() {
+            return new CertificateRenewalRequest(
+                    Duration.ofDays(days), Duration.ofDays(withinDays == 0 ? days : withinDays), caKeys, sans);
         }
     }
 
@@ -85,13 +86,15 @@ public final class RenewCertificatesStep extends ControlPlaneStep<RenewCertifica
                 "renew-certificates",
                 Parameters.class,
                 "Renews the certificates of the control plane and the kubelets, including those in kubeconfigs and"
-                        + " their copies. Names and private keys do not change, and the old files are retained. The"
-                        + " step does not restart any component. A rollback never restores an expired certificate.");
+                        + " their copies. Subjects and private keys do not change, and the old files are retained. The"
+                        + " step adds the usages and addresses that a certificate lacks for connections to etcd,"
+                        + " and does not restart any component. A rollback never restores an expired or faulty"
+                        + " certificate.");
     }
 
     @Override
     public List<FactRequest> listFactRequests(Parameters parameters, HostFacts host) {
-        return List.of(parameters.policy().request());
+        return List.of(parameters.request());
     }
 
     @Override
@@ -112,7 +115,7 @@ public final class RenewCertificatesStep extends ControlPlaneStep<RenewCertifica
                 new StepOutputDeclaration(
                         "outage",
                         ValueType.BOOL,
-                        "Whether some certificates have expired and at least one etcd member is unhealthy."));
+                        "Whether some certificates have expired or are faulty, and at least one etcd member is unhealthy."));
     }
 
     @Override
@@ -139,13 +142,14 @@ public final class RenewCertificatesStep extends ControlPlaneStep<RenewCertifica
                                     .inBackticks() + ", which resolves symbolic links"));
         }
         var now = context.run().planned();
+        var policy = new CertificateRenewalPolicy(parameters.request(), context.cluster());
         var all = context.cluster().forSteps().certificates().stream()
                 .filter(file -> !parameters.except().contains(file.path()))
                 .toList();
         var hostCertificates =
                 all.stream().filter(file -> file.host().equals(context.host())).toList();
         var problems = new ArrayList<Problem>();
-        hostCertificates.forEach(file -> checkCertificate(file, hostCertificates, parameters.policy(), now)
+        hostCertificates.forEach(file -> checkCertificate(file, hostCertificates, policy, now)
                 .ifPresent(problems::add));
         if (!parameters.sans().isEmpty()
                 && ApiServerFacts.of(context.facts()).isPresent()
@@ -162,8 +166,8 @@ public final class RenewCertificatesStep extends ControlPlaneStep<RenewCertifica
         var renewed = hostCertificates.stream()
                 .filter(file -> file.renewal().isPresent())
                 .toList();
-        problems.addAll(buildManualRenewalWarnings(hostCertificates, renewed, parameters.policy(), now));
-        boolean outage = context.shouldRenewExpiredCertificates()
+        problems.addAll(buildManualRenewalWarnings(hostCertificates, renewed, policy, now));
+        boolean outage = context.renewsUnusableCertificates()
                 && context.cluster()
                                 .memberStatuses()
                                 .filter(response -> response.leaderId().isPresent())
@@ -181,10 +185,11 @@ public final class RenewCertificatesStep extends ControlPlaneStep<RenewCertifica
                         : "the step renews " + renewed.size() + " of "
                                 + CountFormatter.format(hostCertificates.size(), "certificate")
                                 + "; the new certificates are valid until "
-                                + now.plus(parameters.policy().request().validity())
+                                + now.plus(parameters.request().validity())
                                         .truncatedTo(ChronoUnit.SECONDS));
         for (var file : renewed) {
-            var added = parameters.policy().findMissingSans(file);
+            var added = new ArrayList<>(policy.findMissingSans(file));
+            policy.findMissingUsages(file).forEach(usage -> added.add(PemCertificates.describeUsage(usage)));
             if (!added.isEmpty()) {
                 notes.add("adds " + String.join(", ", added) + " to " + file.path());
             }
@@ -221,11 +226,14 @@ public final class RenewCertificatesStep extends ControlPlaneStep<RenewCertifica
                                     file.written(),
                                     file.renewal().orElseThrow()))
                     .retainingOriginalAt(actions.prepareWorkPath(directory, file.path()));
-            actions.add(
-                    expiring.contains(file.path())
-                            ? edit.withoutUndo("the renewed certificate in " + file.path()
-                                    + " is retained because the old certificate has expired or is about to expire")
-                            : edit);
+            var retained = "the renewed certificate in " + file.path() + " is retained because the old certificate ";
+            if (expiring.contains(file.path())) {
+                actions.add(edit.withoutUndo(retained + "has expired or is about to expire"));
+            } else if (context.facts().findFaultRepairedByRenewal(file).isPresent()) {
+                actions.add(edit.withoutUndo(retained + "is rejected on new connections"));
+            } else {
+                actions.add(edit);
+            }
         }
         return actions.toList();
     }

@@ -101,15 +101,12 @@ class PlanRejectionTest {
                                 withMissingPrerequisite(new StartupRequirement.RequiredImage(
                                         "kube-apiserver", "kube-apiserver:v1", false)))),
                 new ProblemCase(
-                        "peer-certificate-names",
+                        "cannot-restart",
                         editHost(
-                                editHost(STACKED, "cp2", withFlag("peer-cert-file", "/peer.crt")),
+                                STACKED,
                                 "cp2",
-                                FactEdits.withCertificate(new CertificateFacts(
-                                        "/peer.crt",
-                                        "CN=cp2",
-                                        SampleFacts.NOW.plus(Duration.ofDays(9)),
-                                        Optional.of(List.of("cp2", "10.0.0.9")))))),
+                                withMissingPrerequisite(new StartupRequirement.RequiredTlsFile(
+                                        "etcd", "/peer.crt", Optional.empty())))),
                 new ProblemCase(
                         "auth-enabled",
                         editHost(

@@ -29,7 +29,7 @@ public record CertificateFactCollector(CachingHostQueryClient host, List<Problem
             "etcd/peer.crt",
             "etcd/healthcheck-client.crt");
     private static final List<String> MEMBER_FLAGS =
-            List.of("cert-file", "trusted-ca-file", "peer-cert-file", "peer-trusted-ca-file");
+            List.of("cert-file", "trusted-ca-file", "peer-cert-file", "peer-client-cert-file", "peer-trusted-ca-file");
 
     List<CertificateFacts> collect(boolean kubeadm, Optional<MemberFacts> member) throws NodeUnreachableException {
         Set<String> paths = new LinkedHashSet<>();

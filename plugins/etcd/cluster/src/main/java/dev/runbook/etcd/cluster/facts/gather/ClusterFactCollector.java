@@ -23,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -33,6 +34,7 @@ public final class ClusterFactCollector implements FactGatherer {
     private final Map<String, List<String>> groups;
     private final Map<String, HostFacts> gathered = new ConcurrentHashMap<>();
     private final Predicate<String> needsAllFacts;
+    private final RestartFactCollector restarts = new RestartFactCollector();
 
     public ClusterFactCollector(NodeSet fleet, Map<String, List<String>> groups) {
         this(fleet, groups, _ -> true);
@@ -69,11 +71,10 @@ public final class ClusterFactCollector implements FactGatherer {
     public void gatherFromHost(Node node, LoginFacts login) throws NodeUnreachableException {
         boolean member = groups.getOrDefault("etcd", List.of(login.host())).contains(login.host());
         var collector = new HostFactCollector(node, member);
-        gathered.put(
-                login.host(),
-                needsAllFacts.test(login.host()) || collector.mayRunControlPlane()
-                        ? collector.collectFacts(login)
-                        : HostFacts.outsideControlPlane(login.host(), login.identity(), login.clockSkew()));
+        var facts = needsAllFacts.test(login.host()) || collector.mayRunControlPlane()
+                ? collector.collectFacts(login)
+                : HostFacts.outsideControlPlane(login.host(), login.identity(), login.clockSkew());
+        gathered.put(login.host(), restarts.examineHost(node, facts));
     }
 
     @Override
@@ -87,6 +88,7 @@ public final class ClusterFactCollector implements FactGatherer {
         var collected = new LinkedHashMap<>(ClusterFacts.from(reached).hosts());
         collected.replaceAll((_, login) -> gathered.getOrDefault(login.host(), login));
         checkMemberConnections(fleet, collected);
+        restarts.addPrerequisites(collected, Set.copyOf(groups.getOrDefault("etcd", List.copyOf(collected.keySet()))));
         PeerNameCheck.addWarnings(fleet, collected);
         if (collected.values().stream().noneMatch(ClusterFactCollector::hasMemberWithLeader)) {
             collected.replaceAll((_, facts) -> addMemberDataOnDisk(fleet, facts));

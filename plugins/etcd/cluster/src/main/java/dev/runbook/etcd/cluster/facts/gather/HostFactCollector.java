@@ -16,6 +16,7 @@ import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.ManifestDirectory;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
 import dev.runbook.etcd.cluster.model.KubeadmFiles;
+import dev.runbook.etcd.cluster.model.StartupRequirement;
 import dev.runbook.etcd.core.config.StaticPod;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -123,6 +124,8 @@ public final class HostFactCollector {
         }
         var certificates = new CertificateFactCollector(host, problems).collect(manifests.isPresent(), member);
         problems.addAll(host.listProblems(HostFactCollector::buildHint));
+        var needs = new ArrayList<>(start.needs());
+        needs.addAll(StartupFactCollector.checkOnHost(host.node(), listRunningUnitsThatAreNotLoaded()));
         return new HostFacts(
                 host.node().name(),
                 login.identity(),
@@ -136,7 +139,7 @@ public final class HostFactCollector {
                 member,
                 certificates,
                 problems,
-                Optional.of(start.needs()),
+                Optional.of(needs),
                 Optional.empty(),
                 start.encryption(),
                 Optional.of(host.collectPathFacts()),
@@ -207,6 +210,22 @@ public final class HostFactCollector {
             findSystemdUnit(host, name).ifPresent(unit -> units.put(name, unit));
         }
         return units;
+    }
+
+    /** Finds the services that still run although their units are masked, removed or invalid. */
+    private List<StartupRequirement> listRunningUnitsThatAreNotLoaded() {
+        var needs = new ArrayList<StartupRequirement>();
+        for (var unit : UNITS) {
+            var properties = host.getResult(
+                            new HostQuery.SystemdUnitPropertiesQuery(unit, UNIT_PROPERTIES),
+                            HostQueryResult.PropertyMap.class)
+                    .map(HostQueryResult.PropertyMap::values)
+                    .orElse(Map.of());
+            if ("active".equals(properties.get("ActiveState")) && !"loaded".equals(properties.get("LoadState"))) {
+                needs.add(new StartupRequirement.RequiredUnit(unit.replace(".service", ""), unit, List.of()));
+            }
+        }
+        return needs;
     }
 
     static List<HostQuery> buildUnitQueries(String unit) {

@@ -62,21 +62,33 @@ record MemberFactCollector(CachingHostQueryClient host, List<Problem> problems) 
     Optional<PendingStatusQuery> collect(
             Optional<ManifestDirectory> manifests, Map<String, SystemdUnitFacts> units, boolean expected)
             throws NodeUnreachableException {
+        var manifest = manifests.flatMap(directory -> directory.manifest("etcd"));
+        Optional<SystemdUnitFacts> unit = manifest.isPresent() ? Optional.empty() : findEtcdUnit(units, expected);
         try {
-            var manifest = manifests.flatMap(directory -> directory.manifest("etcd"));
             if (manifest.isPresent()) {
                 return collectMemberFacts(readFromManifest(manifest.get(), units));
             }
-            var unit = findEtcdUnit(units, expected);
             return unit.isPresent() ? collectMemberFacts(readFromUnit(unit.get())) : Optional.empty();
         } catch (MemberConfigException e) {
             problems.add(Problem.onHost(
                     host.node().name(),
                     "member-config",
                     "cannot read the etcd member configuration: " + e.getMessage(),
-                    "fix the configuration, then plan again"));
+                    "fix the configuration in "
+                            + manifest.map(FileFacts::path).orElseGet(() -> describeFiles(unit.orElseThrow()))
+                            + ", then plan again"));
             return Optional.empty();
         }
+    }
+
+    /** Lists the files from which systemd builds the command line and the environment of a unit. */
+    private static String describeFiles(SystemdUnitFacts unit) {
+        var files = new ArrayList<String>();
+        SystemdUnit.tryParseSystemctlShowOutput(unit.formatProperties())
+                .ifPresent(service -> service.environmentFiles().forEach(file -> files.add(file.path())));
+        files.addAll(unit.listUnitsIn("DropInPaths"));
+        files.add(unit.properties().getOrDefault("FragmentPath", unit.unit()));
+        return String.join(" or ", files);
     }
 
     private DiscoveredMemberConfig readFromManifest(FileFacts manifest, Map<String, SystemdUnitFacts> units)

@@ -187,23 +187,33 @@ public final class StartupFactCollector {
         return Optional.of(new EncryptionConfigFile(path.get(), text.map(SensitiveString::new)));
     }
 
-    private List<StartupPrerequisite> checkPrerequisites() throws NodeUnreachableException {
-        var all = needs.requirements();
-        if (all.isEmpty()) {
+    /** Checks requirements with one round trip. A requirement that the host cannot check counts as met. */
+    static List<StartupPrerequisite> checkOnHost(Node node, List<StartupRequirement> requirements)
+            throws NodeUnreachableException {
+        if (requirements.isEmpty()) {
             return List.of();
         }
         var results = node.query(
-                all.stream()
+                requirements.stream()
                         .map(need -> (HostQuery) new StartupRequirementQuery(need))
                         .toList(),
                 DEADLINE);
+        var checked = new ArrayList<StartupPrerequisite>();
+        for (int index = 0; index < requirements.size(); index++) {
+            checked.add(new StartupPrerequisite(
+                    requirements.get(index),
+                    results.get(index) instanceof HostQueryResult.RequirementCheckResult(var reason)
+                            ? reason
+                            : Optional.empty()));
+        }
+        return checked;
+    }
+
+    private List<StartupPrerequisite> checkPrerequisites() throws NodeUnreachableException {
+        var all = needs.requirements();
         var lacks = new HashMap<StartupRequirement, String>();
-        for (int index = 0; index < all.size(); index++) {
-            // If the host cannot check a prerequisite, do not treat the prerequisite as missing.
-            if (results.get(index) instanceof HostQueryResult.RequirementCheckResult(var reason)
-                    && reason.isPresent()) {
-                lacks.put(all.get(index), reason.get());
-            }
+        for (var checked : checkOnHost(node, all)) {
+            checked.unmetReason().ifPresent(reason -> lacks.put(checked.requirement(), reason));
         }
         lacks.putAll(findKeysNotMatchingCertificates(all.stream()
                 .filter(need -> !lacks.containsKey(need)

@@ -1,0 +1,186 @@
+package dev.runbook.etcd.cluster.availability;
+
+import dev.runbook.api.action.Action;
+import dev.runbook.api.action.PathAction;
+import dev.runbook.api.model.Problem;
+import dev.runbook.api.step.StepContext;
+import dev.runbook.api.step.StepPlan;
+import dev.runbook.api.step.StepType;
+import dev.runbook.engine.runtime.plan.PlanRule;
+import dev.runbook.etcd.cluster.components.RestartReadiness;
+import dev.runbook.etcd.cluster.facts.ClusterFacts;
+import dev.runbook.etcd.cluster.facts.ControlPlaneService;
+import dev.runbook.etcd.cluster.facts.HostFacts;
+import dev.runbook.etcd.cluster.facts.StartupPrerequisite;
+import dev.runbook.etcd.cluster.model.ControlPlaneFlag;
+import dev.runbook.etcd.cluster.model.StartupRequirement;
+import dev.runbook.etcd.cluster.model.StartupRequirement.RequiredConnection;
+import dev.runbook.etcd.cluster.planning.ControlPlaneComponent;
+import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
+import dev.runbook.etcd.cluster.planning.ControlPlaneStep;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Rejects a plan that would start a member or an API server which cannot start. The rule judges the step that starts
+ * the service, so a service that stays stopped is never an obstacle, and earlier steps can repair a fault.
+ */
+public final class RestartReadinessRule implements PlanRule {
+    /** The parameters of a step that sets flags of etcd, and can therefore repair their values. */
+    public interface SetsEtcdFlags {
+        /** Returns the values by flag name, without leading dashes. */
+        Map<String, String> flags();
+    }
+
+    @Override
+    public StepPlan adjustActions(
+            StepType<?> type, Record parameters, StepPlan.PlannedActions planned, StepContext general) {
+        var cluster = general.facts().find(ClusterFacts.class);
+        if (cluster.isEmpty() || !cluster.get().hosts().containsKey(general.host())) {
+            return planned;
+        }
+        var context = ControlPlaneContext.of(general);
+        if (context.facts().listUnmetPrerequisites().isEmpty()
+                || planned.actions().stream().noneMatch(Action::changesHostState)) {
+            return planned;
+        }
+        Set<String> flags = parameters instanceof SetsEtcdFlags setter ? setter.flags().keySet() : Set.of();
+        var step = new StepOnHost(context, type instanceof ControlPlaneStep, flags, planned.actions());
+        Set<Problem> problems = new LinkedHashSet<>();
+        for (ControlPlaneService service : ControlPlaneService.values()) {
+            if (step.starts(service)) {
+                problems.addAll(step.findOwnFaults(service));
+                problems.addAll(step.findFaultsOfConnections(service));
+            }
+        }
+        List<Action> actions = planned.actions().stream().map(step::keepRepair).toList();
+        if (problems.isEmpty()) {
+            return planned.withActions(actions);
+        }
+        if (general.isStateFlagSetByEarlierStep(ControlPlaneFlag.RESTART_FAULTS_ACCEPTED)) {
+            List<Problem> warnings = new ArrayList<>(planned.warnings());
+            problems.forEach(problem -> warnings.add(problem.asWarning()));
+            return new StepPlan.PlannedActions(
+                    actions,
+                    planned.outputs(),
+                    planned.notes(),
+                    planned.diffs(),
+                    warnings,
+                    planned.commits(),
+                    planned.question());
+        }
+        String acceptance = general.isStateFlagSetByEarlierStep(ControlPlaneFlag.CHECKED)
+                ? ""
+                : ". To accept the risk, begin with the step `preflight: {allow: [" + RestartReadiness.CODE + "]}`";
+        return new StepPlan.PlanningFailure(problems.stream()
+                .map(problem -> problem.withHint(problem.next() + acceptance))
+                .toList());
+    }
+
+    /** The actions of a step on one host. An etcd step edits files for its own purpose, and other steps may repair. */
+    private record StepOnHost(
+            ControlPlaneContext context, boolean isEtcdStep, Set<String> changedFlags, List<Action> actions) {
+        boolean starts(ControlPlaneService service) {
+            // A step of another plugin may start or restart a service that is down, because nothing can be lost.
+            if (!isEtcdStep && !context.facts().isComponentRunning(service.component())) {
+                return false;
+            }
+            var availability = ControlPlaneAvailability.beforeStep(context);
+            var disruption = availability.computeServiceDisruption(
+                    context.host(), service, context.predictedHostState(), actions);
+            boolean wasStopped = availability.getServiceState(context.host(), service).status()
+                    == ServiceState.Status.STOPPED;
+            return (wasStopped || disruption.interrupts()) && disruption.after().mayBeServing();
+        }
+
+        List<Problem> findOwnFaults(ControlPlaneService service) {
+            HostFacts host = context.facts();
+            Set<String> components = new HashSet<>(Set.of(service.component()));
+            if (isEtcdStep && service.findManifestPath(host).isPresent()) {
+                components.add("kubelet");
+            }
+            if (isEtcdStep && service == ControlPlaneService.API_SERVER) {
+                components.addAll(ControlPlaneComponent.KUBERNETES_COMPONENTS);
+            }
+            List<Problem> problems = new ArrayList<>();
+            for (StartupPrerequisite fault : new RestartReadiness(context).listRemainingFaults(host)) {
+                if (components.contains(fault.requirement().component()) && isObstacle(fault.requirement())) {
+                    problems.addAll(explain(fault));
+                }
+            }
+            return problems;
+        }
+
+        private List<Problem> explain(StartupPrerequisite fault) {
+            return new RestartReadiness(context)
+                    .explain(fault, context.isStateFlagSetByEarlierStep(ControlPlaneFlag.CHECKED));
+        }
+
+        private boolean isObstacle(StartupRequirement need) {
+            // The `service` step reloads a changed unit itself.
+            boolean isReloaded = !isEtcdStep && need instanceof StartupRequirement.RequiredUnitReload;
+            return !(need instanceof RequiredConnection)
+                    && !isReloaded
+                    && !isChangedFlag(need)
+                    && actions.stream().noneMatch(action -> repairs(action, need));
+        }
+
+        private boolean isChangedFlag(StartupRequirement need) {
+            return need instanceof StartupRequirement.RequiredSetting setting
+                    && changedFlags.stream().anyMatch(flag -> setting.name().equals("--" + flag));
+        }
+
+        private boolean repairs(Action action, StartupRequirement need) {
+            return action instanceof PathAction
+                    && (!isEtcdStep || isChangedFlag(need))
+                    && RestartReadiness.isAffected(
+                            context.facts(), need, action.streamAffectedPaths().toList());
+        }
+
+        /**
+         * Returns the failed connections if they leave a member without a majority, or an API server without any
+         * member. A single faulty peer, which may be about to leave the cluster, is no obstacle.
+         */
+        List<Problem> findFaultsOfConnections(ControlPlaneService service) {
+            List<StartupPrerequisite> faults = new RestartReadiness(context).listRemainingFaults(context.facts());
+            Set<String> failingServers = new HashSet<>();
+            boolean hasWorkingConnection = false;
+            List<Problem> problems = new ArrayList<>();
+            for (StartupPrerequisite found : context.facts().start().orElse(List.of())) {
+                if (found.requirement() instanceof RequiredConnection connection
+                        && connection.component().equals(service.component())) {
+                    if (faults.contains(found)) {
+                        failingServers.add(connection.serverHost().orElse(""));
+                        problems.addAll(explain(found));
+                    } else {
+                        hasWorkingConnection = true;
+                    }
+                }
+            }
+            boolean isCutOff = switch (service) {
+                case ETCD -> 2 * failingServers.size() >= context.cluster().members().size();
+                case API_SERVER -> !hasWorkingConnection;
+            };
+            return isCutOff ? problems : List.of();
+        }
+
+        /** Keeps a rollback from restoring a file with which a running component could not start. */
+        Action keepRepair(Action action) {
+            for (StartupPrerequisite fault : context.facts().listUnmetPrerequisites()) {
+                StartupRequirement need = fault.requirement();
+                if (action instanceof PathAction change
+                        && !(need instanceof RequiredConnection)
+                        && context.facts().isComponentRunning(need.component())
+                        && repairs(action, need)) {
+                    return change.withoutUndo("the change of " + change.path() + " is retained because "
+                            + need.component() + " could not start with the earlier file");
+                }
+            }
+            return action;
+        }
+    }
+}

@@ -1,0 +1,109 @@
+package dev.runbook.etcd.cluster.components;
+
+import dev.runbook.api.model.PredictedHostState;
+import dev.runbook.api.model.Problem;
+import dev.runbook.etcd.cluster.facts.CertificateFile;
+import dev.runbook.etcd.cluster.facts.HostFacts;
+import dev.runbook.etcd.cluster.facts.StartupPrerequisite;
+import dev.runbook.etcd.cluster.model.StartupRequirement;
+import dev.runbook.etcd.cluster.model.StartupRequirement.RequiredConnection;
+import dev.runbook.etcd.cluster.model.StartupRequirement.RequiredTlsFile;
+import dev.runbook.etcd.cluster.planning.ControlPlaneComponent;
+import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+
+/** Decides which unmet startup prerequisites remain at a step, after the repairs of the earlier steps. */
+public record RestartReadiness(ControlPlaneContext context) {
+    public static final String CODE = "cannot-restart";
+
+    /** Returns the unmet prerequisites of a host that no earlier step may have repaired. */
+    public List<StartupPrerequisite> listRemainingFaults(HostFacts host) {
+        return host.listUnmetPrerequisites().stream()
+                .filter(unmet -> !mayBeRepaired(host, unmet.requirement()))
+                .toList();
+    }
+
+    private boolean mayBeRepaired(HostFacts host, StartupRequirement need) {
+        PredictedHostState state = context.getPredictedStateOf(host.host());
+        if (state.hasUntrackedChanges()) {
+            return true;
+        }
+        if (need instanceof RequiredConnection connection) {
+            Optional<HostFacts> server = findFaultyServer(connection);
+            if (server.isPresent()) {
+                return listFileFaults(server.get()).stream()
+                        .allMatch(fault -> mayBeRepaired(server.get(), fault.requirement()));
+            }
+        }
+        boolean isRenewed = false;
+        for (CertificateFile file : context.cluster().forSteps().certificates()) {
+            if (file.renewal().isPresent() && state.files().changedPaths().contains(file.path())) {
+                if (host.findFaultRepairedByRenewal(file).filter(need::equals).isPresent()) {
+                    return true;
+                }
+                isRenewed |= need.listFiles().contains(file.path());
+            }
+        }
+        // A renewal keeps the key, the subject and the issuer, so it repairs no other fault of its file.
+        if (isRenewed) {
+            return false;
+        }
+        return isAffected(host, need, state.files().changedPaths());
+    }
+
+    /** Returns whether one of the changed paths is a file of a requirement, or a directory above such a file. */
+    public static boolean isAffected(HostFacts host, StartupRequirement need, Collection<String> changedPaths) {
+        for (String file : need.listFiles()) {
+            for (String path : List.of(file, host.resolvePath(file))) {
+                if (changedPaths.stream().anyMatch(changed -> (path + "/").startsWith(changed + "/"))) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    /** Returns the host at the other end of a connection if its member has a faulty file, which explains a failure. */
+    private Optional<HostFacts> findFaultyServer(RequiredConnection connection) {
+        return connection
+                .serverHost()
+                .map(context.cluster().hosts()::get)
+                .filter(server -> !listFileFaults(server).isEmpty());
+    }
+
+    private static List<StartupPrerequisite> listFileFaults(HostFacts server) {
+        return server.listUnmetPrerequisites().stream()
+                .filter(fault -> fault.requirement() instanceof RequiredTlsFile file
+                        && file.component().equals(ControlPlaneComponent.ETCD))
+                .toList();
+    }
+
+    /**
+     * Returns the errors for a fault of the step's host. A failed connection is reported as the faulty files of its
+     * server, if there are any.
+     *
+     * @param omitsExpiry whether the pre-flight checks report an expired certificate, which has its own code
+     */
+    public List<Problem> explain(StartupPrerequisite fault, boolean omitsExpiry) {
+        Optional<HostFacts> server = fault.requirement() instanceof RequiredConnection connection
+                ? findFaultyServer(connection)
+                : Optional.empty();
+        HostFacts culprit = server.orElse(context.facts());
+        return server.map(RestartReadiness::listFileFaults).orElse(List.of(fault)).stream()
+                .filter(each -> !omitsExpiry || !culprit.isCertificateExpired(each.requirement()))
+                .map(each -> createProblem(culprit.host(), each))
+                .toList();
+    }
+
+    private static Problem createProblem(String host, StartupPrerequisite unmet) {
+        StartupRequirement need = unmet.requirement();
+        return Problem.onHost(
+                host,
+                CODE,
+                need.component() + " would fail to restart: it needs " + need.describe() + ", but "
+                        + unmet.unmetReason().orElseThrow(),
+                unmet.suggestRepair() + ", and do not restart " + need.component() + " until you have done so");
+    }
+}

@@ -1,0 +1,168 @@
+package dev.runbook.etcd.cluster.facts.gather;
+
+import dev.runbook.api.action.NodeUnreachableException;
+import dev.runbook.api.model.Problem;
+import dev.runbook.engine.transport.Node;
+import dev.runbook.engine.transport.NodeSet;
+import dev.runbook.engine.transport.shell.RemoteShellNode;
+import dev.runbook.etcd.cluster.configcheck.ComponentSetting;
+import dev.runbook.etcd.cluster.configcheck.ConfigurationFault;
+import dev.runbook.etcd.cluster.configcheck.HostConfiguration;
+import dev.runbook.etcd.cluster.facts.ApiServerFacts;
+import dev.runbook.etcd.cluster.facts.ControlPlaneService;
+import dev.runbook.etcd.cluster.facts.HostFacts;
+import dev.runbook.etcd.cluster.facts.MemberFacts;
+import dev.runbook.etcd.cluster.facts.StartupPrerequisite;
+import dev.runbook.etcd.cluster.handshake.ConnectionCheck;
+import dev.runbook.etcd.cluster.model.StartupRequirement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
+
+/**
+ * Adds the startup prerequisites that depend on other hosts to those of {@link StartupFactCollector}: connections that
+ * work, and settings that are not merely unusual.
+ */
+final class RestartFactCollector {
+    private static final Duration DEADLINE = Duration.ofSeconds(30);
+    private static final Pattern FLAG = Pattern.compile("--[\\w-]+");
+
+    private record Examined(RemoteShellNode node, HostConfiguration configuration, ConnectionCheck.HostEndpoints tls) {}
+
+    private final Map<String, Examined> examined = new ConcurrentHashMap<>();
+
+    /** Reads the configuration and the certificates of a host, and checks its units. Hosts may call in parallel. */
+    HostFacts examineHost(Node node, HostFacts host) throws NodeUnreachableException {
+        // A simulated host has neither private keys nor a complete configuration.
+        if (!(node instanceof RemoteShellNode remote)
+                || host.identity().uid() != 0
+                || !ControlPlaneService.isAnyConfiguredOn(host)) {
+            return host;
+        }
+        var configuration = HostConfiguration.collectForRestart(host, queries -> node.query(queries, DEADLINE));
+        HostFacts checked = host.withMorePrerequisites(checkUnits(node, host, configuration));
+        var tls = new ConnectionCheck.HostEndpoints(remote, checked, configuration);
+        examined.put(host.host(), new Examined(remote, configuration, tls));
+        return checked;
+    }
+
+    /** Checks the running units. The log of any other unit already says why that unit does not start. */
+    private static List<StartupPrerequisite> checkUnits(Node node, HostFacts host, HostConfiguration configuration)
+            throws NodeUnreachableException {
+        List<StartupRequirement> needs = new ArrayList<>();
+        for (ControlPlaneService service : ControlPlaneService.values()) {
+            Optional<String> unit = service.findUnit(host).filter(host::isUnitActive);
+            if (unit.isPresent() && !ApiServerFacts.OTHER_STARTERS.contains(unit.get())) {
+                // The flags of etcd are checked against a table.
+                List<String> flags = service == ControlPlaneService.ETCD
+                        ? List.of()
+                        : listFlagNames(configuration, service.component());
+                needs.add(new StartupRequirement.RequiredUnit(service.component(), unit.get(), flags));
+                needs.add(new StartupRequirement.RequiredUnitReload(service.component(), unit.get()));
+            }
+        }
+        Optional<String> user = ControlPlaneService.ETCD
+                .findUnit(host)
+                .map(host.units()::get)
+                .map(unit -> unit.properties().getOrDefault("User", ""))
+                .filter(name -> !name.isBlank() && host.memberStatus().isPresent());
+        if (user.isPresent()) {
+            MemberFacts member = host.member().orElseThrow();
+            for (String directory : List.of(member.data().path(), member.data().path() + "/member", member.walPath())) {
+                needs.add(new StartupRequirement.RequiredPath(
+                        "etcd", StartupRequirement.RequiredFileType.FOLDER_OR_NOTHING, directory, user));
+            }
+        }
+        return StartupFactCollector.checkOnHost(node, needs);
+    }
+
+    private static List<String> listFlagNames(HostConfiguration configuration, String component) {
+        return configuration.settings().getOrDefault(component, List.of()).stream()
+                .map(ComponentSetting::name)
+                .filter(FLAG.asMatchPredicate())
+                .map(name -> name.substring(2))
+                .toList();
+    }
+
+    void addPrerequisites(Map<String, HostFacts> hosts, Set<String> memberHosts) {
+        List<HostFacts> known = new ArrayList<>();
+        List<ConnectionCheck.HostEndpoints> endpoints = new ArrayList<>();
+        for (HostFacts host : hosts.values()) {
+            if (examined.containsKey(host.host())) {
+                known.add(host);
+                endpoints.add(getExamined(host).tls());
+            }
+        }
+        var connections = new ConnectionCheck(endpoints, memberHosts);
+        for (HostFacts host : NodeSet.runInParallel(known, each -> check(each, known, connections)).values()) {
+            hosts.put(host.host(), host);
+        }
+    }
+
+    private Examined getExamined(HostFacts host) {
+        return Optional.ofNullable(examined.get(host.host())).orElseThrow();
+    }
+
+    private HostFacts check(HostFacts host, List<HostFacts> all, ConnectionCheck connections) {
+        try {
+            HostFacts tested = host.withMorePrerequisites(connections.testHost(getExamined(host).node()));
+            return tested.withMorePrerequisites(findInvalidSettings(tested, all));
+        } catch (NodeUnreachableException e) {
+            var problems = new ArrayList<>(host.problems());
+            problems.add(
+                    Problem.onHost(host.host(), "unreadable", e.formatMessageWithoutHost(host.host()), e.advice()));
+            return host.withProblems(problems);
+        }
+    }
+
+    private List<StartupPrerequisite> findInvalidSettings(HostFacts host, List<HostFacts> all) {
+        // A missing or wrong file is also a fault of every setting that refers to it.
+        Set<String> reported = new HashSet<>();
+        for (StartupPrerequisite unmet : host.listUnmetPrerequisites()) {
+            if (!(unmet.requirement() instanceof StartupRequirement.RequiredConnection)) {
+                reported.add(unmet.requirement().component());
+            }
+        }
+        List<StartupPrerequisite> invalid = new ArrayList<>();
+        for (ConfigurationFault fault : getExamined(host).configuration().faults()) {
+            if (!reported.contains(fault.component()) && preventsStart(fault, host, all)) {
+                invalid.add(new StartupPrerequisite(
+                        new StartupRequirement.RequiredSetting(fault.component(), fault.file(), fault.setting()),
+                        Optional.of(fault.description())));
+            }
+        }
+        return invalid;
+    }
+
+    private boolean preventsStart(ConfigurationFault fault, HostFacts host, List<HostFacts> all) {
+        boolean isMember = fault.component().equals(ControlPlaneService.ETCD.component());
+        boolean isApiServer = fault.component().equals(ControlPlaneService.API_SERVER.component());
+        boolean isRunning = host.isComponentRunning(fault.component());
+        return switch (fault.certainty()) {
+            // Any other component that is already down loses nothing, and must not delay a restore of etcd.
+            case CERTAIN -> isMember || isRunning;
+            case LIKELY -> (isMember || isApiServer) && isRunning && isAbsentFromOtherHosts(fault, host, all);
+            case POSSIBLE -> false;
+        };
+    }
+
+    /** Returns whether other hosts run the component, and none has the fault. An unusual installation is uniform. */
+    private boolean isAbsentFromOtherHosts(ConfigurationFault fault, HostFacts host, List<HostFacts> all) {
+        boolean hasPeer = false;
+        for (HostFacts other : all) {
+            if (!other.host().equals(host.host()) && other.isComponentRunning(fault.component())) {
+                if (getExamined(other).configuration().faults().stream().anyMatch(fault::isEquivalentTo)) {
+                    return false;
+                }
+                hasPeer = true;
+            }
+        }
+        return hasPeer;
+    }
+}

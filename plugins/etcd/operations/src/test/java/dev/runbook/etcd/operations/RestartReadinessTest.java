@@ -1,0 +1,131 @@
+package dev.runbook.etcd.operations;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.runbook.api.action.Action;
+import dev.runbook.api.action.RollbackStrategy;
+import dev.runbook.api.action.WaitForProbeAction;
+import dev.runbook.api.model.Problem;
+import dev.runbook.engine.runtime.plan.Planner;
+import dev.runbook.etcd.cluster.facts.ClusterFacts;
+import dev.runbook.etcd.cluster.facts.FactEdits;
+import dev.runbook.etcd.cluster.facts.SampleFacts;
+import dev.runbook.etcd.cluster.facts.StartupPrerequisite;
+import dev.runbook.etcd.cluster.handshake.HandshakeProbe;
+import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
+import dev.runbook.etcd.cluster.model.StartupRequirement;
+import dev.runbook.etcd.cluster.testing.SamplePlans;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests which plans an unmet startup prerequisite rejects, and that it never blocks a recovery. */
+class RestartReadinessTest {
+    private static final String CODE = "cannot-restart";
+    private static final String RESTART = "- {hosts: etcd, restart-etcd: {}}\n";
+    private static final String PEER = "/etc/etcd/pki/peer.crt";
+    private static final StartupRequirement CERTIFICATE =
+            new StartupRequirement.RequiredTlsFile("etcd", PEER, Optional.empty());
+    private static final ClusterFacts HEALTHY =
+            FactEdits.editAllHosts(SampleFacts.external(), FactEdits.withTool("etcdctl", "etcdctl version: 3.5.16"));
+
+    @TempDir
+    private Path directory;
+
+    private SamplePlans withUnmet(String host, StartupRequirement... needs) throws IOException {
+        var unmet = Stream.of(needs)
+                .map(need -> new StartupPrerequisite(need, Optional.of("it is spoiled")))
+                .toList();
+        return new SamplePlans(directory, HEALTHY.withHost(HEALTHY.of(host).withMorePrerequisites(unmet)));
+    }
+
+    private static StartupRequirement.RequiredConnection connectionTo(String host) {
+        return new StartupRequirement.RequiredConnection(
+                "etcd", Optional.of(host), new EtcdConnectionConfig(host, 2380, Optional.empty()));
+    }
+
+    private static void assertRejected(Planner.PlanningResult result) {
+        assertThat(result).isInstanceOfSatisfying(Planner.PlanningResult.RejectedPlan.class, rejected -> assertThat(
+                        rejected.problems())
+                .filteredOn(Problem::isError)
+                .extracting(Problem::code)
+                .containsOnly(CODE));
+    }
+
+    @Test
+    void rejectsRestartWithoutPreflightChecks() throws IOException {
+        assertRejected(withUnmet("etcd2", CERTIFICATE).planSteps(RESTART));
+    }
+
+    @Test
+    void acceptsFaultByItsCode() throws IOException {
+        var plans = withUnmet("etcd2", CERTIFICATE);
+        String allow = "allow=" + CODE;
+
+        assertRejected(plans.planBundled("restore.yml", plans.snapshotInput()));
+        for (var result : List.of(
+                plans.planBundled("restore.yml", plans.snapshotInput(), allow),
+                plans.planBundledWithEdit("restore.yml", "'{{ inputs.allow }}'", "'{{ inputs.allow + [\"" + CODE + "\"] }}'"),
+                plans.planSteps("- preflight: {allow: [" + CODE + "]}\n" + RESTART))) {
+            assertThat(SamplePlans.requirePlan(result).warnings())
+                    .extracting(Problem::code)
+                    .contains(CODE);
+        }
+    }
+
+    @Test
+    void removesMemberThatCannotStart() throws IOException {
+        var plan = SamplePlans.requirePlan(withUnmet("etcd3", CERTIFICATE).planBundled("remove-member.yml", "member=etcd3"));
+
+        assertThat(plan.warnings()).extracting(Problem::code).doesNotContain(CODE);
+    }
+
+    @Test
+    void rejectsRestartOnlyIfFailedConnectionsLeaveNoMajority() throws IOException {
+        var plan = SamplePlans.requirePlan(withUnmet("etcd1", connectionTo("etcd3")).planSteps(RESTART));
+
+        assertThat(plan.warnings()).extracting(Problem::code).doesNotContain(CODE);
+        assertRejected(withUnmet("etcd1", connectionTo("etcd2"), connectionTo("etcd3")).planSteps(RESTART));
+    }
+
+    @Test
+    void acceptsRunbookThatReplacesTheFileAndNeverRestoresThatFile() throws IOException {
+        String repair = "- {hosts: etcd2, copy: {content: new, dest: " + PEER + "}}\n";
+
+        var plan = SamplePlans.requirePlan(withUnmet("etcd2", CERTIFICATE).planSteps(repair + RESTART));
+
+        assertThat(plan.steps().getFirst().actionsOn("etcd2"))
+                .singleElement()
+                .extracting(Action::rollbackStrategy)
+                .isInstanceOf(RollbackStrategy.PermanentChange.class);
+    }
+
+    @Test
+    void acceptsRestartOnlyIfItSetsTheInvalidFlag() throws IOException {
+        var plans = withUnmet("etcd2", new StartupRequirement.RequiredSetting("etcd", "/etc/default/etcd", "--max-wals"));
+
+        assertThat(plans.planSteps("- {hosts: etcd, restart-etcd: {flags: {max-wals: '6'}}}"))
+                .isInstanceOf(Planner.PlanningResult.SuccessfulPlan.class);
+        assertRejected(plans.planSteps("- {hosts: etcd, restart-etcd: {flags: {snapshot-count: '6000'}}}"));
+    }
+
+    @Test
+    void testsConnectionsAgainBeforeMemberStops() throws IOException {
+        var connection = connectionTo("etcd2");
+        var host = HEALTHY.of("etcd1").withMorePrerequisites(List.of(new StartupPrerequisite(connection, Optional.empty())));
+        var plans = new SamplePlans(directory, HEALTHY.withHost(host));
+
+        var plan = SamplePlans.requirePlan(plans.planBundled("restore.yml", plans.snapshotInput()));
+
+        assertThat(plan.steps())
+                .filteredOn(step -> step.type().equals("stop-etcd"))
+                .flatMap(step -> step.actionsOn("etcd1"))
+                .first()
+                .isInstanceOfSatisfying(WaitForProbeAction.class, wait -> assertThat(wait.probe())
+                        .isEqualTo(new HandshakeProbe(List.of(connection))));
+    }
+}
