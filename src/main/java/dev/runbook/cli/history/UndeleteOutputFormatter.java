@@ -31,7 +31,7 @@ final class UndeleteOutputFormatter {
                 case CREATE -> "+";
                 case OVERWRITE, REVERT, RETAIN_VOLUME, RELEASE_VOLUME, LINK_OWNERS -> "~";
                 case DELETE -> "x";
-                case KEEP -> "=";
+                case KEEP, KEEP_DIFFERENT -> "=";
                 case SKIP, OMIT -> "-";
                 case BLOCKED -> "!";
             };

@@ -23,7 +23,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
@@ -147,13 +146,14 @@ final class SnapshotExtractCommand implements Callable<Integer> {
         var object = RegistryKey.of(key.keyAsString());
         var value = decryption.decryptValueIfPossible(key);
         var stored = StoredObject.of(value);
-        var reason = all ? Optional.<String>empty() : controllerOwned.findSkipReason(stored);
-        if (reason.isPresent()) {
-            if (reason.get().equals(TransientObjectFilter.FINISHED)
+        var reason = controllerOwned.findSkipReason(stored);
+        if (!all && reason.isPresent()) {
+            if (reason.get() == TransientObjectFilter.SkipReason.FINISHED
                     && object.resource().equals("jobs")) {
                 consequences.add(object + " was omitted because the Job had already finished");
             }
-            omitted.computeIfAbsent(reason.get(), any -> new TreeMap<>()).merge(object.plural(), 1, Integer::sum);
+            omitted.computeIfAbsent(reason.get().description(), any -> new TreeMap<>())
+                    .merge(object.plural(), 1, Integer::sum);
             return;
         }
         var file = KubernetesObjectExtractor.extract(object, value);

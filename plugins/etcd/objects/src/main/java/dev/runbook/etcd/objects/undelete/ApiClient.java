@@ -70,16 +70,15 @@ public final class ApiClient implements AutoCloseable {
     record Resource(String apiVersion, String plural, boolean namespaced, boolean hasStatusSubresource) {}
 
     /**
-     * The result of reading several Kubernetes objects. Both maps are keyed by {@link ApiObject#toString}. An object
-     * that is in neither map does not exist.
+     * The result of reading several Kubernetes objects. An object that is in neither map does not exist.
      */
-    record LiveObjects(Map<String, ApiObject> found, Map<String, ApiException> failures) {
+    record LiveObjects(Map<ApiObject.Id, ApiObject> found, Map<ApiObject.Id, ApiException> failures) {
         Optional<ApiObject> find(ApiObject object) {
-            return Optional.ofNullable(found.get(object.toString()));
+            return Optional.ofNullable(found.get(object.id()));
         }
 
         Optional<ApiException> findFailure(ApiObject object) {
-            return Optional.ofNullable(failures.get(object.toString()));
+            return Optional.ofNullable(failures.get(object.id()));
         }
     }
 
@@ -193,9 +192,9 @@ public final class ApiClient implements AutoCloseable {
                 var found = batch.size() == 1
                         ? get(batch.getFirst()).stream().toList()
                         : listObjectsOfSameKind(batch.getFirst());
-                found.forEach(object -> live.found().put(object.toString(), object));
+                found.forEach(object -> live.found().put(object.id(), object));
             } catch (ApiException e) {
-                batch.forEach(object -> live.failures().put(object.toString(), e));
+                batch.forEach(object -> live.failures().put(object.id(), e));
             }
         });
         return live;

@@ -10,12 +10,18 @@ import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * A Kubernetes object in JSON form. {@link #toString} returns only the object's type and name, never its content, and
- * identifies the object within a cluster.
+ * A Kubernetes object in JSON form. {@link #toString} returns only the object's type and name, never its content.
  */
 public record ApiObject(ObjectNode fields) {
     static final String CLAIM = "PersistentVolumeClaim";
     static final String VOLUME = "PersistentVolume";
+
+    /**
+     * Identifies an object within a cluster, in any API version.
+     *
+     * @param type the kind and the group, such as {@code Deployment.apps}
+     */
+    record Id(String type, String namespace, String name) {}
 
     /** Returns an object that has only an identity, for use in a read request. */
     static ApiObject identify(String apiVersion, String kind, String namespace, String name) {
@@ -25,6 +31,10 @@ public record ApiObject(ObjectNode fields) {
                 .put("kind", kind);
         fields.putObject("metadata").put("namespace", namespace).put("name", name);
         return new ApiObject(fields);
+    }
+
+    Id id() {
+        return new Id(type(), namespace(), name());
     }
 
     String getText(String pointer) {
@@ -86,13 +96,15 @@ public record ApiObject(ObjectNode fields) {
         return fields.at("/metadata/ownerReferences").valueStream().toList();
     }
 
-    /** Returns the Services that this webhook configuration or APIService calls, in the form of {@link #toString}. */
-    List<String> findBackingServices() {
+    /** Returns the Services that this webhook configuration or APIService calls. */
+    List<Id> findBackingServices() {
         return stage() != RestoreStage.WEBHOOKS
                 ? List.of()
                 : fields.findValues("service").stream()
-                        .map(service -> "Service " + service.path("namespace").asString("") + "/"
-                                + service.path("name").asString(""))
+                        .map(service -> new Id(
+                                "Service",
+                                service.path("namespace").asString(""),
+                                service.path("name").asString("")))
                         .toList();
     }
 

@@ -25,15 +25,11 @@ final class ClusterComparison {
      */
     private static final Set<String> NOT_OVERWRITTEN = Set.of("Job.batch", "Pod", ApiObject.CLAIM, ApiObject.VOLUME);
 
-    /** The reason for keeping an object that was created again with other content. */
-    static final String DIFFERS =
-            "the object exists, but differs from the recovered version; pass --overwrite to revert it";
-
     private final ObjectSource source;
     private final ApiClient client;
     private final UndeleteOptions options;
     private final Optional<NamespaceCopyMapper> copy;
-    private final Map<String, BackupObject> objects = new LinkedHashMap<>();
+    private final Map<ApiObject.Id, BackupObject> objects = new LinkedHashMap<>();
     private final Map<String, ApiObject> definitionsByType = new HashMap<>();
     private final Map<String, BackupObject> claimsByVolume = new HashMap<>();
     private final Set<String> uids = new HashSet<>();
@@ -52,7 +48,7 @@ final class ClusterComparison {
         this.copy = copy;
         for (var each : backup) {
             var object = each.object();
-            objects.put(object.toString(), each);
+            objects.put(object.id(), each);
             skippable.registerPossibleOwner(object.tree());
             if (each.origin() != SelectionReason.EXCLUDED) {
                 uids.add(object.uid());
@@ -165,8 +161,8 @@ final class ClusterComparison {
             return Optional.empty();
         }
         return skippable.findSkipReason(object.tree()).flatMap(reason -> {
-            if (!reason.equals(TransientObjectFilter.FINISHED) || !object.isType("Job.batch")) {
-                return Optional.of(new RestoreDecision(Action.OMIT, reason));
+            if (reason != TransientObjectFilter.SkipReason.FINISHED || !object.isType("Job.batch")) {
+                return Optional.of(new RestoreDecision(Action.OMIT, reason.description()));
             }
             // Restore a finished Job if it belongs to a Helm release and has no TTL. Otherwise, the next `helm upgrade`
             // would create and run the Job again.
@@ -262,7 +258,9 @@ final class ClusterComparison {
         }
         return options.overwrite()
                 ? new RestoreDecision(Action.OVERWRITE, "the object in the cluster differs from the recovered version")
-                : new RestoreDecision(Action.KEEP, DIFFERS);
+                : new RestoreDecision(
+                        Action.KEEP_DIFFERENT,
+                        "the object exists, but differs from the recovered version; pass --overwrite to revert it");
     }
 
     private boolean isOwnerExcludedFromRestore(JsonNode ownerReference) {
@@ -308,7 +306,7 @@ final class ClusterComparison {
     }
 
     private Optional<ApiObject> findVolume(String name) {
-        return Optional.ofNullable(objects.get(ApiObject.VOLUME + " " + name)).map(BackupObject::object);
+        return Optional.ofNullable(objects.get(new ApiObject.Id(ApiObject.VOLUME, "", name))).map(BackupObject::object);
     }
 
     private Optional<ApiObject> findLiveClaim(ApiObject volume) {
@@ -359,7 +357,7 @@ final class ClusterComparison {
 
     private String describeVolumeOfClaim(ApiObject claim) {
         var name = claim.getText("/spec/volumeName");
-        var inBackup = objects.get(ApiObject.VOLUME + " " + name);
+        var inBackup = objects.get(new ApiObject.Id(ApiObject.VOLUME, "", name));
         if (inBackup == null || live.findFailure(inBackup.object()).isPresent()) {
             return "volume " + name + " could not be checked; the claim stays pending unless the volume is available";
         }

@@ -22,7 +22,7 @@ final class DryRun {
     private final ApiClient client;
     private final List<PlannedObject> planned;
     private final ApiClient.WriteOptions options;
-    private final Map<String, ApiException> refusals = new ConcurrentHashMap<>();
+    private final Map<ApiObject.Id, ApiException> refusals = new ConcurrentHashMap<>();
 
     /** A webhook that does not respond delays each request by up to 30 s, so similar objects are not tried. */
     private final Set<List<String>> unavailableCollections = ConcurrentHashMap.newKeySet();
@@ -103,7 +103,7 @@ final class DryRun {
                 case OVERWRITE ->
                     client.replace(object.prepareToReplace(write.live().orElseThrow()), options);
                 case REVERT -> client.replace(object, options);
-                case DELETE, RETAIN_VOLUME, RELEASE_VOLUME, LINK_OWNERS, KEEP, SKIP, OMIT, BLOCKED -> {
+                case DELETE, RETAIN_VOLUME, RELEASE_VOLUME, LINK_OWNERS, KEEP, KEEP_DIFFERENT, SKIP, OMIT, BLOCKED -> {
                     // These actions send no recovered content.
                 }
             }
@@ -115,17 +115,17 @@ final class DryRun {
             boolean isPortTaken = write.action() == Action.CREATE
                     && e.invalidFields().stream().anyMatch(ObjectWriter.NODE_PORT_FIELD.asMatchPredicate());
             if (e.code() != 409 && !isPortTaken) {
-                refusals.put(object.toString(), e);
+                refusals.put(object.id(), e);
             }
         }
     }
 
     /** Lists the webhooks that the plan itself does not change. */
     private List<Webhook> listWebhooks(List<PlannedObject> writes) {
-        var changed = writes.stream().map(each -> each.object().toString()).collect(Collectors.toSet());
+        var changed = writes.stream().map(each -> each.object().id()).collect(Collectors.toSet());
         try {
             return Webhook.listFailClosed(client).stream()
-                    .filter(webhook -> !changed.contains(webhook.configuration().toString()))
+                    .filter(webhook -> !changed.contains(webhook.configuration().id()))
                     .toList();
         } catch (ApiException e) {
             // A restore does not need this permission. The plan then quotes the API server, which names the webhook.
@@ -135,7 +135,7 @@ final class DryRun {
     }
 
     private PlannedObject addObstacles(PlannedObject write, List<PlannedObject> writes, List<Webhook> webhooks) {
-        var refusal = refusals.get(write.object().toString());
+        var refusal = refusals.get(write.object().id());
         if (refusal == null) {
             return noteWaitingWebhooks(write, webhooks);
         }
@@ -166,7 +166,7 @@ final class DryRun {
         return !isNewContainer(refused)
                 && writes.stream()
                         .map(PlannedObject::object)
-                        .anyMatch(other -> webhook.mayNeed(other) && !refusals.containsKey(other.toString()));
+                        .anyMatch(other -> webhook.mayNeed(other) && !refusals.containsKey(other.id()));
     }
 
     /** No dry run shows whether a webhook blocks the pods of its own server, or the objects of a missing namespace. */

@@ -159,7 +159,7 @@ final class ObjectWriter {
             case RETAIN_VOLUME -> retainPersistentVolume();
             case RELEASE_VOLUME -> releasePersistentVolume();
             case LINK_OWNERS -> readObjectIfUnchanged();
-            case KEEP, SKIP, OMIT, BLOCKED ->
+            case KEEP, KEEP_DIFFERENT, SKIP, OMIT, BLOCKED ->
                 throw new IllegalStateException(
                         "internal error: cannot write an object whose planned action is " + planned.action());
         };

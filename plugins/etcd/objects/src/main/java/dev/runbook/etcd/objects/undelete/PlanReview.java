@@ -17,9 +17,14 @@ final class PlanReview {
      */
     static List<PlannedObject> review(List<PlannedObject> planned, ApiClient client, UndeleteOptions options)
             throws UndeleteException, InterruptedException {
-        var objects = new VolumeProtection(client, planned).addToPlan();
+        var protection = new VolumeProtection(client, planned).addToPlan();
+        var objects = protection.objects();
         for (var each : objects) {
             if (each.isBlockedByDeletion() && each.object().isType("Namespace")) {
+                // The error advises the removal of finalizers, which deletes the data of an unprotected volume.
+                if (protection.areVolumesSafe()) {
+                    throw createNamespaceTerminatingError(each.live().orElseThrow());
+                }
                 return planOnlyProtection(objects, each);
             }
         }
@@ -31,14 +36,9 @@ final class PlanReview {
                 .toList();
     }
 
-    private static List<PlannedObject> planOnlyProtection(List<PlannedObject> objects, PlannedObject namespace)
-            throws UndeleteException {
+    private static List<PlannedObject> planOnlyProtection(List<PlannedObject> objects, PlannedObject namespace) {
         var plan = new ArrayList<>(objects);
         plan.removeIf(each -> each.action() != Action.RETAIN_VOLUME);
-        // A note says that the volumes could not be checked, so it is not safe to advise the removal of finalizers.
-        if (plan.isEmpty() && namespace.notes().isEmpty()) {
-            throw createNamespaceTerminatingError(namespace.live().orElseThrow());
-        }
         plan.add(
                 namespace.block(
                         "the namespace is still being deleted, which deletes the data of its volumes. Run this command again when the volumes have the reclaim policy Retain"));

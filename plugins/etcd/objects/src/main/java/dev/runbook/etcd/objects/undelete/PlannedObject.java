@@ -64,6 +64,8 @@ public record PlannedObject(
         LINK_OWNERS,
         /** Leaves a Kubernetes object that already exists in the cluster unchanged. */
         KEEP,
+        /** Leaves an object unchanged that was created again with other content, because no overwrite was requested. */
+        KEEP_DIFFERENT,
         /** Skips a Kubernetes object and reports the specific reason to the user. */
         SKIP,
         /**
@@ -77,7 +79,7 @@ public record PlannedObject(
         public boolean changesCluster() {
             return switch (this) {
                 case CREATE, OVERWRITE, REVERT, DELETE, RETAIN_VOLUME, RELEASE_VOLUME, LINK_OWNERS -> true;
-                case KEEP, SKIP, OMIT, BLOCKED -> false;
+                case KEEP, KEEP_DIFFERENT, SKIP, OMIT, BLOCKED -> false;
             };
         }
     }

@@ -282,7 +282,7 @@ public final class RelatedObjects {
     }
 
     private void addDependencies() throws IOException, InvalidSnapshotException {
-        Map<String, List<RegistryKey>> bindings = null;
+        Map<ApiObject.Id, List<RegistryKey>> bindings = null;
         while (!unvisited.isEmpty()) {
             var next = unvisited.remove();
             var object = next.object();
@@ -294,7 +294,7 @@ public final class RelatedObjects {
             }
             if (object.isType("ServiceAccount") || object.isType("Service")) {
                 bindings = bindings == null ? indexRoleBindingsAndWebhooks() : bindings;
-                for (var key : bindings.getOrDefault(object.toString(), List.of())) {
+                for (var key : bindings.getOrDefault(object.id(), List.of())) {
                     addObject(key, SelectionReason.DEPENDENCY, "refers to " + object);
                 }
             }
@@ -357,8 +357,9 @@ public final class RelatedObjects {
      * Maps each ServiceAccount and Service to the role bindings and webhooks that refer to it. A RoleBinding in another
      * namespace is left out, because that namespace may have been deleted on purpose.
      */
-    private Map<String, List<RegistryKey>> indexRoleBindingsAndWebhooks() throws IOException, InvalidSnapshotException {
-        var bindings = new HashMap<String, List<RegistryKey>>();
+    private Map<ApiObject.Id, List<RegistryKey>> indexRoleBindingsAndWebhooks()
+            throws IOException, InvalidSnapshotException {
+        var bindings = new HashMap<ApiObject.Id, List<RegistryKey>>();
         for (var key : index.keySet()) {
             var tree = BINDING_RESOURCES.contains(key.resource())
                     ? decodeObject(key)
@@ -368,8 +369,10 @@ public final class RelatedObjects {
                 for (var subject : tree.get().fields().path("subjects")) {
                     var namespace = subject.path("namespace").asString(key.namespace());
                     if (key.namespace().isEmpty() || key.namespace().equals(namespace)) {
-                        referenced.add(subject.path("kind").asString("") + " " + namespace + "/"
-                                + subject.path("name").asString(""));
+                        referenced.add(new ApiObject.Id(
+                                subject.path("kind").asString(""),
+                                namespace,
+                                subject.path("name").asString("")));
                     }
                 }
                 referenced.forEach(name ->

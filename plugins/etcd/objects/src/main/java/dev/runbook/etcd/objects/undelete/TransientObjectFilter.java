@@ -13,10 +13,26 @@ import java.util.Set;
  * or because they have finished. Add all objects before querying. Not thread-safe.
  */
 public final class TransientObjectFilter {
-    /** The reason for skipping a Job or a Pod that has completed or failed. */
-    public static final String FINISHED = "already finished";
+    /** The reason why an object need not be restored. */
+    public enum SkipReason {
+        RECREATED("Kubernetes controllers recreate such objects"),
+        EVENT("records of past events"),
+        LEASE("clients recreate their Leases automatically"),
+        ROOT_CA("Kubernetes recreates this ConfigMap in every namespace"),
+        MIRROR_POD("created from static pod manifests"),
+        /** A Job or a Pod has completed or failed. */
+        FINISHED("already finished");
 
-    private static final Optional<String> RECREATED = Optional.of("Kubernetes controllers recreate such objects");
+        private final String description;
+
+        SkipReason(String description) {
+            this.description = description;
+        }
+
+        public String description() {
+            return description;
+        }
+    }
 
     /** The Kubernetes kinds that are restored even if they have an owner, because their data may exist nowhere else. */
     private static final Set<String> DATA_KINDS = Set.of("v1 ConfigMap", "v1 Secret", "v1 PersistentVolumeClaim");
@@ -48,12 +64,12 @@ public final class TransientObjectFilter {
     }
 
     /** Returns why a stored Kubernetes object need not be restored, or empty if it should be restored. */
-    public Optional<String> findSkipReason(StoredObject object) {
+    public Optional<SkipReason> findSkipReason(StoredObject object) {
         return UnstructuredObject.tryDecode(object).flatMap(this::findSkipReason);
     }
 
     /** Returns why a decoded Kubernetes object need not be restored, or empty if it should be restored. */
-    public Optional<String> findSkipReason(UnstructuredObject tree) {
+    public Optional<SkipReason> findSkipReason(UnstructuredObject tree) {
         String kind = tree.getStringField("kind");
         String apiVersion = tree.getStringField("apiVersion");
         String name = tree.metadata().path("name").asString("");
@@ -61,23 +77,27 @@ public final class TransientObjectFilter {
                 && tree.findControllerUid()
                         .filter(this::hasRootOwnerInNamespace)
                         .isPresent()) {
-            return RECREATED;
+            return Optional.of(SkipReason.RECREATED);
         }
         String group = apiVersion.contains("/") ? apiVersion.substring(0, apiVersion.indexOf('/')) : "";
         String manager = tree.fields()
                 .at("/metadata/labels/endpointslice.kubernetes.io~1managed-by")
                 .asString("");
         return switch (group + " " + kind) {
-            case " Event", "events.k8s.io Event" -> Optional.of("records of past events");
-            case "coordination.k8s.io Lease" -> Optional.of("clients recreate their Leases automatically");
-            case " Endpoints" -> servicesWithSelector.contains(getQualifiedName(tree)) ? RECREATED : Optional.empty();
-            case "discovery.k8s.io EndpointSlice" -> manager.endsWith(".k8s.io") ? RECREATED : Optional.empty();
+            case " Event", "events.k8s.io Event" -> Optional.of(SkipReason.EVENT);
+            case "coordination.k8s.io Lease" -> Optional.of(SkipReason.LEASE);
+            case " Endpoints" ->
+                servicesWithSelector.contains(getQualifiedName(tree))
+                        ? Optional.of(SkipReason.RECREATED)
+                        : Optional.empty();
+            case "discovery.k8s.io EndpointSlice" ->
+                manager.endsWith(".k8s.io") ? Optional.of(SkipReason.RECREATED) : Optional.empty();
             case " ConfigMap" ->
                 name.equals("kube-root-ca.crt")
-                        ? Optional.of("Kubernetes recreates this ConfigMap in every namespace")
+                        ? Optional.of(SkipReason.ROOT_CA)
                         : Optional.empty();
             case " Pod" -> findPodSkipReason(tree);
-            case "batch Job" -> tree.isFinishedJob() ? Optional.of(FINISHED) : Optional.empty();
+            case "batch Job" -> tree.isFinishedJob() ? Optional.of(SkipReason.FINISHED) : Optional.empty();
             default -> Optional.empty();
         };
     }
@@ -99,11 +119,11 @@ public final class TransientObjectFilter {
         return false;
     }
 
-    private static Optional<String> findPodSkipReason(UnstructuredObject tree) {
+    private static Optional<SkipReason> findPodSkipReason(UnstructuredObject tree) {
         if (tree.metadata().path("annotations").has("kubernetes.io/config.mirror")) {
-            return Optional.of("created from static pod manifests");
+            return Optional.of(SkipReason.MIRROR_POD);
         }
         String phase = tree.fields().path("status").path("phase").asString("");
-        return phase.equals("Succeeded") || phase.equals("Failed") ? Optional.of(FINISHED) : Optional.empty();
+        return phase.equals("Succeeded") || phase.equals("Failed") ? Optional.of(SkipReason.FINISHED) : Optional.empty();
     }
 }

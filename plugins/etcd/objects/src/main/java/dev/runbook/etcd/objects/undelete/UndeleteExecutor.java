@@ -147,11 +147,11 @@ public final class UndeleteExecutor {
                 unready.stream()
                         .map(other -> other.planned().object())
                         .filter(workload -> workload.stage() == RestoreStage.WORKLOADS
-                                && service.startsWith("Service " + workload.namespace() + "/"))
+                                && service.namespace().equals(workload.namespace()))
                         .findFirst()
                         .ifPresent(workload ->
-                                writer.fail("this object would make the API server send webhook or API requests to "
-                                        + service + ", but " + workload
+                                writer.fail("this object would make the API server send webhook or API requests to Service "
+                                        + service.namespace() + "/" + service.name() + ", but " + workload
                                         + " is not ready; run the command again when the workload is ready"));
             }
         }

@@ -141,11 +141,11 @@ public final class UndoPlanner {
         var objects = new ArrayList<PlannedObject>();
         var live = client.getAll(List.copyOf(existing.keySet()));
         existing.forEach((object, changes) -> objects.addAll(planExistingObject(object, changes, live)));
-        var planned = objects.stream().map(each -> each.object().toString()).collect(Collectors.toSet());
+        var planned = objects.stream().map(each -> each.object().id()).collect(Collectors.toSet());
         var lastValues = findEditedAndDeletedObjects(byKey.values());
         for (var each : ClusterComparison.compare(related, client, options, Optional.empty())) {
-            var asDeleted = lastValues.get(each.object().toString());
-            if (each.reason().equals(ClusterComparison.DIFFERS)
+            var asDeleted = lastValues.get(each.object().id());
+            if (each.action() == Action.KEEP_DIFFERENT
                     && asDeleted != null
                     && DryRun.isEquivalent(client, asDeleted, each.live().orElseThrow(), each.restoresStatus())) {
                 objects.add(new PlannedObject(
@@ -156,10 +156,10 @@ public final class UndoPlanner {
                         "was recreated with the changes that preceded its deletion",
                         List.of(),
                         each.restoresStatus()));
-            } else if (each.reason().equals(ClusterComparison.DIFFERS)) {
+            } else if (each.action() == Action.KEEP_DIFFERENT) {
                 objects.add(createEntry(each.object(), each.live(), Action.BLOCKED, "conflict: " + each.reason()));
             } else if (each.action() != Action.KEEP
-                    || !planned.contains(each.object().toString())) {
+                    || !planned.contains(each.object().id())) {
                 objects.add(each);
             }
         }
@@ -177,14 +177,15 @@ public final class UndoPlanner {
                 options.dropUnknownFields());
     }
 
-    /** Returns the last values by name. An undo of only the deletion recreates such a value, which is then no conflict. */
-    private static Map<String, ApiObject> findEditedAndDeletedObjects(Collection<List<ObjectChange>> changesByKey) {
-        var objects = new HashMap<String, ApiObject>();
+    /** Returns the last values. An undo of only the deletion recreates such a value, which is then no conflict. */
+    private static Map<ApiObject.Id, ApiObject> findEditedAndDeletedObjects(
+            Collection<List<ObjectChange>> changesByKey) {
+        var objects = new HashMap<ApiObject.Id, ApiObject>();
         for (var changes : changesByKey) {
             if (changes.size() > 1 && changes.getLast().type() == ObjectChange.Type.DELETED) {
                 ObjectChange.decode(changes.getLast().lastValue())
                         .map(ApiObject::new)
-                        .ifPresent(object -> objects.put(object.toString(), object));
+                        .ifPresent(object -> objects.put(object.id(), object));
             }
         }
         return objects;

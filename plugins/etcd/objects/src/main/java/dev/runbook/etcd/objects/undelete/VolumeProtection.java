@@ -36,10 +36,17 @@ final class VolumeProtection {
         return planned.isBlockedByDeletion() || planned.action() == Action.DELETE;
     }
 
+    /**
+     * A plan with the protection of its volumes.
+     *
+     * @param areVolumesSafe whether the volumes could be checked, and none of them is endangered
+     */
+    record ProtectedPlan(List<PlannedObject> objects, boolean areVolumesSafe) {}
+
     /** Returns the plan, preceded by a change of the reclaim policy for each endangered volume. */
-    List<PlannedObject> addToPlan() {
+    ProtectedPlan addToPlan() {
         if (departing.isEmpty()) {
-            return planned;
+            return new ProtectedPlan(planned, true);
         }
         try {
             var volumes = findEndangeredVolumes();
@@ -72,14 +79,15 @@ final class VolumeProtection {
                     result.add(each);
                 }
             }
-            return result;
+            return new ProtectedPlan(result, volumes.isEmpty());
         } catch (ApiException e) {
             var note =
                     "before this object is gone, set the reclaim policy of any volume that depends on it to Retain, or the data is deleted. The volumes cannot be checked: "
                             + e.describe();
-            return planned.stream()
+            var noted = planned.stream()
                     .map(each -> isDeparting(each) ? each.withNote(note) : each)
                     .toList();
+            return new ProtectedPlan(noted, false);
         }
     }
 

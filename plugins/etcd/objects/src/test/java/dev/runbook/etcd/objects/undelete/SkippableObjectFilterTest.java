@@ -48,6 +48,7 @@ class SkippableObjectFilterTest {
         filter.registerPossibleOwner(storedObject("v1 Service", "outside", "{\"uid\":\"o\"}", "{}", "{}"));
 
         assertThat(filter.findSkipReason(storedObject(type, name, metadata, status, "{}"))
+                        .map(TransientObjectFilter.SkipReason::description)
                         .orElse(""))
                 .isEqualTo(reason);
     }
