@@ -46,6 +46,9 @@ public final class RunProgressFormatter {
     /** The latest consecutive steps that had nothing to do. They share one line, which keeps the numbers free of gaps. */
     private final List<Integer> idleSteps = new ArrayList<>();
 
+    /** Whether the run has condensed steps. They are named even if they are idle, and so is any single idle step. */
+    private boolean namesIdleSteps;
+
     /** The lines of the hosts that have succeeded in the current step, until another host has a different result. */
     private final List<String> withheldSuccesses = new ArrayList<>();
 
@@ -80,6 +83,7 @@ public final class RunProgressFormatter {
     public List<String> render(RunEvent event) {
         var lines = renderEvent(event);
         if (event instanceof RunEvent.StepIntended intended) {
+            namesIdleSteps |= isCondensed(intended);
             withheldHeading = isShown(intended) ? List.of() : lines;
             if (!withheldHeading.isEmpty()) {
                 if (verbosity == Verbosity.NORMAL) {
@@ -89,8 +93,9 @@ public final class RunProgressFormatter {
             }
         }
         if (!idleSteps.isEmpty() && (!lines.isEmpty() || event instanceof RunEvent.RunEnded)) {
-            var idle =
-                    formatStepHeading(idleSteps.getFirst(), idleSteps.getLast()) + style.dim(PlanFormatter.IDLE_NOTE);
+            var name = namesIdleSteps && idleSteps.size() == 1 ? names.get(idleSteps.getFirst()) + "  " : "";
+            var idle = formatStepHeading(idleSteps.getFirst(), idleSteps.getLast())
+                    + style.dim(name + PlanFormatter.IDLE_NOTE);
             lines = Stream.concat(Stream.of(idle), lines.stream()).toList();
             idleSteps.clear();
         }
@@ -106,11 +111,15 @@ public final class RunProgressFormatter {
         var _ = renderEvent(event);
     }
 
+    private boolean isCondensed(RunEvent.StepIntended step) {
+        return condensers.stream().anyMatch(condenser -> condenser.canCondense(step.type()));
+    }
+
     private boolean isShown(RunEvent.StepIntended step) {
         return switch (verbosity) {
             case QUIET -> false;
             case NORMAL ->
-                condensers.stream().anyMatch(condenser -> condenser.canCondense(step.type()))
+                isCondensed(step)
                         || step.actions().values().stream()
                                 .anyMatch(actions ->
                                         !actions.isEmpty() || step.roles().contains(StepExecutionRole.CHECKPOINT));

@@ -65,25 +65,29 @@ public record PlanSummaryFormatter(OutputStyle style, List<StepCondenser> conden
     private List<String> renderSections(List<Section> sections, Plan plan) {
         var lines = new ArrayList<String>();
         var idle = new ArrayList<PlannedStep>();
+        // A condensed step is named even if it is idle, so a single line without a name would look like a mistake.
+        boolean namesIdleSteps = sections.stream().anyMatch(this::isCondensed);
         for (var section : sections) {
             if (isCondensed(section) || section.listEntries().stream().anyMatch(Entry::isShown)) {
-                lines.addAll(renderIdleSteps(idle));
+                lines.addAll(renderIdleSteps(idle, namesIdleSteps));
                 idle.clear();
                 lines.addAll(renderSection(section, plan));
             } else {
                 idle.addAll(section.steps());
             }
         }
-        lines.addAll(renderIdleSteps(idle));
+        lines.addAll(renderIdleSteps(idle, namesIdleSteps));
         return lines;
     }
 
-    private List<String> renderIdleSteps(List<PlannedStep> steps) {
+    private List<String> renderIdleSteps(List<PlannedStep> steps, boolean namesIdleSteps) {
         if (steps.isEmpty()) {
             return List.of();
         }
-        return List.of(style.dim(PlanFormatter.formatStepNumbers(
-                        steps.getFirst().index(), steps.getLast().index()) + ". " + PlanFormatter.IDLE_NOTE));
+        var numbers = PlanFormatter.formatStepNumbers(
+                steps.getFirst().index(), steps.getLast().index());
+        var name = namesIdleSteps && steps.size() == 1 ? steps.getFirst().name() + " " : "";
+        return List.of(style.dim(numbers + ". " + name + PlanFormatter.IDLE_NOTE));
     }
 
     private boolean isCondensed(Section section) {

@@ -57,6 +57,18 @@ class TextbookRestoreTest {
     }
 
     @Test
+    void namesSkippedStepBetweenEtcdSteps() throws IOException {
+        var patch = "  - patch-manifest:\n";
+        var runbook = readExample().replace(patch, "  - {name: Greet, when: 'false', debug: {msg: hello}}\n" + patch);
+
+        var plan = SamplePlans.requirePlan(createStackedPlans().plan(runbook));
+
+        assertThat(new PlanSummaryFormatter(OutputStyle.PLAIN, ReportExtension.listInstalledCondensers())
+                        .renderSteps(plan))
+                .contains(" 6. Greet (nothing to do)");
+    }
+
+    @Test
     void summarizesNewDataDirectoryButShowsOtherEditsOfManifest() throws IOException {
         var patch = "  - patch-manifest:\n";
         var runbook = readExample().replace(patch, patch + "      flags: {max-wals: '9'}\n");
