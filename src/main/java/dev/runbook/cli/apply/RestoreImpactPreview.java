@@ -8,6 +8,7 @@ import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.PlanResult;
 import dev.runbook.engine.transport.NodeSet;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
+import dev.runbook.etcd.cluster.kubeadm.KubeadmConfigComparison;
 import dev.runbook.etcd.cluster.model.ControlPlaneRoles;
 import dev.runbook.etcd.cluster.snapshot.CachingSnapshotReader;
 import dev.runbook.etcd.cluster.snapshot.SnapshotClusterComparator;
@@ -16,10 +17,12 @@ import dev.runbook.etcd.core.snapshot.KeyspaceView;
 import dev.runbook.etcd.operations.restore.RestoreDiffCounter;
 import dev.runbook.etcd.operations.restore.RestoreSideEffect;
 import dev.runbook.etcd.operations.restore.RestoreSideEffectFinder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -118,6 +121,31 @@ final class RestoreImpactPreview {
                         .anyMatch(key -> key.keyAsString().startsWith("/registry/"));
     }
 
+    /** Names the fields of kubeadm-config that the run leaves outdated, and omits the advice if there are none. */
+    private Map<RestoreSideEffect, List<String>> narrowKubeadmAdvice(
+            Map<RestoreSideEffect, List<String>> effects, KeyspaceView snapshot, String host)
+            throws InvalidSnapshotException {
+        if (!effects.containsKey(RestoreSideEffect.KUBEADM_CONFIG)) {
+            return effects;
+        }
+        var restored = snapshot.findKey(KubeadmConfigComparison.KEY.getBytes(StandardCharsets.UTF_8))
+                .flatMap(key -> KubeadmConfigComparison.readConfiguration(key.valueBytes()));
+        var current = SnapshotClusterComparator.tryReadValue(
+                        ready.fleet(), ClusterFacts.from(ready.plan().facts()).of(host), KubeadmConfigComparison.KEY)
+                .flatMap(KubeadmConfigComparison::readConfiguration);
+        if (restored.isEmpty() || current.isEmpty()) {
+            return effects;
+        }
+        var narrowed = new EnumMap<>(effects);
+        var fields = KubeadmConfigComparison.listLostFields(ready.plan(), restored.get(), current.get());
+        if (fields.isEmpty()) {
+            narrowed.remove(RestoreSideEffect.KUBEADM_CONFIG);
+        } else {
+            narrowed.put(RestoreSideEffect.KUBEADM_CONFIG, fields);
+        }
+        return narrowed;
+    }
+
     private List<String> compareWithCluster(Instant now) {
         if (findRestoredSnapshot().isEmpty()) {
             return List.of();
@@ -145,7 +173,7 @@ final class RestoreImpactPreview {
                         var host,
                         var revision,
                         var mirrorPods) -> {
-                    consequences = finder.collectSideEffects(mirrorPods::contains);
+                    consequences = narrowKubeadmAdvice(finder.collectSideEffects(mirrorPods::contains), view, host);
                     var others = new ArrayList<>(SnapshotClusterComparator.describeOtherChanges(
                             ready.fleet(),
                             ClusterFacts.from(ready.plan().facts()).of(host),

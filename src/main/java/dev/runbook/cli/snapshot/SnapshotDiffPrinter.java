@@ -30,7 +30,7 @@ public final class SnapshotDiffPrinter implements Consumer<KeyChange> {
 
     /** The resource kinds that are listed last, because they are the most numerous and their loss matters least. */
     private static final Set<String> RECREATED =
-            Set.of("events", "leases", "masterleases", "pods", "replicasets", "endpoints", "endpointslices");
+            Set.of("events", "leases", "pods", "replicasets", "endpoints", "endpointslices");
 
     /** The maximum number of object names on a line. Any further objects are shown as a count. */
     private static final int MAX_NAMES_PER_LINE = 6;

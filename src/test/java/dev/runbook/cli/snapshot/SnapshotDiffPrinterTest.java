@@ -17,6 +17,8 @@ class SnapshotDiffPrinterTest {
         counts.accept(new KeyChange(ChangeType.DELETED, "/registry/secrets/bank/password", 0, 13));
         counts.accept(new KeyChange(ChangeType.RESTORED, "/registry/secrets/bank/token", 5, 0));
         counts.accept(new KeyChange(ChangeType.REVERTED, "/registry/configmaps/shop/hours", 6, 14));
+        counts.accept(new KeyChange(ChangeType.REVERTED, "/registry/masterleases/192.0.2.11", 7, 15));
+        counts.accept(new KeyChange(ChangeType.DELETED, "/registry/peerserverleases/apiserver-a", 0, 16));
 
         assertThat(SnapshotDiffPrinter.renderOverview(counts))
                 .containsExactly("This restore deletes 3 objects (configmaps: 2, secrets: 1)."

@@ -135,6 +135,13 @@ public final class KubeadmConfigUpdate {
             return;
         }
         warnAboutSettingsThatNeedPatches(changes.hostSpecificSettings());
+        for (var setting : changes.sharedSettings()) {
+            if (setting instanceof KubeadmSetting.EtcdDataDirectory(var path)) {
+                warnings.add(NewControlPlaneFacts.createFollowUpNote(
+                        "your own kubeadm configuration file, if you keep one, still names the old data directory",
+                        "set etcd.local.dataDir to " + path + " in that file before you pass it to kubeadm"));
+            }
+        }
         if (restores) {
             recordSettingsInRestoredConfigMap(settings, hosts);
         } else if (!settings.isEmpty()) {

@@ -144,6 +144,16 @@ public final class SnapshotClusterComparator {
         }
     }
 
+    /** Reads a value from the member on a host. Returns empty if the key is missing or the member is unreachable. */
+    public static Optional<byte[]> tryReadValue(NodeSet fleet, HostFacts host, String key) {
+        try (var reader = EtcdMemberClient.open(
+                fleet.node(host.host()), host.member().orElseThrow().access())) {
+            return reader.readValue(key);
+        } catch (MemberUnreachableException | NodeUnreachableException unreachable) {
+            return Optional.empty();
+        }
+    }
+
     /**
      * Describes what a restore changes apart from keys: users, roles, leases and whether authentication is enabled. They
      * are read from a member's database file, because etcd's API returns no password hashes.

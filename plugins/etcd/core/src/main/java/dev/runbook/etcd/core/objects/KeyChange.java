@@ -17,6 +17,12 @@ public record KeyChange(ChangeType effect, String key, long snapshotRevision, lo
         REVERTED
     }
 
+    /** Returns whether the key is one that running API servers keep rewriting for each other, so that it holds no data. */
+    public boolean isApiServerBookkeeping() {
+        var resource = toRegistryKey().resource();
+        return key.equals("compact_rev_key") || resource.equals("masterleases") || resource.equals("peerserverleases");
+    }
+
     public RegistryKey toRegistryKey() {
         return RegistryKey.of(key);
     }

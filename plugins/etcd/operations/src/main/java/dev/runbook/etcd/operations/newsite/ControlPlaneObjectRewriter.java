@@ -33,7 +33,7 @@ final class ControlPlaneObjectRewriter {
     private static final Pattern SERVER = Pattern.compile("server: https://([\\w.:\\[\\]-]+)");
 
     /** Matches the etcd keys that API servers and Kubernetes controllers recreate when they start. */
-    private static final Pattern RECREATED_KEYS = Pattern.compile("/registry/(masterleases/.*"
+    private static final Pattern RECREATED_KEYS = Pattern.compile("/registry/((masterleases|peerserverleases)/.*"
             + "|(services/endpoints|endpointslices)/default/kubernetes"
             + "|leases/kube-system/(kube-controller-manager|kube-scheduler|apiserver-[a-z0-9]{26}))");
 

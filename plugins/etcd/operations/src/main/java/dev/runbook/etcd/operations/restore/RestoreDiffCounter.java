@@ -20,6 +20,9 @@ public final class RestoreDiffCounter implements Consumer<KeyChange> {
 
     @Override
     public void accept(KeyChange change) {
+        if (change.isApiServerBookkeeping()) {
+            return;
+        }
         RegistryKey object = change.toRegistryKey();
         counts.computeIfAbsent(
                         new NamespacedResource(object.resource(), object.namespace()),

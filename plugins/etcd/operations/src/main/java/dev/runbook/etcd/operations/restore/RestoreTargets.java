@@ -8,10 +8,10 @@ import dev.runbook.api.step.FactRequest;
 import dev.runbook.engine.runtime.facts.FactProvider.FactSources;
 import dev.runbook.engine.runtime.facts.FactProvider.HostFactRequest;
 import dev.runbook.engine.runtime.facts.FactProvider.UnfulfilledRequestException;
+import dev.runbook.etcd.cluster.kubeadm.KubeadmConfigComparison;
 import dev.runbook.etcd.cluster.kubeadm.KubeadmConfigRule;
 import dev.runbook.etcd.cluster.snapshot.CachingSnapshotReader;
 import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
-import dev.runbook.etcd.core.objects.UnstructuredObject;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -21,8 +21,6 @@ import java.util.Optional;
 
 /** The directories that {@code restore} steps name in {@code data_dir}. */
 record RestoreTargets(Map<HostFactRequest, RestoreTarget> targets) implements PluginFacts {
-    private static final String KUBEADM_CONFIG_KEY = "/registry/configmaps/kube-system/kubeadm-config";
-
     /** Requests the facts that are needed to restore a snapshot into a directory of the step's host. */
     record Request(String directory, Path snapshot) implements FactRequest.PluginRequest {}
 
@@ -74,10 +72,8 @@ record RestoreTargets(Map<HostFactRequest, RestoreTarget> targets) implements Pl
         try {
             return CachingSnapshotReader.of(sources.files())
                     .keys(snapshot)
-                    .findKey(KUBEADM_CONFIG_KEY.getBytes(StandardCharsets.UTF_8))
-                    .flatMap(key -> UnstructuredObject.tryDecodeFields(key.valueBytes()))
-                    .map(configMap -> configMap.at("/data/ClusterConfiguration").asString(""))
-                    .filter(text -> !text.isEmpty())
+                    .findKey(KubeadmConfigComparison.KEY.getBytes(StandardCharsets.UTF_8))
+                    .flatMap(key -> KubeadmConfigComparison.readConfiguration(key.valueBytes()))
                     .map(KubeadmConfigRule.RestoredConfiguration::new);
         } catch (InvalidSnapshotException e) {
             // The step reports an invalid snapshot. If it was not downloaded, the plan asks for a manual update

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.runbook.engine.runtime.plan.Plan;
 import dev.runbook.etcd.cluster.facts.FactEdits;
 import dev.runbook.etcd.cluster.kubeadm.KubeadmConfigRule;
+import dev.runbook.etcd.cluster.planning.FollowUpTasks;
 import dev.runbook.etcd.cluster.testing.KubeadmConfigTestBase;
 import dev.runbook.etcd.cluster.testing.MemoryFleet;
 import dev.runbook.etcd.cluster.testing.SamplePlans;
@@ -25,6 +26,14 @@ class UnchangedKubeadmConfigTest extends KubeadmConfigTestBase {
         assertThat(older.warnings())
                 .anyMatch(warning -> warning.summary().contains("etcd data directory /var/lib/moved"));
         assertThat(newer.warnings()).noneMatch(warning -> warning.summary().contains("kubeadm-config"));
+    }
+
+    @Test
+    void saysThatOwnConfigurationFileNamesOldDirectory() throws IOException {
+        var plan = withUpdate(new TextbookPlans(directory, facts).plan(TextbookPlans.readExample()));
+
+        assertThat(FollowUpTasks.listFollowUpTasks(plan.warnings()))
+                .anyMatch(task -> task.matches("your own kubeadm .* etcd.local.dataDir to /var/lib/etcd-restored .*"));
     }
 
     private Plan planRestoreOf(String configuration) throws IOException {
