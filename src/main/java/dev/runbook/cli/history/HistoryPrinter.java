@@ -134,7 +134,7 @@ public record HistoryPrinter(
         }
         var end = new ArrayList<>(undoOptions.get());
 
-        if (group.onlyCreates()) {
+        if (group.needsDeletionToUndo()) {
             end.add("--delete-created");
         }
         return Optional.of(formatCommand(List.of("history", "undo", group.formatRange()), end));

@@ -39,6 +39,15 @@ class AccidentsTest {
 
     private static final String READ_POLICY = "k get pv $ns -o 'jsonpath={.spec.persistentVolumeReclaimPolicy}'";
 
+    private static final String READ_MANAGERS = """
+    k get deployment/web configmap/web -o 'jsonpath={..managedFields[?(@.manager != "kube-controller-manager")]}'
+    """;
+    private static final String READ_SETTINGS = "k get deployment/web configmap/web -o 'jsonpath={..image} {.items[1].data}'";
+    private static final String UPGRADE = """
+    sed -i 's/web:1/web:3/; s/{key:/{other:/' $ns/templates/objects.yaml
+    helm -n $ns upgrade app ./$ns --disable-openapi-validation >&2
+    """ + READ_SETTINGS;
+
     @TempDir
     private static Path directory;
 
@@ -156,7 +165,7 @@ class AccidentsTest {
     }
 
     @Test
-    void undeletesUninstalledReleaseAsDeployed() throws IOException {
+    void undeletesReleaseAsDeployedAndUndoesItsChangesSoThatHelmKeepsWorking() throws IOException {
         var before = undeleted.readState();
         undeleted.uninstall("", 1);
 
@@ -164,6 +173,56 @@ class AccidentsTest {
                 .expect(ExitCode.DONE);
 
         assertThat(undeleted.readState()).isEqualTo(before);
+
+        var managers = undeleted.run(READ_MANAGERS);
+        cluster.beginIncident();
+        undeleted.run("k set image deployment/web web=web:2; k patch configmap web -p '{\"data\": null}'");
+
+        cluster.followUndo(readHistory()).expect(ExitCode.DONE);
+
+        assertThat(undeleted.run(READ_MANAGERS)).isEqualTo(managers);
+
+        cluster.beginIncident();
+        assertThat(undeleted.run(UPGRADE)).isEqualTo("web:3 {\"other\":\"written-long-ago\"}");
+        var history = readHistory();
+
+        cluster.followUndo(history).expect(ExitCode.DONE);
+
+        assertThat(history.stdout()).containsPattern("> .* upgrade of the Helm release undeleted/app: ");
+        assertThat(undeleted.readState()).isEqualTo(before);
+        assertThat(undeleted.run(READ_MANAGERS)).isEqualTo(managers);
+        assertThat(undeleted.run(UPGRADE)).isEqualTo("web:3 {\"other\":\"written-long-ago\"}");
+        assertThat(undeleted.run("helm -n $ns rollback app >&2; " + READ_SETTINGS))
+                .isEqualTo("web:1 {\"key\":\"written-long-ago\"}");
+    }
+
+    @Test
+    void keepsHealthCheckPortsAndNamesWhatDoesNotWorkYet() throws IOException {
+        var service = """
+    ---
+    apiVersion: v1
+    kind: Service
+    metadata: {name: %s, namespace: strict}
+    spec: {type: LoadBalancer, externalTrafficPolicy: Local, healthCheckNodePort: %d, ports: [{port: 80}]}
+    """;
+        cluster.create("""
+    {apiVersion: v1, kind: Namespace, metadata: {name: strict, labels: {pod-security.kubernetes.io/enforce: restricted}}}
+    ---
+    {apiVersion: v1, kind: Secret, metadata: {name: sh.helm.release.v1.app.v2, namespace: strict, labels: {status: pending-upgrade}}}
+    """ + service.formatted("free", 30001) + service.formatted("taken", 30002));
+        cluster.run("kubectl -n strict create deployment web --image web");
+        cluster.pause(600);
+        cluster.run("kubectl -n strict delete deployments,services,secrets --all");
+        cluster.pause(10);
+        cluster.create(service.formatted("rival", 30002));
+
+        var undone = cluster.followUndo(readHistory()).expect(ExitCode.DONE);
+
+        assertThat(undone.stdout())
+                .containsPattern("restored +Deployment.apps strict/web .*would violate PodSecurity \"restricted")
+                .containsPattern("restored +Secret .*pending-upgrade.*`helm rollback app 1 -n strict`")
+                .containsPattern("restored +Service strict/taken .*instead of the health check node port 30002");
+        assertThat(cluster.run("api /api/v1/namespaces/strict/services/free")).contains("\"healthCheckNodePort\": 30001");
     }
 
     /** After argo-cd#18780. */

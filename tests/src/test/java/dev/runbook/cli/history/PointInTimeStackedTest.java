@@ -244,7 +244,7 @@ class PointInTimeStackedTest {
         shell.run("kubectl create -f app.yml; " + awaitBinding + "; kubectl delete -f app.yml");
 
         var history = shell.run("runbook history HOSTS");
-        assertThat(history.stdout()).containsPattern("> .* 4 objects deleted in namespace default");
+        assertThat(history.stdout()).containsPattern("> .* 4 objects deleted(?! in namespace)");
         shell.follow(history, "runbook history undo");
 
         assertThat(shell.run("kubectl get -f app.yml -o name").stdout()).hasLineCount(4);

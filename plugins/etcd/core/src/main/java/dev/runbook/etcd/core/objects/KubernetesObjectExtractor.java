@@ -2,19 +2,12 @@ package dev.runbook.etcd.core.objects;
 
 import dev.runbook.etcd.core.objects.ObjectYamlRenderer.SecretVisibility;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import tools.jackson.databind.node.NumericNode;
 
 /** Converts stored objects to files from which {@code kubectl apply} can recreate them. */
 public final class KubernetesObjectExtractor {
-    /**
-     * Maps beta API versions to the stable version with the same fields. Kubernetes 1.33 and 1.34 store these beta
-     * versions but do not serve them by default.
-     */
-    private static final Map<String, String> SERVED_VERSIONS = Map.of(
-            "resource.k8s.io/v1beta2 ResourceClaim", "resource.k8s.io/v1",
-            "resource.k8s.io/v1beta2 ResourceClaimTemplate", "resource.k8s.io/v1");
-
     private KubernetesObjectExtractor() {}
 
     /**
@@ -59,16 +52,29 @@ public final class KubernetesObjectExtractor {
 
     private static ExtractedFile extract(RegistryKey key, UnstructuredObject stored) {
         var prepared = RecreationRules.prepareObjectForRecreation(stored);
-        var version = SERVED_VERSIONS.get(stored.getStringField("apiVersion") + " " + stored.getStringField("kind"));
-        if (version != null) {
-            prepared.fields().put("apiVersion", version);
+        var notes = new ArrayList<>(RecreationRules.describeConsequences(stored));
+        var stable = stored.findStableApiVersion();
+        if (stable.isPresent()) {
+            // The field managers show which versions the cluster has served.
+            var used = stored.metadata().path("managedFields").findValuesAsString("apiVersion");
+            if (used.isEmpty() || used.contains(stable.get())) {
+                prepared.fields().put("apiVersion", stable.get());
+            } else {
+                notes.add("if the cluster no longer serves " + stored.getStringField("apiVersion")
+                        + ", change apiVersion to " + stable.get());
+            }
+        }
+        // Like the node ports, this port is known to external load balancers.
+        if (stored.type().equals("Service")
+                && stored.fields().at("/spec/healthCheckNodePort") instanceof NumericNode port) {
+            prepared.fields().withObjectProperty("spec").set("healthCheckNodePort", port);
         }
         var obstacles = findReasonsNotToApply(key, stored);
         return new ExtractedFile(
                 obstacles.isEmpty(),
                 ObjectYamlRenderer.toYaml(prepared, SecretVisibility.SHOWN),
                 RestoreStage.of(stored.type()),
-                obstacles.isEmpty() ? RecreationRules.describeConsequences(stored) : obstacles);
+                obstacles.isEmpty() ? notes : obstacles);
     }
 
     private static List<String> findReasonsNotToApply(RegistryKey key, UnstructuredObject stored) {

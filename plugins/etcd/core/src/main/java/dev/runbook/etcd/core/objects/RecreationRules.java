@@ -88,8 +88,32 @@ public final class RecreationRules {
                         ? List.of(
                                 "the Secret gets a new token; replace all copies of the old token outside the cluster")
                         : List.of();
+            case "CertificateSigningRequest.certificates.k8s.io" -> describeLostDecision(stored);
+            case "Service", "Ingress.networking.k8s.io" ->
+                fields.at("/status/loadBalancer/ingress").isEmpty()
+                        ? List.of()
+                        : List.of("the load balancer may get a new address; check the DNS records that name the old one");
+            case "ResourceClaim.resource.k8s.io" ->
+                fields.at("/status/allocation").isEmpty()
+                        ? List.of()
+                        : List.of("the claim has no devices until a new pod uses it, and may then get other devices");
             default -> List.of();
         };
+    }
+
+    /** The decision is not restored, because the API server records whoever recreates the request as its requester. */
+    private static List<String> describeLostDecision(UnstructuredObject request) {
+        var decisions = request.fields().at("/status/conditions").findValuesAsString("type");
+        var name = request.metadata().path("name").asString("");
+        if (decisions.contains("Denied")) {
+            return List.of("the request loses its denial, and names you as its requester; deny it again with"
+                    + " `kubectl certificate deny " + name + "`");
+        }
+        if (decisions.contains("Approved")) {
+            return List.of("the request loses its approval and its certificate, and names you as its requester; to get"
+                    + " a new certificate, run `kubectl certificate approve " + name + "`");
+        }
+        return List.of();
     }
 
     /** Returns whether a Secret holds a token that Kubernetes generates for a ServiceAccount. */

@@ -33,7 +33,8 @@ public record RegistryKey(String resource, String namespace, String name) {
         apiextensions.k8s.io apiregistration.k8s.io certificatesigningrequests clusterrolebindings clusterroles
         configmaps controllerrevisions controllers cronjobs csidrivers csinodes csistoragecapacities daemonsets
         deployments deviceclasses endpointslices events flowschemas horizontalpodautoscalers ingress ingressclasses
-        ipaddresses jobs leases limitranges masterleases minions mutatingwebhookconfigurations namespaces
+        ipaddresses jobs leases limitranges masterleases minions mutatingadmissionpolicies
+        mutatingadmissionpolicybindings mutatingwebhookconfigurations namespaces
         networkpolicies peerserverleases persistentvolumeclaims persistentvolumes poddisruptionbudgets pods
         podtemplates priorityclasses prioritylevelconfigurations ranges replicasets resourceclaims
         resourceclaimtemplates resourcequotas resourceslices rolebindings roles runtimeclasses secrets serviceaccounts

@@ -3,7 +3,9 @@ package dev.runbook.etcd.core.objects;
 import dev.runbook.etcd.core.kinds.BuiltInKindDecoder;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -17,6 +19,26 @@ public record UnstructuredObject(ObjectNode fields, List<String> undecoded) {
     /** The CRD fields that are stored once if all versions share the value, but are served per version. */
     private static final List<String> PER_VERSION_FIELDS =
             List.of("additionalPrinterColumns", "selectableFields", "subresources", "validation");
+
+    /**
+     * The kinds whose last beta version has the same fields as v1. The release that adds v1 still stores the beta
+     * version, so that it can be downgraded, but by default serves only v1.
+     */
+    private static final Map<String, Set<String>> GRADUATED_KINDS = Map.of(
+            "admissionregistration.k8s.io/v1beta1",
+            Set.of(
+                    "MutatingAdmissionPolicy",
+                    "MutatingAdmissionPolicyBinding",
+                    "ValidatingAdmissionPolicy",
+                    "ValidatingAdmissionPolicyBinding"),
+            "flowcontrol.apiserver.k8s.io/v1beta3",
+            Set.of("FlowSchema", "PriorityLevelConfiguration"),
+            "networking.k8s.io/v1beta1",
+            Set.of("IPAddress", "ServiceCIDR"),
+            "resource.k8s.io/v1beta2",
+            Set.of("DeviceClass", "ResourceClaim", "ResourceClaimTemplate", "ResourceSlice"),
+            "storage.k8s.io/v1beta1",
+            Set.of("CSIStorageCapacity", "VolumeAttributesClass"));
 
     public UnstructuredObject {
         undecoded = List.copyOf(undecoded);
@@ -65,6 +87,20 @@ public record UnstructuredObject(ObjectNode fields, List<String> undecoded) {
     public String type() {
         var version = getStringField("apiVersion");
         return getStringField("kind") + (version.contains("/") ? "." + version.substring(0, version.indexOf('/')) : "");
+    }
+
+    /** Returns the stable API version with the same fields, if the object is stored in a beta version that has one. */
+    public Optional<String> findStableApiVersion() {
+        var version = getStringField("apiVersion");
+        return GRADUATED_KINDS.getOrDefault(version, Set.of()).contains(getStringField("kind"))
+                ? Optional.of(version.substring(0, version.indexOf('/')) + "/v1")
+                : Optional.empty();
+    }
+
+    /** Returns whether the object needs no conversion for an API version. */
+    public boolean hasFieldsOf(String apiVersion) {
+        return getStringField("apiVersion").equals(apiVersion)
+                || findStableApiVersion().equals(Optional.of(apiVersion));
     }
 
     /** Returns whether the object's kind is defined by a CustomResourceDefinition. */

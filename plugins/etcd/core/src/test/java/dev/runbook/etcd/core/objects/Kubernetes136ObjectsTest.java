@@ -11,6 +11,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.JsonNode;
@@ -83,6 +84,34 @@ class Kubernetes136ObjectsTest {
         // Jackson's int and long nodes are never equal, so both trees must come from text.
         assertThat(JsonMapper.shared().readTree(decoded.fields().toString())).isEqualTo(toStoredForm(served));
         assertThat(decoded.matchesRegistryKey(RegistryKey.of(stored.key()))).isTrue();
+    }
+
+    @ParameterizedTest
+    @MethodSource("readServedObjects")
+    void extractsObjectInServedVersion(ObjectNode served) {
+        var file = extract(toStoredForm(served));
+
+        assertThat(file.yaml()).contains("apiVersion: " + served.required("apiVersion").asString() + "\n");
+    }
+
+    @Test
+    void keepsBetaVersionIfClientsUsedNoOther() {
+        var version = "admissionregistration.k8s.io/v1beta1";
+        var policy = JsonMapper.shared().createObjectNode().put("apiVersion", version);
+        policy.put("kind", "MutatingAdmissionPolicy").withArray("/metadata/managedFields").addObject().put("apiVersion", version);
+
+        var file = extract(policy);
+
+        assertThat(file.yaml()).contains("apiVersion: " + version);
+        assertThat(file.notes()).singleElement().asString().endsWith("to admissionregistration.k8s.io/v1");
+    }
+
+    private static KubernetesObjectExtractor.ExtractedFile extract(JsonNode stored) {
+        var key = new RegistryKey(
+                "objects",
+                stored.at("/metadata/namespace").asString(""),
+                stored.at("/metadata/name").asString(""));
+        return KubernetesObjectExtractor.extract(key, stored.toString().getBytes(UTF_8));
     }
 
     /** Reverses the changes that the API server makes when it reads an object from etcd. */

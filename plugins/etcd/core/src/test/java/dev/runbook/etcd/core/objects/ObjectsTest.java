@@ -177,6 +177,16 @@ class ObjectsTest {
         assertThat(file.yaml()).endsWith("status:\n  last: 7\n");
     }
 
+    @Test
+    void saysThatRecreatedSigningRequestLosesItsApproval() {
+        var file = extractJson("certificatesigningrequests", """
+                {"apiVersion": "certificates.k8s.io/v1", "kind": "CertificateSigningRequest",
+                "metadata": {"name": "a", "namespace": "shop"}, "status": {"conditions": [{"type": "Approved"}]}}
+                """);
+
+        assertThat(file.notes()).singleElement().asString().contains("`kubectl certificate approve a`");
+    }
+
     private static KubernetesObjectExtractor.ExtractedFile extractJson(String resource, String json) {
         return KubernetesObjectExtractor.extract(new RegistryKey(resource, "shop", "a"), json.getBytes(UTF_8));
     }

@@ -2,20 +2,25 @@ package dev.runbook.etcd.objects.history;
 
 import dev.runbook.etcd.core.history.LoggedChange;
 import dev.runbook.etcd.core.history.ObjectState;
+import dev.runbook.etcd.core.objects.RegistryKey;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Changes that a user perceives as one event, together with the deletions that they caused. */
 public final class ChangeGroup {
     private static final int MAX_KEYS = 20;
+    private static final int MAX_NAMES = 3;
     private static final Comparator<ObjectChange> BY_REVISION =
             Comparator.comparingLong(each -> each.change().revision());
 
@@ -27,6 +32,7 @@ public final class ChangeGroup {
     private final Map<String, ObjectChange> latestByKey = new HashMap<>();
     private final boolean repetitive;
     private String client = "";
+    private Optional<HelmRecord> operation = Optional.empty();
     private ObjectChange anchor;
     private LoggedChange last;
 
@@ -42,6 +48,23 @@ public final class ChangeGroup {
         client = client.isEmpty() ? next.client() : client;
         anchor = next.type() == ObjectChange.Type.CREATED && !next.manager().isEmpty() ? anchor : next;
         last = next.change();
+    }
+
+    /** Creates the group of the Helm operation that has a pending record. Only that operation can extend the group. */
+    static ChangeGroup forOperation(ObjectChange first, HelmRecord pending) {
+        var group = new ChangeGroup(first, false);
+        group.operation = Optional.of(pending);
+        return group;
+    }
+
+    /** Returns the pending record, if the group is an installation, an upgrade or a rollback of a Helm release. */
+    Optional<HelmRecord> operation() {
+        return operation;
+    }
+
+    /** Returns the program that made the changes, or an empty string if it is unknown. */
+    String client() {
+        return client;
     }
 
     void addConsequence(ObjectChange deletion) {
@@ -110,6 +133,7 @@ public final class ChangeGroup {
     /** Returns whether one client may have made this group's changes and the next change. */
     boolean canHaveSameClient(ObjectChange next) {
         if (repetitive
+                || operation.isPresent()
                 || first().object().resource().isEmpty()
                         != next.change().object().resource().isEmpty()) {
             return false;
@@ -118,11 +142,9 @@ public final class ChangeGroup {
             return client.equals(next.client());
         }
         var known = client + next.client();
+        var managers = ObjectState.of((client.isEmpty() ? anchor : next).lastValue()).managers();
         return GENERAL_CLIENTS.contains(known)
-                || ObjectState.of((client.isEmpty() ? anchor : next).lastValue())
-                                .managers()
-                                .indexOf(known)
-                        == 0;
+                || (!managers.isEmpty() && ObjectChange.toClient(managers.getFirst()).equals(known));
     }
 
     /** Returns whether the next change replaces a result of this group, so that a user may want the state between them. */
@@ -166,8 +188,28 @@ public final class ChangeGroup {
         return changes.stream().anyMatch(change -> change.type() == type);
     }
 
+    /** Returns whether the group has changed or deleted only objects that it created. */
     public boolean onlyCreates() {
-        return !has(ObjectChange.Type.DELETED) && !has(ObjectChange.Type.CHANGED);
+        return findCreatedKeys().containsAll(latestByKey.keySet());
+    }
+
+    /**
+     * Returns whether an undo is complete only if it deletes the created objects. As long as the record of an operation
+     * exists, Helm regards that revision as the current one.
+     */
+    public boolean needsDeletionToUndo() {
+        return onlyCreates() || operation.isPresent();
+    }
+
+    private Set<String> findCreatedKeys() {
+        var seen = new HashSet<String>();
+        var created = new HashSet<String>();
+        for (var each : changes) {
+            if (seen.add(each.change().key()) && each.type() == ObjectChange.Type.CREATED) {
+                created.add(each.change().key());
+            }
+        }
+        return created;
     }
 
     /** Returns whether the group deleted objects, or may be the work of a person rather than of a controller. */
@@ -205,7 +247,17 @@ public final class ChangeGroup {
 
     /** Describes the changes without any value that may be secret. The text may contain control characters. */
     public String describe() {
-        return describeChanges() + (client.isEmpty() ? "" : ", by " + client);
+        return operation.map(ChangeGroup::describeOperation).orElse("") + describeChanges() + (client.isEmpty() ? "" : ", by " + client);
+    }
+
+    private static String describeOperation(HelmRecord pending) {
+        var noun = switch (pending.status()) {
+            case PENDING_INSTALL -> "installation";
+            case PENDING_UPGRADE -> "upgrade";
+            case PENDING_ROLLBACK -> "rollback";
+            case UNINSTALLED, FINISHED -> "change";
+        };
+        return noun + " of " + pending.release().describe() + ": ";
     }
 
     private String describeChanges() {
@@ -217,8 +269,8 @@ public final class ChangeGroup {
         if (repetitive) {
             return object + " changed " + changes.size() + " times";
         }
-        if (changes.size() == 1 && head.type() == ObjectChange.Type.DELETED && object.canContainObjects()) {
-            return (object.isDefinition() ? "CustomResourceDefinition " : "namespace ") + object.name() + " deleted"
+        if (changes.size() == 1 && isContainerDeletion(head)) {
+            return describeDeletedContainers().getFirst()
                     + (consequences.isEmpty() ? "" : ": " + formatCount(consequences.size(), "object"));
         }
         if (changes.size() > 1 && object.resource().isEmpty()) {
@@ -230,19 +282,47 @@ public final class ChangeGroup {
                 + (consequences.isEmpty() ? "" : ", with " + formatCount(consequences.size(), "dependent object"));
     }
 
-    private String countObjects() {
+    private static boolean isContainerDeletion(ObjectChange change) {
+        return change.type() == ObjectChange.Type.DELETED
+                && change.change().object().canContainObjects();
+    }
+
+    /** Names the deleted namespaces and definitions, because each of them takes many objects along. */
+    private List<String> describeDeletedContainers() {
+        var namesByNoun = new TreeMap<String, List<String>>(Comparator.reverseOrder());
+        var named = new HashSet<RegistryKey>();
+        for (var each : changes) {
+            var object = each.change().object();
+            if (isContainerDeletion(each) && named.add(object)) {
+                var noun = object.isDefinition() ? "CustomResourceDefinition" : "namespace";
+                namesByNoun.computeIfAbsent(noun, _ -> new ArrayList<>()).add(object.name());
+            }
+        }
         var parts = new ArrayList<String>();
+        namesByNoun.forEach((noun, names) -> parts.add(noun
+                + (names.size() == 1 ? " " : "s ")
+                + String.join(", ", names.subList(0, Math.min(MAX_NAMES, names.size())))
+                + (names.size() > MAX_NAMES ? " and " + (names.size() - MAX_NAMES) + " more" : "")
+                + " deleted"));
+        return parts;
+    }
+
+    private String countObjects() {
+        var containers = describeDeletedContainers();
+        var parts = new ArrayList<>(containers);
+        var created = findCreatedKeys();
         for (var type : ObjectChange.Type.values()) {
             var kinds = latestByKey.values().stream()
-                    .filter(each -> each.type() == type)
+                    .filter(each -> !isContainerDeletion(each) && findNetEffect(each, created) == type)
                     .sorted(Comparator.comparingLong(each -> each.change().revision()))
                     .collect(Collectors.groupingBy(
                             each -> each.change().object().resource(), LinkedHashMap::new, Collectors.toList()))
                     .values();
             if (!kinds.isEmpty()) {
+                var noun = type == ObjectChange.Type.DELETED && !containers.isEmpty() ? "other object" : "object";
                 parts.add((kinds.size() > 2
                                 ? formatCount(
-                                        kinds.stream().mapToLong(List::size).sum(), "object")
+                                        kinds.stream().mapToLong(List::size).sum(), noun)
                                 : kinds.stream()
                                         .map(same -> same.getFirst().formatCount(same.size()))
                                         .collect(Collectors.joining(" and ")))
@@ -251,15 +331,23 @@ public final class ChangeGroup {
         }
         var namespaces = changes.stream()
                 .map(each -> each.change().object().namespace())
-                .filter(name -> !name.isEmpty())
                 .distinct()
                 .toList();
-        return String.join(", ", parts)
-                + switch (namespaces.size()) {
-                    case 0 -> "";
-                    case 1 -> " in namespace " + namespaces.getFirst();
-                    default -> " in " + namespaces.size() + " namespaces";
-                };
+        var counts = String.join(", ", parts);
+        // A cluster-scoped object is in no namespace.
+        if (namespaces.contains("")) {
+            return counts;
+        }
+        return counts
+                + (namespaces.size() == 1
+                        ? " in namespace " + namespaces.getFirst()
+                        : " in " + namespaces.size() + " namespaces");
+    }
+
+    private static ObjectChange.Type findNetEffect(ObjectChange latest, Set<String> createdKeys) {
+        return latest.type() == ObjectChange.Type.CHANGED && createdKeys.contains(latest.change().key())
+                ? ObjectChange.Type.CREATED
+                : latest.type();
     }
 
     private static String formatCount(long number, String noun) {

@@ -129,7 +129,7 @@ public final class ChangeSelection {
     public List<String> listWarnings(Predicate<RegistryKey> isExcluded) {
         var all = new ArrayList<>(warnings);
         for (var row : rows) {
-            if (selected.containsAll(row.changes())) {
+            if (row.operation().isEmpty() && selected.containsAll(row.changes())) {
                 describeStrayObjects(row, isExcluded).ifPresent(all::add);
             }
         }
@@ -189,11 +189,15 @@ public final class ChangeSelection {
             }
             for (var change : row.listPrincipalChanges()) {
                 var key = change.change().object();
+                // Helm and an undo change fields and remove the records of a release on purpose.
+                boolean isDeliberate = row.isUndo() || row.operation().isPresent();
                 boolean mayBeDamage = switch (change.type()) {
-                    case DELETED -> !isSettled.test(key);
+                    case DELETED ->
+                        !isSettled.test(key)
+                                && !(isDeliberate && HelmRecord.findRelease(key).isPresent());
                     // A change after the deletion concerns a successor of the object.
                     case CHANGED ->
-                        !row.isUndo()
+                        !isDeliberate
                                 && namespaces.contains(key.namespace())
                                 && change.change().revision()
                                         < deletions.getOrDefault(change.change().key(), Long.MAX_VALUE);

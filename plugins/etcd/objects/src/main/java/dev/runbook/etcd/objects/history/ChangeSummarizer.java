@@ -27,6 +27,7 @@ import java.util.function.Predicate;
 /**
  * Groups a stream of changes into the events that a user would look for. etcd does not record who made a request, so
  * changes form a group if they are close in time and their field managers do not show different clients.
+ * {@link HelmOperations} recognizes the groups of Helm.
  * {@link RelatedGroupMerger} then joins the groups whose deletions are related, across longer pauses.
  */
 public final class ChangeSummarizer implements Consumer<LoggedChange> {
@@ -48,7 +49,7 @@ public final class ChangeSummarizer implements Consumer<LoggedChange> {
     static final Set<String> DATA_RESOURCES = Set.of("configmaps", "secrets", "persistentvolumeclaims");
 
     /** Changes form a group if they are less than this far apart. */
-    private static final Duration MAX_PAUSE = Duration.ofSeconds(5);
+    static final Duration MAX_PAUSE = Duration.ofSeconds(5);
 
     /** A client writes an object all the time if it does so this often, with pauses shorter than the next constant. */
     private static final int MIN_REPETITIONS = 5;
@@ -178,6 +179,7 @@ public final class ChangeSummarizer implements Consumer<LoggedChange> {
         var examined = changes.stream().map(this::decrypt).map(ObjectChange::of).toList();
         var series = findSeries(examined);
         var groups = new ArrayList<ChangeGroup>();
+        var helm = new HelmOperations(clock, examined);
         // The group of each deleted object by its UID, and of each object that is still being deleted by its key.
         var owners = new HashMap<String, ChangeGroup>();
         var containers = new HashMap<RegistryKey, ChangeGroup>();
@@ -190,8 +192,12 @@ public final class ChangeSummarizer implements Consumer<LoggedChange> {
             var state = ObjectState.of(next.lastValue());
             var container = containers.getOrDefault(object.toNamespaceKey(), containers.get(object.toDefinitionKey()));
             var cause = container == null ? owners.get(state.controller()) : container;
+            Optional<ChangeGroup> operation = detail == Detail.ALL ? Optional.empty() : helm.follow(next);
+            if (detail == Detail.OVERVIEW && cause == null && operation.isPresent() && HelmOperations.isHookTask(next)) {
+                continue;
+            }
             if (detail == Detail.ALL) {
-                addToGroup(groups, next);
+                addToGroup(groups, next, operation);
             } else if (change.previousValue()
                     .filter(value -> ObjectState.of(value).terminating())
                     .isPresent()) {
@@ -204,7 +210,7 @@ public final class ChangeSummarizer implements Consumer<LoggedChange> {
                     }
                 }
             } else if (next.type() == ObjectChange.Type.DELETED && (cause != null || !isHidden(next, state))) {
-                var group = cause == null ? addToGroup(groups, next) : cause;
+                var group = cause == null ? addToGroup(groups, next, operation) : cause;
                 if (cause != null) {
                     cause.addConsequence(next);
                 }
@@ -220,13 +226,13 @@ public final class ChangeSummarizer implements Consumer<LoggedChange> {
                 }
             } else if (container == null && !isHidden(next, state)) {
                 var repeated = series.get(change.revision());
-                if (repeated == null) {
+                if (repeated == null || operation.isPresent()) {
                     // A recovered object has the field managers of its original, which do not show who recovered it.
+                    boolean isRecovered = deletedKeys.remove(change.key()) && operation.isEmpty();
                     addToGroup(
                             groups,
-                            deletedKeys.remove(change.key())
-                                    ? new ObjectChange(change, next.type(), "", next.fields())
-                                    : next);
+                            isRecovered ? new ObjectChange(change, next.type(), "", next.fields()) : next,
+                            operation);
                 } else if (detail != Detail.OVERVIEW || next.client().equals("kubectl")) {
                     if (repeated.changes().isEmpty()) {
                         groups.add(repeated);
@@ -257,7 +263,7 @@ public final class ChangeSummarizer implements Consumer<LoggedChange> {
                         .reversed())
                 .toList();
         return candidates.stream()
-                .filter(group -> group.isSuspect()
+                .filter(group -> (group.isSuspect() || group.client().equals("helm"))
                         && clock.isWithin(
                                 MAX_REACTION_TIME,
                                 group.last(),
@@ -322,13 +328,14 @@ public final class ChangeSummarizer implements Consumer<LoggedChange> {
         return groups;
     }
 
-    private ChangeGroup addToGroup(List<ChangeGroup> groups, ObjectChange next) {
+    private ChangeGroup addToGroup(List<ChangeGroup> groups, ObjectChange next, Optional<ChangeGroup> operation) {
         var change = next.change();
-        var group = groups.reversed().stream()
-                .limit(1)
-                .filter(newest -> newest.last().revision() == change.revision()
-                        && newest.last().index() == change.index())
-                .findFirst()
+        var group = operation
+                .or(() -> groups.reversed().stream()
+                        .limit(1)
+                        .filter(newest -> newest.last().revision() == change.revision()
+                                && newest.last().index() == change.index())
+                        .findFirst())
                 .or(() -> groups.reversed().stream()
                         .limit(detail == Detail.ALL ? 0 : OPEN_GROUPS)
                         .filter(earlier -> clock.isWithin(MAX_PAUSE, earlier.findStartOfPause(next), change)

@@ -72,13 +72,22 @@ public final class FieldChanges {
     }
 
     /**
-     * Returns a copy of the current object without the change from {@code before} to {@code after}.
+     * Returns a copy of the current object without the change from {@code before} to {@code after}. The
+     * reverted fields have their earlier {@linkplain FieldManagers managers}.
      *
      * @param onConflict receives the path of each field that was changed again, and returns whether to revert it anyway
      */
     public static ObjectNode revert(
             ObjectNode before, ObjectNode after, ObjectNode current, Predicate<String> onConflict) {
-        return (ObjectNode) revert("", before, after, current, onConflict).deepCopy();
+        var reverted = (ObjectNode) revert("", before, after, current, onConflict).deepCopy();
+        var managers = FieldManagers.revert(before, after, current, reverted);
+        if (reverted.get("metadata") instanceof ObjectNode metadata) {
+            metadata.remove("managedFields");
+            if (!managers.isEmpty()) {
+                metadata.set("managedFields", managers);
+            }
+        }
+        return reverted;
     }
 
     private static JsonNode revert(
@@ -158,7 +167,7 @@ public final class FieldChanges {
     }
 
     /** Compares numbers by value, because the decoders of protobuf and JSON use different types. */
-    private static boolean isSame(JsonNode first, JsonNode second) {
+    static boolean isSame(JsonNode first, JsonNode second) {
         return first.equals(
                 (left, right) -> left.isNumber() && right.isNumber()
                         ? left.decimalValue().compareTo(right.decimalValue())

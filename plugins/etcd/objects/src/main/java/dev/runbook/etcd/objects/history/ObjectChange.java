@@ -3,6 +3,7 @@ package dev.runbook.etcd.objects.history;
 import dev.runbook.etcd.core.bbolt.MappedMemoryReader;
 import dev.runbook.etcd.core.history.LoggedChange;
 import dev.runbook.etcd.core.history.ObjectState;
+import dev.runbook.etcd.core.objects.RegistryKey;
 import dev.runbook.etcd.core.objects.StoredObject;
 import dev.runbook.etcd.core.objects.UnstructuredObject;
 import java.lang.foreign.MemorySegment;
@@ -20,11 +21,16 @@ import tools.jackson.databind.node.ObjectNode;
  *
  * @param change the change, with decrypted values
  * @param manager the field manager that made the change, or an empty string if it is unknown, as for any deletion
- * @param fields the paths of the changed fields, or empty if they are unknown or the object was not updated
+ * @param fields the paths of the changed fields, or empty if they are unknown or the object was not updated.
+ *     The list is empty for a routine update.
  */
 public record ObjectChange(LoggedChange change, Type type, String manager, Optional<List<String>> fields) {
     private static final int DESCRIBED_FIELDS = 3;
     private static final Pattern ITEM_NAME = Pattern.compile("k:.*\"name\":\"([^\"]+)\".*");
+
+    /** The taints that the node controller derives from the conditions and the settings of a Node. */
+    private static final Pattern CONDITION_TAINT = Pattern.compile(
+            "node\\.kubernetes\\.io/(not-ready|unreachable|unschedulable|network-unavailable|(memory|disk|pid)-pressure)");
 
     public enum Type {
         /** The object was removed, or its deletion began. */
@@ -49,12 +55,34 @@ public record ObjectChange(LoggedChange change, Type type, String manager, Optio
         var before = change.previousValue().flatMap(ObjectChange::decode);
         var after = decode(change.value());
         var fields = before.flatMap(old -> after.map(next -> FieldChanges.find(old, next)));
+        if (fields.isPresent() && isRoutineUpdate(change.object(), fields.get())) {
+            return new ObjectChange(change, Type.CHANGED, "", Optional.of(List.of()));
+        }
         var paths = fields.map(all -> all.stream().map(FieldChanges.Field::path).toList());
         return new ObjectChange(
                 change,
                 Type.CHANGED,
                 after.map(next -> findManager(next, paths)).orElse(""),
                 paths);
+    }
+
+    /** Recognizes the writes of Kubernetes that leave no field manager. Like a status update, they count as no change. */
+    private static boolean isRoutineUpdate(RegistryKey object, List<FieldChanges.Field> fields) {
+        return switch (object.resource()) {
+            // Only a binding can set the node of an existing Pod. It may also add labels and annotations.
+            case "pods" -> fields.stream().anyMatch(field -> field.path().equals("spec.nodeName"));
+            case "nodes" ->
+                fields.stream()
+                        .allMatch(field -> field.path().equals("spec.taints")
+                                && listManualTaints(field.before()).equals(listManualTaints(field.after())));
+            default -> false;
+        };
+    }
+
+    private static List<JsonNode> listManualTaints(JsonNode taints) {
+        return taints.valueStream()
+                .filter(taint -> !CONDITION_TAINT.matcher(taint.path("key").asString("")).matches())
+                .toList();
     }
 
     /**
@@ -105,9 +133,17 @@ public record ObjectChange(LoggedChange change, Type type, String manager, Optio
                 || (type == Type.CHANGED && HelmRecord.isUninstallMark(change.object(), change.value()));
     }
 
-    /** Returns the program that made the change. kubectl has a field manager for each of its commands. */
+    /** Returns the program that made the change. */
     String client() {
-        return manager.startsWith("kubectl") ? "kubectl" : manager;
+        return toClient(manager);
+    }
+
+    /** kubectl has a field manager for each of its commands. Helm writes its records as Helm, and objects as helm. */
+    static String toClient(String manager) {
+        if (manager.startsWith("kubectl")) {
+            return "kubectl";
+        }
+        return manager.equals("Helm") ? "helm" : manager;
     }
 
     /** Counts objects of this object's kind, as in "4 Deployments". */

@@ -25,7 +25,7 @@ record ObjectRelations(Set<String> applications, Set<String> offered, Set<String
         var state = ObjectState.of(change.lastValue());
         var fields = ObjectChange.decode(change.lastValue()).orElseGet(JsonNodeFactory.instance::objectNode);
         // Controllers copy the labels of an application to objects that they delete all the time.
-        Set<String> applications = state.controlled() ? Set.of() : findApplications(key, fields.path("metadata"));
+        Set<String> applications = state.controlled() ? Set.of() : findApplications(key, fields);
         var offered = new HashSet<>(applications);
         offered.addAll(findStorage(key, fields.path("spec")));
         var sought = new HashSet<>(offered);
@@ -45,16 +45,13 @@ record ObjectRelations(Set<String> applications, Set<String> offered, Set<String
                 state.terminating() && !fields.at("/metadata/finalizers").isEmpty());
     }
 
-    private static Set<String> findApplications(RegistryKey key, JsonNode metadata) {
+    private static Set<String> findApplications(RegistryKey key, JsonNode object) {
+        var metadata = object.path("metadata");
         var labels = metadata.path("labels");
-        var annotations = metadata.path("annotations");
         var found = new HashSet<String>();
-        HelmRecord.findRelease(key).ifPresent(found::add);
-        var release = annotations.path("meta.helm.sh/release-name").asString("");
-        if (!release.isEmpty()) {
-            found.add(HelmRecord.describeRelease(
-                    annotations.path("meta.helm.sh/release-namespace").asString(""), release));
-        }
+        HelmRecord.findRelease(key)
+                .or(() -> HelmRecord.Release.findOwnerOf(object))
+                .ifPresent(release -> found.add(release.describe()));
         findArgoApplication(key, metadata).ifPresent(name -> found.add("the Argo CD application " + name));
         addFluxSources("kustomize.toolkit.fluxcd.io", "Kustomization", key, labels, found);
         addFluxSources("helm.toolkit.fluxcd.io", "HelmRelease", key, labels, found);

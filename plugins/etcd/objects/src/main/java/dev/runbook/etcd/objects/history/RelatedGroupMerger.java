@@ -93,7 +93,8 @@ final class RelatedGroupMerger {
         if (deleter != null) {
             ended.add(resolve(deleter));
         }
-        var operation = HelmRecord.findRelease(write.change().object()).map(groupsByRelation::remove);
+        var operation = HelmRecord.findRelease(write.change().object())
+                .map(release -> groupsByRelation.remove(release.describe()));
         operation.ifPresent(group -> ended.add(resolve(group)));
     }
 

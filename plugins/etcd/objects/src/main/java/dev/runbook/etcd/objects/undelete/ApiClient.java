@@ -50,6 +50,10 @@ public final class ApiClient implements AutoCloseable {
 
     private static final JsonMapper JSON = JsonMapper.shared();
     private static final Pattern API_VERSION = Pattern.compile("([a-z0-9][a-z0-9.-]*/)?[a-z][a-z0-9-]*");
+
+    /** The header of a warning has a code, an agent and a quoted text (RFC 7234, section 5.5). */
+    private static final Pattern WARNING = Pattern.compile("299 \\S+ \"(.*)\"");
+
     private static final int CONCURRENT_REQUESTS = 16;
     private static final int READ_ATTEMPTS = 3;
 
@@ -205,6 +209,14 @@ public final class ApiClient implements AutoCloseable {
         return listObjectsOfSameKind(ApiObject.identify(apiVersion, kind, namespace, ""));
     }
 
+    /** Returns the Events of the type Warning that concern a namespaced object. */
+    List<JsonNode> listWarningEvents(ApiObject object) throws ApiException {
+        var path = buildCollectionPath(ApiObject.identify("v1", "Event", object.namespace(), ""));
+        return getJsonWithRetries(path + "?fieldSelector=" + urlEncode("type=Warning,involvedObject.uid=" + object.uid()))
+                .map(list -> list.path("items").valueStream().toList())
+                .orElse(List.of());
+    }
+
     /** Returns all objects with the kind and namespace of the given object. */
     private List<ApiObject> listObjectsOfSameKind(ApiObject sample) throws ApiException {
         var objects = new ArrayList<ApiObject>();
@@ -228,12 +240,17 @@ public final class ApiClient implements AutoCloseable {
     }
 
     /**
-     * The query parameters of a Kubernetes API write request.
+     * The options of a Kubernetes API write request.
      *
      * @param dropUnknownFields whether the API server ignores unknown fields instead of rejecting them
      * @param dryRun whether the API server only checks the request, and stores nothing
+     * @param warnings receives the warnings that the API server sends with its response
      */
-    record WriteOptions(String fieldManager, boolean dropUnknownFields, boolean dryRun) {
+    record WriteOptions(String fieldManager, boolean dropUnknownFields, boolean dryRun, Consumer<String> warnings) {
+        static WriteOptions forDryRun(boolean dropUnknownFields) {
+            return new WriteOptions("runbook", dropUnknownFields, true, _ -> {});
+        }
+
         String toQuery() {
             return "?fieldManager=" + urlEncode(fieldManager) + "&fieldValidation="
                     + (dropUnknownFields ? "Ignore" : "Strict") + (dryRun ? "&dryRun=All" : "");
@@ -241,13 +258,12 @@ public final class ApiClient implements AutoCloseable {
     }
 
     ApiObject create(ApiObject object, WriteOptions options) throws ApiException {
-        return sendWriteRequest(
-                "POST", buildCollectionPath(object) + options.toQuery(), object, toServedApiVersion(object));
+        return sendWriteRequest("POST", buildCollectionPath(object), options, object, toServedApiVersion(object));
     }
 
     /** Replaces a Kubernetes object. The new object must contain the current resourceVersion. */
     ApiObject replace(ApiObject object, WriteOptions options) throws ApiException {
-        return sendWriteRequest("PUT", buildObjectPath(object) + options.toQuery(), object, toServedApiVersion(object));
+        return sendWriteRequest("PUT", buildObjectPath(object), options, object, toServedApiVersion(object));
     }
 
     /**
@@ -257,7 +273,7 @@ public final class ApiClient implements AutoCloseable {
      */
     ApiObject patch(ApiObject live, String subresource, ObjectNode patch, WriteOptions options) throws ApiException {
         patch.withObjectProperty("metadata").put("uid", live.uid());
-        return sendWriteRequest("PATCH", buildObjectPath(live) + subresource + options.toQuery(), live, patch);
+        return sendWriteRequest("PATCH", buildObjectPath(live) + subresource, options, live, patch);
     }
 
     /** Deletes an object, unless it has been changed or replaced since it was read. */
@@ -266,7 +282,8 @@ public final class ApiClient implements AutoCloseable {
         options.putObject("preconditions")
                 .put("uid", live.uid())
                 .put("resourceVersion", live.getText("/metadata/resourceVersion"));
-        sendWriteRequest("DELETE", buildObjectPath(live), live, options);
+        var request = newRequest(buildObjectPath(live)).method("DELETE", "application/json", options.toString());
+        sendRequest(request, text -> hideSecretValues(text, live), _ -> {});
     }
 
     private ObjectNode toServedApiVersion(ApiObject object) throws ApiException {
@@ -275,11 +292,13 @@ public final class ApiClient implements AutoCloseable {
                 .put("apiVersion", requireResource(object).apiVersion());
     }
 
-    private ApiObject sendWriteRequest(String method, String path, ApiObject object, ObjectNode body)
-            throws ApiException {
+    private ApiObject sendWriteRequest(
+            String method, String path, WriteOptions options, ApiObject object, ObjectNode body) throws ApiException {
         var type = method.equals("PATCH") ? "application/merge-patch+json" : "application/json";
         return new ApiObject(sendRequest(
-                newRequest(path).method(method, type, body.toString()), text -> hideSecretValues(text, object)));
+                newRequest(path + options.toQuery()).method(method, type, body.toString()),
+                text -> hideSecretValues(text, object),
+                options.warnings()));
     }
 
     /**
@@ -373,7 +392,7 @@ public final class ApiClient implements AutoCloseable {
     private Optional<ObjectNode> getJsonWithRetries(String path) throws ApiException {
         for (int attempt = 1; ; attempt++) {
             try {
-                return Optional.of(sendRequest(newRequest(path), UnaryOperator.identity()));
+                return Optional.of(sendRequest(newRequest(path), UnaryOperator.identity(), _ -> {}));
             } catch (ApiException e) {
                 if (e.code() == 404) {
                     return Optional.empty();
@@ -393,7 +412,8 @@ public final class ApiClient implements AutoCloseable {
                 .timeout(REQUEST_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
-    private ObjectNode sendRequest(HttpRequest.Builder request, UnaryOperator<String> redactor) throws ApiException {
+    private ObjectNode sendRequest(HttpRequest.Builder request, UnaryOperator<String> redactor, Consumer<String> warnings)
+            throws ApiException {
         var built = request.build();
         var subject = built.method() + " " + built.uri().getHost() + built.uri().getRawPath();
         var watch = Stopwatch.createStarted();
@@ -414,6 +434,12 @@ public final class ApiClient implements AutoCloseable {
                 watch.elapsed().toMillis());
         var body = parseResponseBody(response.body());
         if (response.isSuccessful() && body instanceof ObjectNode fields) {
+            for (var header : response.headers("Warning")) {
+                var warning = WARNING.matcher(header);
+                if (warning.matches()) {
+                    warnings.accept(redactor.apply(warning.group(1).replaceAll("\\\\(.)", "$1")));
+                }
+            }
             return fields;
         }
         throw new ApiException(

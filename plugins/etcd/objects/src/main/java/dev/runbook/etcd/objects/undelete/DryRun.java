@@ -30,14 +30,13 @@ final class DryRun {
     DryRun(ApiClient client, List<PlannedObject> planned, UndeleteOptions options) {
         this.client = client;
         this.planned = planned;
-        this.options = new ApiClient.WriteOptions("runbook", options.dropUnknownFields(), true);
+        this.options = ApiClient.WriteOptions.forDryRun(options.dropUnknownFields());
     }
 
     /** Returns whether a stored object differs from the live object only in what the API server adds to it. */
     static boolean isEquivalent(ApiClient client, ApiObject stored, ApiObject live, boolean includeStatus) {
         try {
-            var result =
-                    client.replace(stored.prepareToReplace(live), new ApiClient.WriteOptions("runbook", false, true));
+            var result = client.replace(stored.prepareToReplace(live), ApiClient.WriteOptions.forDryRun(false));
             return result.normalizeForComparison(includeStatus)
                     .hasSameFields(live.normalizeForComparison(includeStatus));
         } catch (ApiException refused) {

@@ -92,6 +92,7 @@ record NamespaceCopyMapper(String source, String target) {
                     if (!spec.path("clusterIP").asString("").equals("None")) {
                         spec.remove(List.of("clusterIP", "clusterIPs"));
                     }
+                    spec.remove("healthCheckNodePort");
                     spec.findParents("nodePort").forEach(port -> ((ObjectNode) port).remove("nodePort"));
                 }
                 default -> {

@@ -1,11 +1,13 @@
 package dev.runbook.etcd.objects.undelete;
 
 import dev.runbook.etcd.objects.history.FieldChanges;
+import dev.runbook.etcd.objects.history.FieldManagers;
 import dev.runbook.etcd.objects.undelete.ObjectResult.Outcome;
 import dev.runbook.etcd.objects.undelete.PlannedObject.Action;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,6 +17,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
@@ -23,6 +26,12 @@ import tools.jackson.databind.node.ObjectNode;
  */
 final class ObjectWriter {
     static final Pattern NODE_PORT_FIELD = Pattern.compile("spec\\.ports\\[(\\d+)]\\.nodePort");
+
+    /** The API server reports an unavailable health check port as an internal error, without naming a field. */
+    private static final String HEALTH_CHECK_PORT_ERROR = "failed to allocate requested HealthCheck NodePort";
+
+    /** A controller often updates the status of an object right after its content has changed. */
+    private static final int MANAGER_PATCH_ATTEMPTS = 5;
 
     private static final String CHANGED_AFTER_PLANNING =
             "another client changed the object after planning; run the command again for a new plan";
@@ -35,9 +44,17 @@ final class ObjectWriter {
     private final Map<String, String> currentUids;
 
     private final ApiObject desired;
+
+    /** The warnings of the API server, which names there, for example, the pods that Pod Security will reject. */
+    private final Set<String> serverWarnings = new LinkedHashSet<>();
+
     private final List<String> notes;
     private final Map<String, String> replacedFields = new LinkedHashMap<>();
     private @Nullable ApiObject written;
+
+    /** The field managers that a reverted object must have. */
+    private JsonNode revertedManagers = MissingNode.getInstance();
+
     private boolean isStatusPending;
 
     /** Whether a create request failed in such a way that the API server may still have stored the object. */
@@ -66,16 +83,17 @@ final class ObjectWriter {
                 .map(entry -> entry.path("manager").asString(""))
                 .filter(name -> !name.isEmpty() && planned.action() == Action.CREATE)
                 .findFirst();
-        this.options = new ApiClient.WriteOptions(manager.orElse("runbook"), dropUnknownFields, false);
+        this.options = new ApiClient.WriteOptions(manager.orElse("runbook"), dropUnknownFields, false, serverWarnings::add);
         if (planned.action() == Action.CREATE
                 && desired.isType("Service")
                 && desired.fields().get("spec") instanceof ObjectNode spec) {
             // Keep the Service's old cluster IP, because running pods have it in their environment variables.
+            // External load balancers probe the old health check port.
             spec.setAll(planned.object()
                     .fields()
                     .withObjectProperty("spec")
                     .deepCopy()
-                    .retain("clusterIP", "clusterIPs"));
+                    .retain("clusterIP", "clusterIPs", "healthCheckNodePort"));
         }
     }
 
@@ -113,7 +131,9 @@ final class ObjectWriter {
                 written = object;
                 isStatusPending = false;
             }
-            if (!EnumSet.of(Action.RETAIN_VOLUME, Action.RELEASE_VOLUME, Action.REVERT, Action.DELETE)
+            if (planned.action() == Action.REVERT) {
+                returnRevertedFields(object);
+            } else if (!EnumSet.of(Action.RETAIN_VOLUME, Action.RELEASE_VOLUME, Action.DELETE)
                     .contains(planned.action())) {
                 if (planned.object().ownerReferences().stream()
                         .anyMatch(
@@ -190,12 +210,22 @@ final class ObjectWriter {
                 }
                 isCreationInDoubt |= e.code() == 0 || e.code() >= 500;
                 existing.ifPresent(object -> currentUids.put(planned.object().uid(), object.uid()));
-                if (!desired.isType("Service")
-                        || e.invalidFields().stream().noneMatch(this::removeRejectedIpOrNodePort)) {
+                if (!desired.isType("Service") || !removeUnavailableAddress(e)) {
                     throw e;
                 }
             }
         }
+    }
+
+    /** Removes the address or port of a Service that the API server could not assign. Returns whether there was one. */
+    private boolean removeUnavailableAddress(ApiException refusal) {
+        var spec = desired.fields().withObjectProperty("spec");
+        if (spec.has("healthCheckNodePort") && refusal.describe().contains(HEALTH_CHECK_PORT_ERROR)) {
+            replacedFields.put(
+                    "/spec/healthCheckNodePort", "the health check node port " + spec.remove("healthCheckNodePort"));
+            return true;
+        }
+        return refusal.invalidFields().stream().anyMatch(this::removeRejectedIpOrNodePort);
     }
 
     /** Removes a rejected cluster IP or node port from a Service. Returns whether the field was removed. */
@@ -237,7 +267,32 @@ final class ObjectWriter {
         if (reverted.isEmpty() || !conflicts.isEmpty()) {
             throw new ApiException(412, CHANGED_AFTER_PLANNING);
         }
+        revertedManagers = reverted.get().at("/metadata/managedFields");
         return client.replace(new ApiObject(reverted.get()), options);
+    }
+
+    /** A write takes over the fields that it changes. Returns them to their managers, and keeps any later write. */
+    private void returnRevertedFields(ApiObject response) throws ApiException {
+        var intended = response.copy().fields();
+        intended.withObjectProperty("metadata").set("managedFields", revertedManagers);
+        for (int attempt = 1; ; attempt++) {
+            var live = client.get(response)
+                    .filter(object -> object.uid().equals(response.uid()))
+                    .orElseThrow(() -> new ApiException(410, "another client has deleted the object"));
+            var reverted = FieldChanges.revert(intended, response.fields(), live.fields(), _ -> false);
+            if (FieldManagers.haveSameOwners(reverted, live.fields())) {
+                return;
+            }
+            var metadata = reverted.withObjectProperty("metadata").retain("managedFields", "resourceVersion");
+            try {
+                patchFieldManagers(live, metadata);
+                return;
+            } catch (ApiException e) {
+                if (e.code() != 409 || attempt == MANAGER_PATCH_ATTEMPTS) {
+                    throw e;
+                }
+            }
+        }
     }
 
     private ApiObject overwriteObject(ApiObject current) throws ApiException {
@@ -334,13 +389,16 @@ final class ObjectWriter {
                         .equals(listSpecFieldManagers(live.fields().at("/metadata/managedFields")))) {
             return live;
         }
+        return patchFieldManagers(live, managers.objectNode().set("managedFields", managers));
+    }
+
+    private ApiObject patchFieldManagers(ApiObject live, ObjectNode metadata) throws ApiException {
+        var managers = metadata.withArrayProperty("managedFields");
         if (managers.isEmpty()) {
             // An empty managedFields list would be ignored. A list with one empty entry clears the field managers.
             managers.addObject();
         }
-        var patch = JsonNodeFactory.instance.objectNode();
-        patch.putObject("metadata").set("managedFields", managers);
-        return client.patch(live, "", patch, options);
+        return client.patch(live, "", metadata.objectNode().set("metadata", metadata), options);
     }
 
     /** Returns the key under which managedFields lists an owner reference. */
@@ -410,7 +468,10 @@ final class ObjectWriter {
         var reasons = new ArrayList<String>();
         Optional<String> obstacle =
                 requireReady ? ReadinessChecker.findNotReadyReason(current.get()) : Optional.empty();
-        obstacle.ifPresent(reasons::add);
+        if (obstacle.isPresent()) {
+            reasons.add(obstacle.get());
+            ReadinessChecker.findCause(current.get(), client).ifPresent(reasons::add);
+        }
         reasons.add(
                 planned.reason().isEmpty()
                         ? "recreated"
@@ -421,6 +482,7 @@ final class ObjectWriter {
                                         : "")
                         : planned.reason());
         reasons.addAll(notes);
+        serverWarnings.forEach(warning -> reasons.add("the API server warns: " + warning));
         var differences = desired.normalizeForComparison(false)
                 .findMissingOrDifferentFields(current.get().normalizeForComparison(false));
         if (planned.action() == Action.REVERT) {

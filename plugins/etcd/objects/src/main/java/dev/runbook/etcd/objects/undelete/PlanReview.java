@@ -1,12 +1,16 @@
 package dev.runbook.etcd.objects.undelete;
 
+import dev.runbook.api.model.CommandText;
+import dev.runbook.etcd.objects.history.HelmRecord;
 import dev.runbook.etcd.objects.undelete.PlannedObject.Action;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 
-/** Completes a plan with what only the live cluster shows: endangered volumes, refused writes and invalid tokens. */
+/** Completes a plan with what only the live cluster shows: endangered volumes, refused writes, invalid tokens and stuck Helm releases. */
 final class PlanReview {
     private PlanReview() {}
 
@@ -31,8 +35,14 @@ final class PlanReview {
         // A dry run sends the objects, and another cluster may receive Secrets only after the confirmation.
         var checked = options.allowOtherCluster() ? objects : new DryRun(client, objects, options).checkWrites();
         var podsByNamespace = new HashMap<String, List<ApiObject>>();
+        var restored = checked.stream()
+                .filter(each -> each.action() == Action.CREATE)
+                .map(each -> each.object().id())
+                .collect(Collectors.toSet());
         return checked.stream()
                 .map(each -> noteInvalidTokens(each, client, podsByNamespace))
+                // The records in a copy name the original namespace, so Helm must not be run on them.
+                .map(each -> options.targetNamespace().isEmpty() ? noteStuckRelease(each, client, restored) : each)
                 .toList();
     }
 
@@ -61,6 +71,37 @@ final class PlanReview {
                         "run this command again when the namespace is gone. If the operator that handles a finalizer"
                                 + " was also deleted, the deletion cannot finish. In that case, reinstall the operator"
                                 + " in a different namespace, or remove the finalizer from the remaining objects");
+    }
+
+    /** Helm refuses to upgrade a release whose newest record is pending or uninstalled. */
+    private static PlannedObject noteStuckRelease(PlannedObject planned, ApiClient client, Set<ApiObject.Id> restored) {
+        var object = planned.object();
+        var record = HelmRecord.of(object.fields()).orElse(null);
+        if (record == null
+                || record.status() == HelmRecord.Status.FINISHED
+                || !planned.action().changesCluster()
+                || planned.action() == Action.DELETE) {
+            return planned;
+        }
+        // An unfinished upgrade goes back to the revision before it. In the other cases, the objects are this revision's.
+        boolean hasPredecessor = record.status() == HelmRecord.Status.PENDING_UPGRADE;
+        var command = List.of(
+                "helm",
+                "rollback",
+                record.release().name(),
+                Long.toString(hasPredecessor ? record.number() - 1 : record.number()),
+                "-n",
+                object.namespace());
+        var note = "the release is " + object.getText("/metadata/labels/status")
+                + ", so Helm refuses an upgrade until you run `" + CommandText.formatCommandLine(command) + "`";
+        var successor = ApiObject.identify("v1", object.kind(), object.namespace(), record.getSuccessorName());
+        try {
+            return restored.contains(successor.id()) || client.get(successor).isPresent()
+                    ? planned
+                    : planned.withNote(note);
+        } catch (ApiException e) {
+            return planned.withNote("unless it has a later revision, " + note);
+        }
     }
 
     /** A token names the UID of its ServiceAccount, and the kubelet replaces the token only shortly before it expires. */

@@ -1,5 +1,6 @@
 package dev.runbook.etcd.objects.undelete;
 
+import java.util.Comparator;
 import java.util.Optional;
 import java.util.Set;
 
@@ -55,6 +56,29 @@ final class ReadinessChecker {
                 checkPodAvailability(live, "/status/numberAvailable", "/status/desiredNumberScheduled");
             default -> Optional.empty();
         };
+    }
+
+    /**
+     * Returns the reason that a controller gives for an object that is not ready. A Deployment has a condition for pods
+     * that cannot be created. The other kinds report such problems only in Events.
+     */
+    static Optional<String> findCause(ApiObject live, ApiClient client) {
+        for (var condition : live.fields().at("/status/conditions")) {
+            if (condition.path("type").asString("").equals("ReplicaFailure")
+                    && condition.path("status").asString("").equals("True")) {
+                return Optional.of(condition.path("message").asString(""));
+            }
+        }
+        if (live.namespace().isEmpty()) {
+            return Optional.empty();
+        }
+        try {
+            return client.listWarningEvents(live).stream()
+                    .max(Comparator.comparing(event -> event.path("lastTimestamp").asString("")))
+                    .map(event -> "last warning: " + event.path("message").asString(""));
+        } catch (ApiException e) {
+            return Optional.of("its Events cannot be read: " + e.describe());
+        }
     }
 
     private static Optional<String> checkPodAvailability(

@@ -15,6 +15,8 @@ import dev.runbook.etcd.core.snapshot.KeyspaceView;
 import dev.runbook.etcd.objects.history.ChangeSelection;
 import dev.runbook.etcd.objects.history.ChangeSummarizer;
 import dev.runbook.etcd.objects.history.FieldChanges;
+import dev.runbook.etcd.objects.history.FieldManagers;
+import dev.runbook.etcd.objects.history.HelmRecord;
 import dev.runbook.etcd.objects.history.ObjectChange;
 import dev.runbook.etcd.objects.history.RevisionRange;
 import dev.runbook.etcd.objects.search.ObjectIndexEntry;
@@ -326,7 +328,7 @@ public final class UndoPlanner {
         if (changes.getFirst().type() == ObjectChange.Type.CREATED) {
             return List.of(planCreatedObject(object, current));
         }
-        if (current.isEmpty() || !current.get().apiVersion().equals(object.apiVersion())) {
+        if (current.isEmpty() || !object.tree().hasFieldsOf(current.get().apiVersion())) {
             return List.of(createEntry(
                     object,
                     current,
@@ -370,6 +372,12 @@ public final class UndoPlanner {
                     current,
                     Action.REVERT,
                     "sets " + CountFormatter.format(fields.size(), "field") + " back"));
+        } else if (!FieldManagers.haveSameOwners(current.get().fields(), reverted.get())) {
+            entries.add(createEntry(
+                    new ApiObject(reverted.get()),
+                    current,
+                    Action.REVERT,
+                    "already has its earlier values; sets their field managers back"));
         }
         if (!conflicts.isEmpty() && !options.overwrite()) {
             entries.add(createEntry(
@@ -412,7 +420,10 @@ public final class UndoPlanner {
             return createEntry(object, Optional.empty(), Action.SKIP, "was created, and is already gone");
         }
         if (!deleteCreated) {
-            return createEntry(object, current, Action.KEEP, "was created; pass --delete-created to delete it");
+            var kept = createEntry(object, current, Action.KEEP, "was created; pass --delete-created to delete it");
+            return HelmRecord.of(object.fields()).isPresent()
+                    ? kept.withNote("Helm still counts this revision, so a later `helm rollback` can return to it")
+                    : kept;
         }
         // Kubernetes adds fields and annotations to a new object, so only changed and removed fields are conflicts.
         if (!options.overwrite()

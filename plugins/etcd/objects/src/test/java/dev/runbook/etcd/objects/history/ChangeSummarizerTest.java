@@ -20,6 +20,7 @@ class ChangeSummarizerTest {
 
     private final Map<String, MemorySegment> values = new HashMap<>();
     private final List<LoggedChange> changes = new ArrayList<>();
+    private long revision = 1;
 
     /** The suggested command must bring back the custom resources (velero#1633). */
     @Test
@@ -46,6 +47,92 @@ class ChangeSummarizerTest {
         assertThat(summarize(ChangeSummarizer.Detail.ALL)).hasSize(2);
     }
 
+    @Test
+    void namesDeletedNamespaceAndPlacesNoClusterScopedObjectInOne() {
+        markForDeletion("namespaces/shop");
+        deleteInSameRevision("csidrivers/disk");
+        deleteInSameRevision("configmaps/other/settings");
+
+        assertThat(summarize(ChangeSummarizer.Detail.OVERVIEW))
+                .containsExactly("namespace shop deleted, 1 csidrivers and 1 configmaps deleted");
+    }
+
+    @Test
+    void hidesBindingOfPodAndTaintsOfNodeController() {
+        var taint = "'spec': {'taints': [{'key': '%s'}]}";
+        write("pods/shop/web", "'spec': {}");
+        write("minions/ready", taint.formatted("node.kubernetes.io/not-ready"));
+        write("minions/special", taint.formatted("dedicated"));
+        changes.clear();
+
+        write("pods/shop/web", "'spec': {'nodeName': 'ready'}");
+        write("minions/ready", "'spec': {}");
+        write("minions/special", "'spec': {}");
+
+        assertThat(summarize(ChangeSummarizer.Detail.OVERVIEW)).containsExactly("nodes/special: taints removed");
+    }
+
+    /** No time is known here, so nothing but the operation can join these changes. */
+    @Test
+    void showsHelmUpgradeAsOneRowWithoutItsHookJobsAndOtherClients() {
+        writeRecord(1, "deployed");
+        writeByHelm("configmaps/shop/web", "'meta.helm.sh/release-name': 'app'", 1);
+        changes.clear();
+
+        writeRecord(2, "pending-upgrade");
+        writeByHelm("jobs/shop/migrate", "'helm.sh/hook': 'pre-upgrade'", 1);
+        writeByHelm("configmaps/shop/web", "'meta.helm.sh/release-name': 'app'", 2);
+        writeByHelm("configmaps/shop/other", "'meta.helm.sh/release-name': 'other'", 1);
+        writeRecord(1, "superseded");
+        writeRecord(2, "deployed");
+        delete("configmaps/shop/web");
+
+        assertThat(summarize(ChangeSummarizer.Detail.OVERVIEW))
+                .containsExactly(
+                        "configmaps/shop/web deleted",
+                        "configmaps/shop/other created, by helm",
+                        "upgrade of the Helm release shop/app: 1 configmaps and 1 secrets changed, 1 secrets created"
+                                + " in namespace shop, by helm");
+    }
+
+    @Test
+    void takesRecoveryOfPendingRecordForNoUpgrade() {
+        writeRecord(2, "pending-upgrade");
+        delete("secrets/shop/sh.helm.release.v1.app.v2");
+        writeRecord(2, "pending-upgrade");
+
+        assertThat(summarize(ChangeSummarizer.Detail.OVERVIEW))
+                .hasSize(3)
+                .filteredOn(row -> row.startsWith("upgrade"))
+                .hasSize(1);
+    }
+
+    private void writeRecord(int number, String status) {
+        var name = "sh.helm.release.v1.app.v" + number;
+        write("secrets/shop/" + name, """
+                'metadata': {'name': '%s', 'namespace': 'shop', 'labels': {'status': '%s'},
+                    'managedFields': [{'manager': 'Helm', 'fieldsV1': {'f:metadata': {}}}]}
+                """.formatted(name, status));
+    }
+
+    private void writeByHelm(String key, String annotation, int version) {
+        write(key, """
+                'metadata': {'namespace': 'shop', 'annotations': {'meta.helm.sh/release-namespace': 'shop', %s},
+                    'managedFields': [{'manager': 'helm', 'fieldsV1': {'f:version': {}}}]}, 'version': %d
+                """.formatted(annotation, version));
+    }
+
+    private void write(String key, String fields) {
+        values.putIfAbsent(key, MemorySegment.NULL);
+        add(LoggedChange.Kind.WRITE, key, ("{'apiVersion': 'v1', 'kind': 'Any', " + fields + "}").replace('\'', '"'));
+    }
+
+    /** The clock of this test knows no times, so only the changes of one revision form a row. */
+    private void deleteInSameRevision(String key) {
+        revision--;
+        delete(key);
+    }
+
     private void markForDeletion(String key) {
         add(LoggedChange.Kind.WRITE, key, "{\"metadata\":{\"deletionTimestamp\":\"2026-03-01T03:00:00Z\"}}");
     }
@@ -57,7 +144,7 @@ class ChangeSummarizerTest {
     private void add(LoggedChange.Kind kind, String key, String value) {
         changes.add(new LoggedChange(
                 0,
-                changes.size() + 2L,
+                ++revision,
                 LoggedChange.Source.DATABASE,
                 kind,
                 "/registry/" + key,

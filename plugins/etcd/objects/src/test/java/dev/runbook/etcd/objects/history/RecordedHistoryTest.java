@@ -183,6 +183,24 @@ class RecordedHistoryTest {
     }
 
     @Test
+    void joinsPruningAndLongWaitToHelmUpgrade() throws Exception {
+        var record = "sh.helm.release.v1.app.v";
+        var status = "'namespace': 'shop', 'labels': {'status': '%s'}";
+        writeConfigMap(record + 1, status.formatted("superseded"));
+        writeConfigMap("dropped", "'annotations': {'meta.helm.sh/release-name': 'app', 'meta.helm.sh/release-namespace': 'shop'}");
+        writeConfigMap("unrelated", "'uid': 'a'");
+
+        deleteConfigMapAt(100, "unrelated");
+        deleteConfigMapAt(101, record + 1);
+        writeConfigMap(record + 3, status.formatted("pending-upgrade"));
+        deleteConfigMapAt(160, "dropped");
+        renewLease(1000);
+        writeConfigMap(record + 3, status.formatted("deployed"));
+
+        assertThat(listDeletions()).map(ChangeGroup::count).containsExactly(4L, 1L);
+    }
+
+    @Test
     void joinsNothingToDeletionThatWasRepaired() throws Exception {
         var tracking = "'labels': {'argocd.argoproj.io/instance': 'shop'}";
         writeConfigMap("first", tracking);
