@@ -57,6 +57,13 @@ record DiscoveredCluster(
                 && conflicts.stream().allMatch(conflict -> conflict.kind() == Kind.UNCHECKED);
     }
 
+    /** Returns whether every host is a former peer. In a split cluster, a host that does not respond counts as one. */
+    static boolean isDiagnosableDespite(List<MembershipConflict> conflicts) {
+        boolean isSplit = conflicts.stream().anyMatch(conflict -> conflict.kind() == Kind.SPLIT);
+        return conflicts.stream()
+                .allMatch(conflict -> conflict.isConfirmedPeer() || (isSplit && conflict.kind() == Kind.UNCHECKED));
+    }
+
     static List<Problem> describe(List<MembershipConflict> conflicts) {
         return conflicts.stream()
                 .map(conflict -> Problem.onHost(

@@ -91,8 +91,7 @@ public final class DiscoveredInventories {
                         terminal.printNote("The cluster has a leader and does not list these hosts as members."
                                 + " The following result does not cover them.");
                         inventories.set(index, save(terminal, cluster, runsRunbook));
-                    } else if (command.name().equals("doctor")
-                            && conflicts.stream().allMatch(MembershipConflict::isConfirmedPeer)) {
+                    } else if (command.name().equals("doctor") && DiscoveredCluster.isDiagnosableDespite(conflicts)) {
                         // A diagnosis changes nothing, and needs both sides of a split to tell which side has the data.
                         var file = cluster.saveAllHosts(conflicts);
                         printAsWarnings(terminal, conflicts);

@@ -115,6 +115,7 @@ class HintsTest {
             "--force-new-cluster",
             "--recover-from",
             "--auto-compaction-retention",
+            "--etcd-compaction-interval",
             "--quota-backend-bytes",
             "--heartbeat-interval",
             "--election-timeout",

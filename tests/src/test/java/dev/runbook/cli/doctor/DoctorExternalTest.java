@@ -501,6 +501,84 @@ class DoctorExternalTest {
 
     @Test
     @Tag("thorough")
+    void restoresHostsThatEachRestoredSnapshotAlone() throws IOException {
+        cluster.fleet().nodes().forEach(node -> run(node, ETCDCTL + " snapshot save /root/alone.db"));
+        cluster.fleet().nodes().forEach(node -> run(node, """
+            %s
+            rmdir %2$s
+            etcdutl snapshot restore /root/alone.db --data-dir %2$s
+            chown -R etcd: %2$s
+            systemctl start etcd\
+            """.formatted(ERASE_DATA, DATA)));
+        run(etcd2, ETCDCTL + " put newer yes");
+
+        operator.followFirstStep(operator.expectCause("etcd1, etcd2, etcd3: the hosts form separate clusters, .*"));
+
+        assertThat(cluster.fleet().getValue(etcd3, "newer")).contains("yes");
+        expectDataAndReuseCluster();
+    }
+
+    /** Edits the configuration of members, and restarts them without waiting for a quorum. */
+    private static void reconfigure(List<TestClusterNode> nodes, String expression) {
+        nodes.forEach(node -> run(node, "systemctl kill -s KILL etcd; systemctl stop etcd"));
+        nodes.forEach(node ->
+                run(node, "sed -i '/PEER_URLS/%s' /etc/default/etcd; systemctl start --no-block etcd"
+                        .formatted(expression)));
+        nodes.forEach(node -> awaitSuccess(node, "ss -ltn | grep -q ':23[89]0 '"));
+    }
+
+    @Test
+    @Tag("thorough")
+    void repairsPeerUrlsThatDifferFromMemberList() throws IOException {
+        var cause = ": the member list has other peer URLs than the configuration, .*";
+        reconfigure(List.of(etcd3), "s/:2380/:2390/");
+        operator.followFirstStep(operator.expectCause("etcd3" + cause));
+
+        reconfigure(cluster.fleet().nodes(), "s/https:/http:/");
+        operator.followFirstStep(operator.expectCause("etcd1, etcd2, etcd3" + cause));
+        assertThat(cluster.objectPresence(object)).isEqualTo(cluster.sameForAllNodes(true));
+    }
+
+    @Test
+    @Tag("thorough")
+    void namesMemberThatWasAddedButNeverStarted() throws IOException {
+        awaitSuccess(etcd1, ETCDCTL + " member add etcd4 --peer-urls=https://" + etcd1.address() + ":2390");
+        run(etcd3, "systemctl stop etcd");
+        awaitNoLeader(etcd1);
+        operator.paste(operator.expectCauses(List.of("a member was added, but has never .*", "etcd3: etcd is stopped"))
+                .listScripts()
+                .getFirst());
+        cluster.awaitHealthy();
+        operator.followFirstStep(operator.expectCause("the member \\S+ was added, but has never started"));
+        expectDataAndReuseCluster();
+    }
+
+    @Test
+    @Tag("thorough")
+    void namesHostWithAnotherCa() {
+        run(etcd3, """
+            cd /etc/etcd
+            cp -a pki pki.original
+            cd pki
+            new='openssl req -config /dev/null -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 300'
+            $new -subj /CN=etcd-ca -addext basicConstraints=CA:TRUE -keyout ca.key -out ca.crt
+            for name in peer server healthcheck-client; do
+                $new -subj /CN=etcd3 -CA ca.crt -CAkey ca.key -keyout $name.key -out $name.crt \\
+                    -addext extendedKeyUsage=serverAuth,clientAuth -addext subjectAltName=IP:127.0.0.1,IP:%s
+            done\
+            """.formatted(etcd3.address()));
+        reconfigure(List.of(etcd3), "s/:2380/&/");
+
+        operator.expectCause("etcd3: the host has another etcd CA than the other hosts, .*");
+
+        run(etcd3, "cd /etc/etcd; rm -r pki; mv pki.original pki; systemctl restart etcd");
+        operator.expectHealthy();
+        // The cluster is not reused, because the logs of the peers still show rejected certificates.
+        assertThat(cluster.objectPresence(object)).isEqualTo(cluster.sameForAllNodes(true));
+    }
+
+    @Test
+    @Tag("thorough")
     void restoresQuorumFromIntactMemberNextToSeparateCluster() throws IOException {
         restoreIntoSeparateCluster(etcd1);
         run(etcd2, ERASE_DATA);

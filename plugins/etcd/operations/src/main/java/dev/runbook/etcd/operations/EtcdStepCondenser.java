@@ -83,7 +83,9 @@ final class EtcdStepCondenser implements StepCondenser {
         return new HostPlan(actions, notes, diffs);
     }
 
-    /** Returns whether an action works in a directory of the run. An edit that only retains its original there does not. */
+    /**
+     * Returns whether an action works in a directory of the run. An edit that only retains its original there does not.
+     */
     private static boolean usesWorkingPath(Action action, RunIdentity run) {
         if (action instanceof SaveSnapshot save) {
             return run.ownsPath(save.path());

@@ -136,7 +136,8 @@ final class MemberChecks {
                     "compare the output of " + EtcdctlHints.formatCommand(context.facts(), "member list")
                             + " with the member's --initial-advertise-peer-urls"));
         }
-        if (context.cluster().groupByCluster().getFirst().id().equals(status.clusterId())) {
+        if (context.cluster().groupByCluster().getFirst().id().equals(status.clusterId())
+                && context.cluster().listSeparatedHosts().isEmpty()) {
             PeerUrls.findMismatch(context.facts(), self, status.members()).ifPresent(problems::add);
         }
         status.members().stream()
@@ -162,7 +163,16 @@ final class MemberChecks {
         var problems = new ArrayList<Problem>();
         cluster.findUnstartedMembers().forEach(peer -> problems.add(createNeverStartedWarning(cluster, peer)));
         var clusters = cluster.groupByCluster();
-        if (clusters.size() > 1) {
+        var separated = cluster.listSeparatedHosts().stream().map(HostFacts::host).toList();
+        if (!separated.isEmpty()) {
+            problems.add(Problem.onCommandLine(
+                            "foreign-members",
+                            String.join(", ", separated) + " each run a cluster of their own, with its own data",
+                            SuggestedCommand.of("doctor").withInventory().inBackticks()
+                                    + " compares their data; a restore combines all members into one cluster that"
+                                    + " contains only the snapshot data")
+                    .asWarning());
+        } else if (clusters.size() > 1) {
             problems.add(Problem.onCommandLine(
                             "foreign-members",
                             "the members belong to " + clusters.size() + " different clusters, each with its own data: "

@@ -8,7 +8,7 @@ package dev.runbook.etcd.cluster.discovery;
  */
 public record MembershipConflict(Kind kind, DiscoveredHost host, String evidence) {
     public enum Kind {
-        /** The host serves separately, although one side still lists the other as a member. */
+        /** The host serves separately, although one side still lists the other, or is configured as its peer. */
         SPLIT,
         /** The host is set up as a peer of a discovered host, but has no leader. It may have been removed. */
         INACTIVE,

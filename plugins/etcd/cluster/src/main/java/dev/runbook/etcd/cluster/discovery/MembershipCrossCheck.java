@@ -101,16 +101,11 @@ final class MembershipCrossCheck {
         var named = observations.get(address);
         for (var host : observations.values()) {
             if (host.ownAddresses().contains(address)
-                    || (named != null && isSameMachine(host.facts(), named.facts()))) {
+                    || (named != null && host.facts().isSameMachineAs(named.facts()))) {
                 return host.facts().host();
             }
         }
         return address;
-    }
-
-    private static boolean isSameMachine(HostFacts one, HostFacts other) {
-        return one.identity().hostname().equals(other.identity().hostname())
-                && one.member().map(MemberFacts::peerUrls).equals(other.member().map(MemberFacts::peerUrls));
     }
 
     /** Returns the conflicts. {@code failures} has the reason for each address that could not be examined. */
@@ -174,8 +169,25 @@ final class MembershipCrossCheck {
         return host.memberStatus().map(status -> status.members().size()).orElse(0);
     }
 
+    /**
+     * Returns whether a member that runs alone was a peer of a discovered member that runs alone too. A restore without
+     * member flags empties both member lists, but leaves the configuration, and gives both members the same cluster ID.
+     */
+    private boolean wasSeparated(HostObservation host) {
+        if (!host.facts().runsAlone()
+                || discovered.stream().noneMatch(peer -> peer.facts().runsAlone())) {
+            return false;
+        }
+        var clusterId = host.facts().memberStatus().orElseThrow().clusterId();
+        return cluster.membership().clusterId().equals(Optional.of(clusterId))
+                || host.references().stream()
+                        .map(MemberReference::address)
+                        .anyMatch(address ->
+                                isKnown(address) && !host.ownAddresses().contains(address));
+    }
+
     private Kind classify(HostObservation host) {
-        if (host.facts().member().isPresent() && !listsDiscoveredMember(host)) {
+        if (host.facts().member().isPresent() && !listsDiscoveredMember(host) && !wasSeparated(host)) {
             return Kind.OTHER_CLUSTER;
         }
         return host.facts().findMemberStatusIfLeaderKnown().isPresent() ? Kind.SPLIT : Kind.INACTIVE;

@@ -81,13 +81,20 @@ public record MembershipReader(Node node, HostFacts facts) {
     }
 
     private ClusterMembership readFromDisk(MemberFacts member) throws NodeUnreachableException {
+        return readStoredMembership(member).orElseGet(() -> readConfiguration(member));
+    }
+
+    /**
+     * Returns the member list in the member's database, or empty if the database is missing, damaged or has no list.
+     */
+    public Optional<ClusterMembership> readStoredMembership(MemberFacts member) throws NodeUnreachableException {
         try {
             var stored = readMemberList(node, member.databasePath());
             // A failed start leaves a database without members.
-            return stored.members().isEmpty() ? readConfiguration(member) : stored;
+            return stored.members().isEmpty() ? Optional.empty() : Optional.of(stored);
         } catch (MissingDatabaseException | CorruptPageException | IllegalArgumentException _) {
-            // The command that follows the discovery reports the state of the data.
-            return readConfiguration(member);
+            // The checks of the data report that state.
+            return Optional.empty();
         }
     }
 

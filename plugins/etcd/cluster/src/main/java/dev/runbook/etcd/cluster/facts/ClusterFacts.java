@@ -6,6 +6,7 @@ import dev.runbook.api.facts.PathFacts;
 import dev.runbook.api.facts.PluginFacts;
 import dev.runbook.api.facts.SystemdUnitFacts;
 import dev.runbook.api.model.PredictedHostState;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -159,6 +160,20 @@ public record ClusterFacts(
     /** Returns the clusters that the reachable members belong to. There is almost always exactly one. */
     public List<ObservedEtcdCluster> groupByCluster() {
         return ObservedEtcdCluster.of(this);
+    }
+
+    /**
+     * Returns the hosts whose members each run alone, if they are several machines and at least half of the etcd hosts.
+     * IDs do not show that state, because every snapshot that is restored without member flags gets the same IDs.
+     */
+    public List<HostFacts> listSeparatedHosts() {
+        var alone = new ArrayList<HostFacts>();
+        for (var host : hosts.values()) {
+            if (host.runsAlone() && alone.stream().noneMatch(host::isSameMachineAs)) {
+                alone.add(host);
+            }
+        }
+        return alone.size() > 1 && 2 * alone.size() >= hostsInGroup("etcd").size() ? alone : List.of();
     }
 
     public Stream<MemberStatusResult.ReachableMemberStatus> memberStatuses() {

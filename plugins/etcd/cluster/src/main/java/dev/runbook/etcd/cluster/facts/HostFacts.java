@@ -222,6 +222,17 @@ public record HostFacts(
                 .isPresent();
     }
 
+    /** Returns whether the member responds, and lists no other member. */
+    public boolean runsAlone() {
+        return memberStatus().filter(status -> status.members().size() == 1).isPresent();
+    }
+
+    /** Returns whether two addresses lead to one machine, as far as its name and the configured peer URLs show. */
+    public boolean isSameMachineAs(HostFacts other) {
+        return identity().hostname().equals(other.identity().hostname())
+                && member().map(MemberFacts::peerUrls).equals(other.member().map(MemberFacts::peerUrls));
+    }
+
     public boolean runsContainer(String name) {
         return containers.stream().anyMatch(container -> container.name().equals(name));
     }

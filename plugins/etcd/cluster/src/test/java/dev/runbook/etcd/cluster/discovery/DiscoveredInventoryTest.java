@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.api.model.Problem;
 import dev.runbook.etcd.cluster.discovery.InventoryRenderer.ConnectionVariable;
+import dev.runbook.etcd.cluster.discovery.MembershipReader.MembershipResult.MembershipReadSuccess;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
+import dev.runbook.etcd.cluster.facts.FactEdits;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberStatusResult;
 import dev.runbook.etcd.cluster.facts.SampleFacts;
@@ -19,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests generating an inventory from etcd's member list, and comparing an inventory with that list. */
@@ -65,6 +68,40 @@ class DiscoveredInventoryTest {
                     cp2: {}
                     cp3: {}
             """);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"c1, '', SPLIT", "c2, 10.0.0.1, SPLIT", "c2, '', OTHER_CLUSTER"})
+    void recognizesFormerPeerThatRunsAlone(String clusterId, String configuredPeer, MembershipConflict.Kind expected) {
+        var seed = observeAlone(1, "c1", "10.0.0.2");
+        var other = observeAlone(2, clusterId, configuredPeer);
+        var matching = new MemberHostMatcher(((MembershipReadSuccess) seed.membership()).membership(), _ -> false);
+        matching.addSeedHost("10.0.0.1", seed.facts());
+
+        var conflicts = new MembershipCrossCheck(matching, Map.of("10.0.0.1", seed, "10.0.0.2", other))
+                .findConflicts(List.of(), Map.of());
+
+        assertThat(conflicts).extracting(MembershipConflict::kind).containsExactly(expected);
+    }
+
+    /** Observes a host that has restored a snapshot without member flags, and whose configuration names a peer. */
+    private static HostObservation observeAlone(int number, String clusterId, String configuredPeer) {
+        var address = "10.0.0." + number;
+        var self = new MemberStatusResult.ClusterMember("8e", "default", List.of("http://localhost:2380"), false);
+        var facts = FactEdits.editLiveStatus(status -> FactEdits.copy(
+                        status, Map.of("memberId", "8e", "clusterId", clusterId, "members", List.of(self))))
+                .apply(FactEdits.copy(host(number - 1), Map.of("host", address)));
+        var membership = MembershipReader.buildMembership(
+                facts.member().orElseThrow(), facts.memberStatus().orElseThrow());
+        return new HostObservation(
+                facts,
+                new MembershipReadSuccess(membership),
+                List.of(),
+                Set.of(address),
+                List.of(new MemberReference(configuredPeer, "--initial-cluster")),
+                Map.of(),
+                Optional.empty(),
+                false);
     }
 
     /** Ansible rejects an inventory if YAML parses a host name as a number or a boolean. */

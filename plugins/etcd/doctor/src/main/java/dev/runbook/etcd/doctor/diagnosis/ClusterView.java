@@ -188,9 +188,12 @@ final class ClusterView {
         if (!members().isEmpty()) {
             return List.of();
         }
-        var examined = PeerUrls.normalize(facts().members().stream()
-                .flatMap(member -> member.peerUrls().stream())
-                .toList());
+        var own = new ArrayList<String>();
+        for (var host : reachableHosts()) {
+            host.member().ifPresent(member -> own.addAll(member.peerUrls()));
+            findEntryOfOwnId(host).ifPresent(entry -> own.addAll(entry.peerUrls()));
+        }
+        var examined = PeerUrls.normalize(own);
         return reachableHosts().stream()
                 .flatMap(host ->
                         evidenceOf(host).peerProbes().keySet().stream().filter(url -> canReach(host, List.of(url))))
@@ -311,6 +314,29 @@ final class ClusterView {
     /** Returns the member list, which is empty if no member responds. */
     List<ClusterMember> members() {
         return status().map(ReachableMemberStatus::members).orElse(List.of());
+    }
+
+    /** Returns the member list, or else the list on the disk of the member that has applied the most entries. */
+    List<ClusterMember> listRecordedMembers() {
+        if (!members().isEmpty()) {
+            return members();
+        }
+        return etcdHostsWithData(MemberDataState.INTACT).stream()
+                .max(Comparator.comparingLong(host -> findRecoverableData(host)
+                        .map(MemberDataOnDisk.RecoverableData::applied)
+                        .orElse(0L)))
+                .flatMap(host -> storageOf(host).memberList())
+                .orElse(List.of());
+    }
+
+    /** Finds the entry with the ID that a host's member reports or has on disk, also if no member responds. */
+    Optional<ClusterMember> findEntryOfOwnId(HostFacts host) {
+        var id = host.memberStatus()
+                .map(ReachableMemberStatus::memberId)
+                .or(() -> findRecoverableData(host).map(MemberDataOnDisk.RecoverableData::memberId));
+        return listRecordedMembers().stream()
+                .filter(entry -> id.equals(Optional.of(entry.id())))
+                .findFirst();
     }
 
     List<String> alarms() {

@@ -65,6 +65,7 @@ record ConfigurationChecks(ClusterView cluster, ShellCommandBuilder commands, Ho
             CauseKind.CLUSTER_LACKS_WRITES);
 
     private static final Set<CauseKind> ADDRESS_CONSEQUENCES = EnumSet.of(
+            CauseKind.PEER_URL_MISMATCH,
             CauseKind.COMPONENT_STOPPED,
             CauseKind.NETWORK_PARTITION,
             CauseKind.CERTIFICATE_REJECTED,
@@ -110,6 +111,7 @@ record ConfigurationChecks(ClusterView cluster, ShellCommandBuilder commands, Ho
         var found = new ArrayList<Cause>();
         new AddressChecks(cluster, commands, host).findCause().ifPresent(found::add);
         new NodeNameChecks(cluster, commands, host).findCause().ifPresent(found::add);
+        new ForeignCaChecks(cluster, host).findCause().ifPresent(found::add);
         new ServiceAccountKeyChecks(cluster, commands, host).findCause().ifPresent(found::add);
         var result = new ArrayList<>(causes);
         for (var origin : found) {
@@ -129,6 +131,9 @@ record ConfigurationChecks(ClusterView cluster, ShellCommandBuilder commands, Ho
     private boolean followsFrom(Cause cause, Cause origin) {
         if (origin.kind() == CauseKind.ADDRESS_CHANGED) {
             return cause.kind() == CauseKind.UNKNOWN || ADDRESS_CONSEQUENCES.contains(cause.kind());
+        }
+        if (origin.kind() == CauseKind.FOREIGN_CA) {
+            return cause.kind() == CauseKind.UNKNOWN || cause.kind() == CauseKind.CERTIFICATE_REJECTED;
         }
         if (origin.kind() == CauseKind.NODE_NAME) {
             // The kubelet starts the static pods again under the new name, while the old pods still hold the ports.

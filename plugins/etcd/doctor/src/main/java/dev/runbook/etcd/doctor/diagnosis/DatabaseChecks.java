@@ -3,6 +3,7 @@ package dev.runbook.etcd.doctor.diagnosis;
 import dev.runbook.engine.formats.text.ByteSizeFormatter;
 import dev.runbook.etcd.cluster.client.MemberComparison;
 import dev.runbook.etcd.cluster.datadir.DataConflict;
+import dev.runbook.etcd.cluster.facts.AutoCompaction;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberStatusResult;
 import dev.runbook.etcd.cluster.facts.MemberStatusResult.DatabaseSize;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Checks the alarms and the size of the database. */
 record DatabaseChecks(ClusterView cluster, ShellCommandBuilder commands) {
@@ -45,7 +47,7 @@ record DatabaseChecks(ClusterView cluster, ShellCommandBuilder commands) {
                             NextStep.createManualStep("Run doctor again when the load is lower."))
                     .asWarning());
         }
-        findFullestMember().flatMap(this::checkSize).ifPresent(causes::add);
+        findFullestMember().flatMap(this::checkSize).map(this::addCompactionGap).ifPresent(causes::add);
         return causes;
     }
 
@@ -135,6 +137,17 @@ record DatabaseChecks(ClusterView cluster, ShellCommandBuilder commands) {
         return Optional.of(cause.asWarning());
     }
 
+    /** Names the setting without which the database fills again after the repair. */
+    private Cause addCompactionGap(Cause cause) {
+        var gap = AutoCompaction.of(cluster.facts()).describeGap();
+        if (gap.isEmpty()) {
+            return cause;
+        }
+        var evidence = new ArrayList<>(cause.evidence());
+        evidence.add(Character.toUpperCase(gap.get().charAt(0)) + gap.get().substring(1) + ".");
+        return cause.withExplanation(cause.kind(), cause.summary(), evidence);
+    }
+
     private Cause describeFullDatabase(String figures, DatabaseSize size, long quota) {
         var live = cluster.evidence().liveData();
         if (live.isEmpty()) {
@@ -159,13 +172,21 @@ record DatabaseChecks(ClusterView cluster, ShellCommandBuilder commands) {
                 ? Cause.inCluster(
                         CauseKind.DATABASE_FULL,
                         "old revisions have filled the database (alarm NOSPACE)",
-                        evidence,
+                        Stream.concat(evidence.stream(), describeLongRetention().stream())
+                                .toList(),
                         buildCompactionStep())
                 : Cause.inCluster(
                         CauseKind.DATABASE_FULL,
                         "the current keys have filled the database (alarm NOSPACE)",
                         evidence,
                         buildQuotaStep("Raise the quota, compact the history, and clear the alarm.", size, quota));
+    }
+
+    private Optional<String> describeLongRetention() {
+        return AutoCompaction.of(cluster.facts()) == AutoCompaction.BY_MEMBERS
+                ? Optional.of("Auto-compaction keeps more history than fits into the quota. To keep the database from"
+                        + " filling again, lower --auto-compaction-retention, or raise the quota.")
+                : Optional.empty();
     }
 
     private NextStep buildCompactionStep() {

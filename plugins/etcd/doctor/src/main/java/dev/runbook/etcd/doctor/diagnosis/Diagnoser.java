@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  */
 public final class Diagnoser {
     /** The kinds of problems on individual hosts that are fixed or made irrelevant by restoring the whole cluster. */
-    private static final Set<CauseKind> REPLACED_BY_RESTORE = EnumSet.of(
+    static final Set<CauseKind> REPLACED_BY_RESTORE = EnumSet.of(
             CauseKind.COMPONENT_STOPPED,
             CauseKind.HOST_UNREACHABLE,
             CauseKind.MEMBER_WITHOUT_HOST,
@@ -48,6 +48,8 @@ public final class Diagnoser {
             CauseKind.CERTIFICATE_EXPIRY,
             CauseKind.ADDRESS_CHANGED,
             CauseKind.NODE_NAME,
+            CauseKind.PEER_URL_MISMATCH,
+            CauseKind.FOREIGN_CA,
             CauseKind.SERVICE_ACCOUNT_KEYS,
             CauseKind.NOT_CONFIGURED,
             CauseKind.MISSING_FILE,
@@ -161,6 +163,11 @@ public final class Diagnoser {
                         CauseKind.DATA_FILES_DELETED)::contains)) {
             found.removeIf(cause -> REPLACED_BY_RESTORE.contains(cause.kind()));
         }
+        var separation = new SeparatedHostChecks(cluster, commands).findCause();
+        if (separation.isPresent() && !runs.mayHaveCaused(separation.get())) {
+            found.removeIf(SeparatedHostChecks::isConsequence);
+            found.add(separation.get());
+        }
         if (found.stream().noneMatch(Cause::isError)) {
             found.addAll(listUnexplainedSymptoms());
         }
@@ -205,7 +212,12 @@ public final class Diagnoser {
         new QuorumChecks(cluster, commands).findCause().ifPresent(causes::add);
         new QuorumChecks(cluster, commands).checkSplit().ifPresent(causes::add);
         causes.addAll(new MembershipChecks(cluster, commands).findCauses());
-        return causes;
+        var unstarted = new UnstartedMemberChecks(cluster, commands).findCause();
+        if (unstarted.filter(UnstartedMemberChecks::offersRestore).isPresent()) {
+            causes.removeIf(cause -> cause.kind() == CauseKind.QUORUM_LOST);
+        }
+        unstarted.ifPresent(causes::add);
+        return new PeerUrlChecks(cluster, commands).explain(causes);
     }
 
     private List<Cause> diagnoseServices(HostFacts host) {
@@ -334,6 +346,9 @@ public final class Diagnoser {
     }
 
     private Diagnosis.ClusterStatus determineClusterStatus(List<Cause> causes) {
+        if (!cluster.facts().listSeparatedHosts().isEmpty() || causes.stream().anyMatch(this::rulesOutQuorum)) {
+            return Diagnosis.ClusterStatus.OUTAGE;
+        }
         if (!cluster.hasQuorum()) {
             // The members that cannot be queried may still have quorum, unless a responding member reports that it has
             // no leader.
@@ -358,6 +373,14 @@ public final class Diagnoser {
         return causes.isEmpty() ? Diagnosis.ClusterStatus.HEALTHY : Diagnosis.ClusterStatus.AT_RISK;
     }
 
+    /** Returns whether a cause shows that there is no quorum, even if no member can be queried. */
+    private boolean rulesOutQuorum(Cause cause) {
+        return cause.kind() == CauseKind.MEMBER_NEVER_STARTED
+                || (cause.kind() == CauseKind.PEER_URL_MISMATCH
+                        && !cluster.hasQuorum()
+                        && cause.hosts().size() >= cluster.quorumSize());
+    }
+
     private boolean isMemberImpossibleToQuery(HostFacts host) {
         return host.identity().uid() != 0
                 || ClusterView.hasTimedOut(host)
@@ -369,9 +392,13 @@ public final class Diagnoser {
     }
 
     private String formatVerdict(Diagnosis.ClusterStatus status) {
-        int members = cluster.members().isEmpty()
+        int separated = cluster.facts().listSeparatedHosts().size();
+        if (separated > 0) {
+            return "Outage: " + separated + " hosts form separate clusters of one member each.";
+        }
+        int members = cluster.listRecordedMembers().isEmpty()
                 ? cluster.countVoters()
-                : cluster.members().size();
+                : cluster.listRecordedMembers().size();
         var counts = "Members with a leader: " + cluster.healthyHosts().size() + " of " + members + ".";
         int servers = listCheckedApiServers().size();
         if (servers > 0) {

@@ -88,6 +88,9 @@ public record HostSummary(
     }
 
     private static String describeRole(ClusterView cluster, HostFacts host) {
+        if (cluster.facts().listSeparatedHosts().contains(host)) {
+            return "alone";
+        }
         if (cluster.dataStateOf(host) == ClusterView.MemberDataState.FOREIGN) {
             return "other cluster";
         }

@@ -10,6 +10,7 @@ import dev.runbook.etcd.cluster.components.ApiServerAddress;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberDataOnDisk;
 import dev.runbook.etcd.cluster.facts.MemberStatusResult;
+import dev.runbook.etcd.cluster.facts.MemberStatusResult.ClusterMember;
 import dev.runbook.etcd.cluster.facts.MemberUnreachableReason;
 import dev.runbook.etcd.cluster.planning.LiveEtcdCluster;
 import dev.runbook.etcd.cluster.planning.MemberDiagnostics;
@@ -149,11 +150,7 @@ record MemberStateChecks(ClusterView cluster, ShellCommandBuilder commands, Host
         return switch (cluster.dataStateOf(host)) {
             case FOREIGN -> Optional.of(describeForeignMember());
             case DISPLACED -> Optional.of(new DataDirectoryChecks(cluster, commands, host).describeChangedDirectory());
-            case MISSING ->
-                isOutsideMemberList()
-                        ? Optional.of(describeNonMember())
-                        : Optional.of(describeLostData(
-                                "the member has lost its data", path + " contains no write-ahead log."));
+            case MISSING -> Optional.of(isOutsideMemberList() ? describeNonMember() : describeMissingData(path));
             case DAMAGED ->
                 Optional.of(describeLostData(
                         "the member's data is damaged",
@@ -185,6 +182,14 @@ record MemberStateChecks(ClusterView cluster, ShellCommandBuilder commands, Host
                 && storedId.map(id -> cluster.members().stream()
                                 .noneMatch(entry -> entry.id().equals(id)))
                         .orElseGet(() -> cluster.findEntry(host).isEmpty());
+    }
+
+    private Cause describeMissingData(String path) {
+        boolean isUnstarted =
+                cluster.findEntry(host).filter(ClusterMember::isUnstarted).isPresent();
+        return describeLostData(
+                isUnstarted ? "the member was added, but has never started" : "the member has lost its data",
+                path + " contains no write-ahead log.");
     }
 
     private Cause describeLostData(String summary, String evidence) {
@@ -248,7 +253,7 @@ record MemberStateChecks(ClusterView cluster, ShellCommandBuilder commands, Host
                         + " but their old files are kept");
     }
 
-    private String formatBackupName() {
+    String formatBackupName() {
         return host.host() + "-r" + host.memberStatus().orElseThrow().revision() + ".db";
     }
 

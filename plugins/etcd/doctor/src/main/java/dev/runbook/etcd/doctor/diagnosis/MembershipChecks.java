@@ -75,10 +75,11 @@ record MembershipChecks(ClusterView cluster, ShellCommandBuilder commands) {
 
     /** Returns the members that cannot be on any host of the inventory. */
     private List<ClusterMember> listMembersOutsideInventory() {
-        if (!cluster.etcdHostsWithData(ClusterView.MemberDataState.UNKNOWN).isEmpty()) {
-            return List.of();
-        }
+        // A host whose data is unknown may have any member that has started.
+        boolean knowsAllHosts =
+                cluster.etcdHostsWithData(ClusterView.MemberDataState.UNKNOWN).isEmpty();
         return cluster.membersWithoutReachableHost().stream()
+                .filter(entry -> knowsAllHosts || entry.isUnstarted())
                 .filter(entry -> cluster.failedHosts().stream()
                         .noneMatch(host -> cluster.findEntryOfFailedHost(host).equals(Optional.of(entry))))
                 .toList();

@@ -20,6 +20,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Decides whether the cluster can recover with the data of its members, or has to be restored. */
@@ -140,13 +141,21 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
      * could not be examined.
      */
     private List<NextStep> prependCheckOfAbsentMembers(List<NextStep> restoreSteps) {
+        // A member that has never started has no data to wait for.
+        var withData = listMembersOutsideInventory().stream()
+                .filter(entry -> !entry.isUnstarted())
+                .toList();
+        return prependCheck(restoreSteps, withData);
+    }
+
+    List<NextStep> prependCheckOfHostsThatMayBeDown(List<NextStep> restoreSteps) {
+        return prependCheck(restoreSteps, List.of());
+    }
+
+    private List<NextStep> prependCheck(List<NextStep> restoreSteps, List<ClusterMember> withoutHost) {
         var down = listEtcdHostsThatMayBeDown();
-        var absent = String.join(
-                ", ",
-                Stream.concat(
-                                down.stream(),
-                                listMembersOutsideInventory().stream().map(LiveEtcdCluster::formatMemberName))
-                        .toList());
+        var absent = Stream.concat(down.stream(), withoutHost.stream().map(LiveEtcdCluster::formatMemberName))
+                .collect(Collectors.joining(", "));
         if (absent.isEmpty()) {
             return restoreSteps;
         }
@@ -223,7 +232,7 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
                         + " are lost");
     }
 
-    private static String formatDataDirectoryInput(HostFacts host) {
+    static String formatDataDirectoryInput(HostFacts host) {
         return "data=" + host.host() + ":" + host.member().orElseThrow().data().path();
     }
 
@@ -319,11 +328,15 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
     }
 
     private NextStep buildRestoreStep(String description, LatestBackup backup, String downtime) {
-        var command = commands.formatApply("restore", "snapshot=" + backup.location());
         return new NextStep(
                 description,
-                List.of((command + " " + CommandText.formatCommandLine(backup.keyOptions())).strip()),
+                List.of(formatRestore(backup)),
                 downtime + "; writes after " + backup.taken().truncatedTo(ChronoUnit.SECONDS) + " are lost");
+    }
+
+    String formatRestore(LatestBackup backup) {
+        var command = commands.formatApply("restore", "snapshot=" + backup.location());
+        return (command + " " + CommandText.formatCommandLine(backup.keyOptions())).strip();
     }
 
     /** Reports a cluster whose data survives only in deleted files that the running members still hold open. */

@@ -18,7 +18,11 @@ import java.util.Set;
 record RestartChecks(ClusterView cluster, ShellCommandBuilder commands) {
     /** The kinds of causes that make many startup prerequisites fail, and that have a better remedy. */
     private static final Set<CauseKind> DEEPER_KINDS = EnumSet.of(
-            CauseKind.CLOCK_SKEW, CauseKind.CA_EXPIRY, CauseKind.ADDRESS_CHANGED, CauseKind.NETWORK_PARTITION);
+            CauseKind.CLOCK_SKEW,
+            CauseKind.CA_EXPIRY,
+            CauseKind.ADDRESS_CHANGED,
+            CauseKind.FOREIGN_CA,
+            CauseKind.NETWORK_PARTITION);
 
     private record Fault(HostFacts host, StartupPrerequisite unmet) {
         StartupRequirement need() {

@@ -88,6 +88,19 @@ record ServingCertificate(ClusterView cluster, HostFacts host, Role role) {
                 .collect(Collectors.joining("\n")));
     }
 
+    String caPath() {
+        return findPath(role.caFlag);
+    }
+
+    String describeCa() {
+        return read(role.caFlag).describe();
+    }
+
+    /** Returns whether the CAs that the same setting of another host names include the issuer of this certificate. */
+    boolean isAcceptedBy(ServingCertificate other) {
+        return read(role.certificateFlag).isTrustedBy(other.read(other.role.caFlag));
+    }
+
     /** Returns whether the file holds only the certificate, and the host has the issuer's certificate in a file of its own. */
     boolean canReissue() {
         var own = read(role.certificateFlag);

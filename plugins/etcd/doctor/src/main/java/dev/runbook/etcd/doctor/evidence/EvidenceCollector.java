@@ -7,10 +7,12 @@ import dev.runbook.engine.transport.NodeSet;
 import dev.runbook.etcd.cluster.client.EtcdMemberClient;
 import dev.runbook.etcd.cluster.client.MemberComparison;
 import dev.runbook.etcd.cluster.client.MemberUnreachableException;
+import dev.runbook.etcd.cluster.discovery.MembershipReader;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
-import dev.runbook.etcd.cluster.facts.MemberStatusResult;
+import dev.runbook.etcd.cluster.facts.MemberStatusResult.ClusterMember;
+import dev.runbook.etcd.cluster.facts.PeerUrls;
 import dev.runbook.etcd.cluster.facts.gather.ClusterFactCollector;
 import dev.runbook.etcd.cluster.facts.gather.RunningClusterReader;
 import dev.runbook.etcd.cluster.model.EtcdAlarms;
@@ -19,6 +21,8 @@ import dev.runbook.etcd.operations.certificates.CertificateFileCollector;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -70,7 +74,8 @@ public record EvidenceCollector(
         var failures = new ConcurrentHashMap<>(findConnectionFailures(known));
         var facts = collectFacts(failures, onHostFinished);
         onFacts.accept(facts);
-        var peerUrls = listPeerUrls(facts);
+        var storedLists = readStoredMemberLists(facts, failures);
+        var peerUrls = listPeerUrls(facts, storedLists.values());
         var services = observed.orElseGet(new ServiceCollector(
                 nodes, facts, (name, e) -> failures.put(name, describeLostHost(name, e)))::collect);
         var hosts = new ConcurrentHashMap<String, HostEvidence>();
@@ -85,7 +90,8 @@ public record EvidenceCollector(
                 if (host.member().isPresent()) {
                     var collector = new MemberStorageCollector(
                             nodes, facts, host, host.member().get());
-                    storage.put(name, collector.collect(found.fileSystems()));
+                    storage.put(
+                            name, collector.collect(found.fileSystems(), Optional.ofNullable(storedLists.get(name))));
                 }
             } catch (NodeUnreachableException e) {
                 failures.put(name, describeLostHost(name, e));
@@ -197,18 +203,56 @@ public record EvidenceCollector(
         return failures;
     }
 
+    /** Reads the member lists from disk if no member responds, as happens when members restart without quorum. */
+    private Map<String, List<ClusterMember>> readStoredMemberLists(ClusterFacts facts, Map<String, Problem> failures) {
+        var lists = new ConcurrentHashMap<String, List<ClusterMember>>();
+        if (facts.memberStatuses().findAny().isPresent()) {
+            return lists;
+        }
+        var _ = NodeSet.runInParallel(facts.hosts().keySet(), name -> {
+            var host = facts.of(name);
+            try {
+                if (host.member().isPresent()) {
+                    new MembershipReader(nodes.node(name), host)
+                            .readStoredMembership(host.member().get())
+                            .ifPresent(stored -> lists.put(name, stored.members()));
+                }
+            } catch (NodeUnreachableException e) {
+                failures.put(name, describeLostHost(name, e));
+            }
+            return name;
+        });
+        return lists;
+    }
+
+    /** Returns the URLs in the member lists that no host is configured with. A member that runs alone dials no peer. */
+    private static Stream<String> listUnconfiguredPeerUrls(
+            ClusterFacts facts, Collection<List<ClusterMember>> storedLists) {
+        var configured = PeerUrls.normalize(facts.members().stream()
+                .flatMap(member -> member.peerUrls().stream())
+                .toList());
+        return Stream.concat(storedLists.stream(), facts.memberStatuses().map(status -> status.members()))
+                .filter(members -> members.size() > 1)
+                .flatMap(List::stream)
+                .filter(entry -> Collections.disjoint(configured, PeerUrls.normalize(entry.peerUrls())))
+                .flatMap(entry -> entry.peerUrls().stream().limit(1));
+    }
+
     /** Returns one peer URL of each member that is running, or whose state is unknown because it has no known host. */
-    private List<String> listPeerUrls(ClusterFacts facts) {
+    private List<String> listPeerUrls(ClusterFacts facts, Collection<List<ClusterMember>> storedLists) {
         var running = facts.hosts().values().stream()
                 .filter(host ->
                         ComponentState.of(host, ControlPlaneComponent.ETCD).hasProcess())
                 .flatMap(host -> host.member().stream())
                 .map(MemberFacts::peerUrls);
-        var elsewhere = facts.findMembersOnOtherHosts().stream().map(MemberStatusResult.ClusterMember::peerUrls);
-        return Stream.concat(
+        var elsewhere = facts.findMembersOnOtherHosts().stream().map(ClusterMember::peerUrls);
+        return Stream.of(
                         Stream.concat(running, elsewhere)
                                 .flatMap(urls -> urls.stream().limit(1)),
-                        Stream.concat(listInitialPeerUrls(facts), guessPeerUrlsOfFailedHosts(facts)))
+                        listUnconfiguredPeerUrls(facts, storedLists),
+                        listInitialPeerUrls(facts),
+                        guessPeerUrlsOfFailedHosts(facts))
+                .flatMap(urls -> urls)
                 .distinct()
                 .toList();
     }

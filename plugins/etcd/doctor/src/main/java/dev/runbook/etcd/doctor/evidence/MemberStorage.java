@@ -1,8 +1,10 @@
 package dev.runbook.etcd.doctor.evidence;
 
 import dev.runbook.etcd.cluster.facts.MemberDataOnDisk.DataCopy;
+import dev.runbook.etcd.cluster.facts.MemberStatusResult.ClusterMember;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Evidence about a member's data that does not depend on the configured data directory being the right one. Each part
@@ -11,9 +13,14 @@ import java.util.Map;
  * @param openLogs the WAL files that etcd processes hold open, as the kernel names them inside the container
  * @param dataElsewhere the member data in the directories that the other members use, or that are used by default
  * @param leftovers the size in bytes of each file that etcd neither reads nor removes, by path
+ * @param memberList the member list in the database, which is read only if no member responds
  */
-public record MemberStorage(List<String> openLogs, List<DataCopy> dataElsewhere, Map<String, Long> leftovers) {
-    public static final MemberStorage EMPTY = new MemberStorage(List.of(), List.of(), Map.of());
+public record MemberStorage(
+        List<String> openLogs,
+        List<DataCopy> dataElsewhere,
+        Map<String, Long> leftovers,
+        Optional<List<ClusterMember>> memberList) {
+    public static final MemberStorage EMPTY = new MemberStorage(List.of(), List.of(), Map.of(), Optional.empty());
 
     public MemberStorage {
         openLogs = List.copyOf(openLogs);

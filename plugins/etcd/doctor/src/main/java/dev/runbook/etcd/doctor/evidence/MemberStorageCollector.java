@@ -11,6 +11,7 @@ import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberDataOnDisk;
 import dev.runbook.etcd.cluster.facts.MemberDataOnDisk.DataCopy;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
+import dev.runbook.etcd.cluster.facts.MemberStatusResult.ClusterMember;
 import dev.runbook.etcd.cluster.facts.gather.MemberDataFactCollector;
 import dev.runbook.etcd.cluster.wal.OpenWalFilesQuery;
 import java.time.Duration;
@@ -38,7 +39,8 @@ record MemberStorageCollector(NodeSet nodes, ClusterFacts cluster, HostFacts hos
      */
     private static final Pattern LEFTOVER = Pattern.compile(".*\\.broken|tmp\\d+");
 
-    MemberStorage collect(List<HostQueryResult.FileSystemInfo> disks) throws NodeUnreachableException {
+    MemberStorage collect(List<HostQueryResult.FileSystemInfo> disks, Optional<List<ClusterMember>> memberList)
+            throws NodeUnreachableException {
         boolean works = member.walDir().orElse(member.data()).walBytes() > 0
                 && host.findMemberStatusIfLeaderKnown()
                         .filter(status ->
@@ -50,7 +52,10 @@ record MemberStorageCollector(NodeSet nodes, ClusterFacts cluster, HostFacts hos
                         || (disk.totalInodes() > 0 && disk.freeInodes() < AMPLE_FREE_INODES));
         var openLogs = works ? List.<String>of() : listNames(new OpenWalFilesQuery());
         return new MemberStorage(
-                openLogs, works ? List.of() : findDataElsewhere(openLogs), lacksSpace ? findLeftovers() : Map.of());
+                openLogs,
+                works ? List.of() : findDataElsewhere(openLogs),
+                lacksSpace ? findLeftovers() : Map.of(),
+                memberList);
     }
 
     private List<String> listNames(HostQuery query) throws NodeUnreachableException {

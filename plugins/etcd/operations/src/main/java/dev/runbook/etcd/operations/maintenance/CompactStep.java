@@ -8,7 +8,7 @@ import dev.runbook.api.step.StepPlan;
 import dev.runbook.api.step.StepPlan.PlannedActions;
 import dev.runbook.api.step.ValueType;
 import dev.runbook.etcd.cluster.availability.MemberOperationPlanner;
-import dev.runbook.etcd.cluster.facts.ApiServerFacts;
+import dev.runbook.etcd.cluster.facts.AutoCompaction;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.EtcdctlHints;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
@@ -144,28 +144,11 @@ public final class CompactStep extends ControlPlaneStep<CompactStep.Parameters> 
     }
 
     private static Optional<String> describeAutoCompaction(ClusterFacts cluster) {
-        if (cluster.members().stream()
-                .anyMatch(member ->
-                        !isZeroDurationOrCount(member.flags().getOrDefault("auto-compaction-retention", "0")))) {
-            return Optional.of("the members compact the history automatically");
-        }
-        var known = cluster.hosts().values().stream()
-                .flatMap(host -> ApiServerFacts.of(host).stream())
-                .toList();
-        boolean compacting = known.isEmpty()
-                ? cluster.memberStatuses()
-                        .anyMatch(status -> !status.apiServers().isEmpty())
-                : known.stream()
-                        .anyMatch(server -> !isZeroDurationOrCount(
-                                server.flag("etcd-compaction-interval").orElse("5m")));
-        if (!compacting) {
-            return Optional.empty();
-        }
-        return Optional.of("the API servers compact the history automatically");
-    }
-
-    private static boolean isZeroDurationOrCount(String amount) {
-        return !amount.matches(".*[1-9].*");
+        return switch (AutoCompaction.of(cluster)) {
+            case BY_MEMBERS -> Optional.of("the members compact the history automatically");
+            case BY_API_SERVERS -> Optional.of("the API servers compact the history automatically");
+            case BY_SOME_MEMBERS, TURNED_OFF_IN_API_SERVERS, NONE -> Optional.empty();
+        };
     }
 
     private static StepPlan planCompaction(Parameters parameters, MemberOperationPlanner serving, long revision) {
@@ -188,10 +171,14 @@ public final class CompactStep extends ControlPlaneStep<CompactStep.Parameters> 
         if (tooFull.isPresent()) {
             return StepPlan.PlanningFailure.createFailure(tooFull.get());
         }
+        var notes = new ArrayList<>(largest);
+        if (context.cluster().hasAlarms()) {
+            AutoCompaction.of(context.cluster()).describeGap().ifPresent(notes::add);
+        }
         return serving.planStepUsingEtcdctl(endpoint -> PlannedActions.of(
                 List.of(new CompactHistory(
                         endpoint, revision, context.computeTimeoutForDatabaseSize(Duration.ofMinutes(10)))),
-                largest));
+                notes));
     }
 
     /** Returns an error if the current keys would not fit in the new quota, in bytes, after compaction. */

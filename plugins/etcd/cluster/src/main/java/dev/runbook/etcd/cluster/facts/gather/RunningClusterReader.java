@@ -42,8 +42,8 @@ public record RunningClusterReader(NodeSet fleet, ClusterFacts facts) {
     }
 
     public MemberComparison compareMembers() {
-        return MemberComparison.compare(
-                listServingHosts().stream().map(HostFacts::host).toList(), this::open);
+        var hosts = facts.listSeparatedHosts().isEmpty() ? listServingHosts() : facts.listSeparatedHosts();
+        return MemberComparison.compare(hosts.stream().map(HostFacts::host).toList(), this::open);
     }
 
     /** Returns the cluster's evidence that is comparable with another copy, or empty if no member has a leader. */

@@ -6,7 +6,9 @@ import dev.runbook.api.action.HostQuery;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.Problem.ProblemSubject.ConnectionSubject;
 import dev.runbook.engine.runtime.facts.FactCollector;
+import dev.runbook.engine.transport.ConnectionFailedException;
 import dev.runbook.engine.transport.LoginRejectedException;
 import dev.runbook.engine.transport.Node;
 import dev.runbook.engine.transport.NodeSet;
@@ -56,10 +58,27 @@ class HangingHostTest {
                 .containsExactly("unreachable");
     }
 
+    @Test
+    void marksOnlyFailedConnectionAsSignThatHostMayBeDown() {
+        for (var failure : List.of(
+                new ConnectionFailedException("no route to host", ""),
+                new NodeUnreachableException("sudo requires a password", ""))) {
+            var problem = collectProblems(fakeNode((_, _, _) -> {
+                        throw failure;
+                    }))
+                    .getFirst();
+            assertThat(problem.concerns(new ConnectionSubject()))
+                    .isEqualTo(failure instanceof ConnectionFailedException);
+        }
+    }
+
     private static List<String> collectProblemCodes(Node host) {
+        return collectProblems(host).stream().map(Problem::code).toList();
+    }
+
+    private static List<Problem> collectProblems(Node host) {
         var hosts = new LinkedHashMap<String, Node>(Map.of("cp1", host));
-        return ClusterFactCollector.collectFacts(new NodeSet(hosts), Map.of(), Clock.systemUTC()).unreachable().stream()
-                .map(Problem::code)
-                .toList();
+        return ClusterFactCollector.collectFacts(new NodeSet(hosts), Map.of(), Clock.systemUTC())
+                .unreachable();
     }
 }
