@@ -80,7 +80,12 @@ abstract sealed class AbstractRunRecoveryCommand implements Callable<Integer>
                     Invocation.installDefaultInventories(run.startEvent().call().inventories());
                     yield finishRun(
                             new RunRecoveryWorkflow(
-                                    terminal, engine, connections, run.completeInventories(hosts.request()), confirmed),
+                                    terminal,
+                                    engine,
+                                    connections,
+                                    run.completeInventories(hosts.request()),
+                                    confirmed,
+                                    options.assumeYes()),
                             run);
                 } finally {
                     run.releaseDirectoryLock();

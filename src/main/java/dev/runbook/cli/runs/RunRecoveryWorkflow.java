@@ -7,6 +7,7 @@ import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.DecryptedFileCleaner;
 import dev.runbook.engine.controller.Engine;
 import dev.runbook.engine.controller.PreviousRun;
+import dev.runbook.engine.controller.RecoveryRequest;
 import dev.runbook.engine.controller.RunResult;
 import dev.runbook.engine.controller.UsageException;
 import dev.runbook.engine.controller.reports.FailureFormatter;
@@ -16,6 +17,7 @@ import dev.runbook.engine.runtime.execute.ChangedHostFinder;
 import dev.runbook.engine.runtime.execute.PendingRollbackHostFinder;
 import dev.runbook.engine.runtime.execute.RemainingChanges;
 import dev.runbook.engine.runtime.execute.RunOutcome;
+import dev.runbook.engine.runtime.execute.ServiceHolds;
 import dev.runbook.engine.runtime.execute.UnknownOutcomeAction;
 import dev.runbook.engine.runtime.journal.RollbackObstacle;
 import dev.runbook.engine.runtime.journal.RunState;
@@ -25,13 +27,19 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 
-/** Asks for confirmation, has the engine resume or roll back an earlier run, and prints the result. */
+/**
+ * Asks for confirmation, has the engine resume or roll back an earlier run, and prints the result.
+ *
+ * @param assumeYes whether the user has agreed to continue the run, with {@code --yes} or by confirming its takeover
+ * @param hasYesOption whether that consent also covers what somebody has done on the hosts in the meantime
+ */
 record RunRecoveryWorkflow(
         Terminal terminal,
         Engine engine,
         ConnectionOptions connections,
         RunbookLoadRequest inventory,
-        boolean assumeYes) {
+        boolean assumeYes,
+        boolean hasYesOption) {
     /** Calls {@link Engine#resume} or {@link Engine#rollBack}. */
     private interface EngineOperation {
         RunResult execute(NodeSet fleet, RunProgressPrinter view) throws UsageException, IOException;
@@ -58,6 +66,7 @@ record RunRecoveryWorkflow(
                 : "Resume run " + run.runId() + " on " + hosts + describeNextStep(run.state()) + "?";
         return confirmAndExecute(
                 run,
+                RecoveryRequest.Purpose.RESUME,
                 question,
                 (fleet, view) -> engine.resume(run, fleet, decisions, view),
                 RunProgressPrinter::printRunResult);
@@ -109,6 +118,7 @@ record RunRecoveryWorkflow(
                 : RollbackObstacle.find(run.state());
         return confirmAndExecute(
                 run,
+                RecoveryRequest.Purpose.ROLLBACK,
                 obstacle.isPresent()
                         ? "Run " + run.runId() + " cannot be rolled back, because "
                                 + RemainingChanges.describeObstacle(run.state(), obstacle.get())
@@ -129,11 +139,13 @@ record RunRecoveryWorkflow(
 
     private ExitCode confirmAndExecute(
             PreviousRun run,
+            RecoveryRequest.Purpose purpose,
             String question,
             EngineOperation operation,
             BiFunction<RunProgressPrinter, RunResult, ExitCode> showResult)
             throws UsageException, IOException {
-        if (!assumeYes && !terminal.confirm(question)) {
+        boolean needsInspection = ServiceHolds.mayExistIn(run.state());
+        if (!needsInspection && !assumeYes && !terminal.confirm(question)) {
             return ExitCode.BAD_INPUT;
         }
         var opened = engine.connect(run, inventory, printer());
@@ -142,6 +154,9 @@ record RunRecoveryWorkflow(
         }
         try (var fleet = opened.get();
                 var view = new RunProgressPrinter(terminal, engine.clock(), assumeYes, 0, Optional.empty())) {
+            if (needsInspection && !confirmAfterInspection(run, fleet, purpose, question)) {
+                return ExitCode.BAD_INPUT;
+            }
             view.loadEarlierEvents(run.events());
             var result = operation.execute(fleet, view);
             new DecryptedFileCleaner(engine.store(), engine.clock())
@@ -153,6 +168,13 @@ record RunRecoveryWorkflow(
             view.showRevertCommand(result, engine.catalog());
             return code;
         }
+    }
+
+    private boolean confirmAfterInspection(
+            PreviousRun run, NodeSet fleet, RecoveryRequest.Purpose purpose, String question) {
+        var findings = engine.inspectHosts(run, fleet, purpose == RecoveryRequest.Purpose.ROLLBACK);
+        findings.forEach(terminal::printNote);
+        return (findings.isEmpty() ? assumeYes : hasYesOption) || terminal.confirm(question);
     }
 
     /** Also releases the run's host locks, in case the process that executed the run crashed before releasing them. */

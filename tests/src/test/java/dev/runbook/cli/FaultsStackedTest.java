@@ -54,9 +54,9 @@ public class FaultsStackedTest {
                 "the path for the old data is taken",
                 host,
                 SWITCH,
-                "mkdir " + dataDirectory + ".runbook-{{ run.id }}/old",
+                "mkdir " + dataDirectory + ".runbook-{{ run.id }}/old/member",
                 SWITCH,
-                "both " + dataDirectory + " and " + dataDirectory + ".runbook-");
+                "both " + dataDirectory + "/member and " + dataDirectory + ".runbook-");
     }
 
     private static Stream<InjectedFault> faultsWhileStopping() {

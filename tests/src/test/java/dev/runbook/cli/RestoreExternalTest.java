@@ -27,11 +27,11 @@ class RestoreExternalTest {
     /** Writes keys until the data directory is replaced, and records the last key that etcd has acknowledged. */
     private static final String START_WRITER = """
         cd /etc/etcd/pki
-        data=$(stat -c %i /var/lib/etcd/default)
+        data=$(stat -c %i /var/lib/etcd/default/member)
         : >/root/acknowledged
         while name=written-$(date +%s%N) &&
             etcdctl --endpoints https://127.0.0.1:2379 --cacert ca.crt --cert peer.crt --key peer.key put "/registry/configmaps/default/$name" x &&
-            [ "$(stat -c %i /var/lib/etcd/default)" = "$data" ]; do
+            [ "$(stat -c %i /var/lib/etcd/default/member)" = "$data" ]; do
             echo "$name" >>/root/acknowledged
             sleep 0.1
         done </dev/null >/dev/null 2>&1 &

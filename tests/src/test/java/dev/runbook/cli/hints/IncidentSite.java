@@ -186,7 +186,7 @@ final class IncidentSite implements AutoCloseable {
         return runOn(
                 hosts,
                 job == Job.RESTORE
-                        ? "systemctl show -p MainPID etcd; stat -c %i /var/lib/etcd/default"
+                        ? "systemctl show -p MainPID etcd; stat -c %i /var/lib/etcd/default/member"
                         : "ls /srv/app; cat /srv/app/config");
     }
 

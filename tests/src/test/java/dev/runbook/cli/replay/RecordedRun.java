@@ -83,7 +83,7 @@ public record RecordedRun(
                         "restore.yml",
                         fault(FaultsStackedTest.faults(), "the path for the old data is taken"),
                         new Injection.OnNode((node, run) -> node.fileSystem()
-                                .createEntry("/var/lib/etcd.runbook-" + run + "/old", "folder", DIRECTORY)),
+                                .createEntry("/var/lib/etcd.runbook-" + run + "/old/member", "folder", DIRECTORY)),
                         ExitState.ROLLED_BACK),
                 new RecordedRun(
                         "stacked-program-fails",

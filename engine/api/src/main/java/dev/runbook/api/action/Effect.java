@@ -148,6 +148,21 @@ public sealed interface Effect {
         }
     }
 
+    /**
+     * Declares that the step leaves a service stopped, and keeps it from starting. Somebody may start the service by hand
+     * nevertheless, so a resume and a rollback check it first. The hold ends with the undo of the step, with the commit,
+     * or when a later step changes one of the paths.
+     *
+     * @param paths the paths whose state keeps the service from starting
+     * @param check prints one clause per line for each way in which the hold is broken, such as "app.service is running"
+     * @param stop returns the paths to that state and stops the service. The undo of the step also covers this action.
+     */
+    record HoldsService(List<String> paths, PluginQuery check, Action stop) implements Effect {
+        public HoldsService {
+            paths = List.copyOf(paths);
+        }
+    }
+
     /** Waits for a condition, which a run tests again after a pause. */
     record WaitsFor(Probe probe) implements Effect {}
 }

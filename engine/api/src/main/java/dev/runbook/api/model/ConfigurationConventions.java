@@ -42,4 +42,17 @@ public interface ConfigurationConventions {
      * configuration file that mentions one of them, to find out whether the directory is in use.
      */
     List<String> serviceNames();
+
+    /**
+     * Returns extended regular expressions for the absolute paths inside the software's data directories, wherever a run
+     * retains them. A cleanup keeps a directory if such a path matches none of the {@link #dataFilePatterns}.
+     */
+    default List<String> dataDirectoryPatterns() {
+        return List.of();
+    }
+
+    /** Returns extended regular expressions for the absolute paths that the software itself creates in its data. */
+    default List<String> dataFilePatterns() {
+        return List.of();
+    }
 }

@@ -10,6 +10,7 @@ import dev.runbook.engine.runtime.execute.RunCancellationSignal;
 import dev.runbook.engine.runtime.execute.RunExecutor;
 import dev.runbook.engine.runtime.execute.RunOutcome;
 import dev.runbook.engine.runtime.execute.RunOwnershipTransfer;
+import dev.runbook.engine.runtime.execute.ServiceHolds;
 import dev.runbook.engine.runtime.execute.StageSource;
 import dev.runbook.engine.runtime.execute.UnknownOutcomeAction;
 import dev.runbook.engine.runtime.journal.JournalFile;
@@ -18,6 +19,7 @@ import dev.runbook.engine.runtime.journal.RunJournal;
 import dev.runbook.engine.runtime.journal.RunState;
 import dev.runbook.engine.runtime.plan.UnreachableHostPolicy;
 import dev.runbook.engine.runtime.planfile.SavedPlan;
+import dev.runbook.engine.runtime.text.MultiHostOutputLine;
 import dev.runbook.engine.transport.NodeLockRequest;
 import dev.runbook.engine.transport.NodeSet;
 import java.io.IOException;
@@ -27,6 +29,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
@@ -367,6 +370,26 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
         return isSuperseded(run, fleet, listener)
                 ? continueRun(run, fleet, listener, false, executor -> executor.rollBackSupersededRun(cause))
                 : continueRun(run, fleet, listener, false, executor -> executor.rollBack(cause, decisions));
+    }
+
+    /**
+     * Looks at what runs now on the hosts of a run for which {@link ServiceHolds#mayExistIn} holds. Changes nothing.
+     *
+     * @param isRollback whether the user has asked for a rollback instead of a resume
+     * @return what the user must know before the run continues, or an empty list if the hosts are as the run left them
+     */
+    public List<String> inspectHosts(PreviousRun run, NodeSet fleet, boolean isRollback) {
+        var inspection = ServiceHolds.inspect(fleet, run.runId(), run.state(), isRollback || !run.goesForward(), clock);
+        var lines = new ArrayList<String>();
+        var found = MultiHostOutputLine.mergeLinesAcrossHosts(new TreeMap<>(inspection.findings()));
+        if (!found.isEmpty()) {
+            lines.add("Somebody has started or released services that the run had stopped. They will be stopped again:");
+            found.forEach(line -> lines.add("  " + line.format()));
+        }
+        for (var strategy : catalog.extensions(RecoveryStrategy.class)) {
+            lines.addAll(strategy.describeNewData(inspection, fleet));
+        }
+        return lines;
     }
 
     /** Also queries the hosts, because another controller may have executed the later run. */

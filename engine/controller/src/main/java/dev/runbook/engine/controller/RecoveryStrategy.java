@@ -1,6 +1,9 @@
 package dev.runbook.engine.controller;
 
 import dev.runbook.engine.language.RunbookLoadRequest;
+import dev.runbook.engine.runtime.execute.ServiceHolds;
+import dev.runbook.engine.transport.NodeSet;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -15,6 +18,14 @@ public interface RecoveryStrategy {
 
     /** Explains in a clause why this strategy cannot revert a committed run, and names the alternative. */
     String explainWhyNotRevertible(PreviousRun run);
+
+    /**
+     * Describes what a resume or a rollback of an unfinished run does to the data that clients may have written since
+     * the run stopped their service. Changes nothing.
+     *
+     * @return complete sentences, or an empty list if there is no such data
+     */
+    List<String> describeNewData(ServiceHolds.Inspection inspection, NodeSet fleet);
 
     /** Returns the error message if the operator must do something before the revert. The run then keeps its locks. */
     Optional<String> findRevertBlocker(PreviousRun run);

@@ -120,6 +120,11 @@ final class RollbackRunner {
             return new RollbackResult(unresolved, unreachable, false);
         }
         BackgroundCommand.endAll(fleet, skippedHosts.keySet(), claim, log, clock);
+        new ServiceHolds(fleet, state, /* rollsBack= */ true)
+                .restore(skippedHosts.keySet(), claim, log)
+                .forEach((host, cause) -> unresolved.put(
+                        host,
+                        new RunOutcome.UnresolvedAction(host, cause.stepName(), cause.action(), cause.failure())));
         boolean mayRestoredMembersServe = false;
         for (var turn : groupIntoTurns(RollbackOrder.listWork(state))) {
             if (isStopRequested()) {

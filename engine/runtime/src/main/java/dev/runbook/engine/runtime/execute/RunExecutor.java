@@ -287,7 +287,14 @@ public final class RunExecutor {
 
     private RunOutcome continueUnlessFileWasEdited(Supplier<RunOutcome> work) {
         var edited = createEditedFileGuard().findEditedFiles(listAvailableHosts());
-        return edited.isEmpty() ? work.get() : new RunOutcome.NotStartedOutcome(edited);
+        if (!edited.isEmpty()) {
+            return new RunOutcome.NotStartedOutcome(edited);
+        }
+        var failures = new ServiceHolds(fleet, log.state(), /* rollsBack= */ false)
+                .restore(locks.lockFailuresByHost().keySet(), claim, log);
+        return failures.isEmpty()
+                ? work.get()
+                : new RunOutcome.InterruptedOutcome(failures.values().iterator().next());
     }
 
     private EditedFileGuard createEditedFileGuard() {

@@ -239,13 +239,14 @@ public final class SimulatedFileSystem {
         return createSuccessResult();
     }
 
-    ActionResult move(String from, String to) {
+    public ActionResult move(String from, String to) {
         if (!exists(from)) {
             return exists(to)
                     ? createUnchangedResult()
                     : createPreconditionFailedResult("neither " + from + " nor " + to + " exists");
         }
-        if (exists(to)) {
+        boolean isCopy = !isDirectory(from) && findContent(from).equals(findContent(to));
+        if (exists(to) && !isCopy) {
             return createPreconditionFailedResult("both " + from + " and " + to + " exist");
         }
         if (!exists(getParentPath(to))) {

@@ -103,21 +103,6 @@ public abstract class ShellJournalContract extends NodeContractTest {
                 List.of(argv), Optional.empty(), deadline, new CommandSideEffect.IrreversibleSideEffect());
     }
 
-    /** The operator has moved the old data back by hand, so the rollback would discard it as the restored data. */
-    @Test
-    void refusesToDiscardDataDirectoryWhileOldDataIsMissing() throws Exception {
-        var data = directory() + "/etcd";
-        var work = data + ".runbook-" + RUN;
-        for (var path : new String[] {data, data + "/member", work, work + "/ONLY-COPY"}) {
-            assertDone(new FileAction.CreateDirectory(path, fileAttributes("0700")));
-        }
-        var undo = new FileAction.MovePath(data, work + "/new");
-        assertRefused(undo, "may be the original data");
-
-        assertDone(new FileAction.CreateDirectory(work + "/old", fileAttributes("0700")));
-        assertDone(undo);
-    }
-
     @Test
     void removesRetainedRunFilesOnlyWhenNotInUse() throws Exception {
         var retained = work.resolve("data.runbook-" + RUN);

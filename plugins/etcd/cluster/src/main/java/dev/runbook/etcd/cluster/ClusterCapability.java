@@ -10,10 +10,12 @@ import dev.runbook.etcd.cluster.checks.PostRestoreCheckStep;
 import dev.runbook.etcd.cluster.checks.PreflightStep;
 import dev.runbook.etcd.cluster.checks.VerifyKubeletsStep;
 import dev.runbook.etcd.cluster.checks.VerifyStep;
+import dev.runbook.etcd.cluster.components.ServiceHold;
 import dev.runbook.etcd.cluster.containers.ContainerAction;
 import dev.runbook.etcd.cluster.containers.ContainerRunningProbe;
 import dev.runbook.etcd.cluster.containers.ContainerStoppedProbe;
 import dev.runbook.etcd.cluster.containers.StartupRequirementsProbe;
+import dev.runbook.etcd.cluster.datadir.MoveMemberData;
 import dev.runbook.etcd.cluster.etcdctl.CheckWriteLatency;
 import dev.runbook.etcd.cluster.etcdctl.DisarmNoSpaceAlarm;
 import dev.runbook.etcd.cluster.etcdctl.MoveLeader;
@@ -83,6 +85,8 @@ public final class ClusterCapability implements Capability {
     public List<Class<?>> storedTypes() {
         return List.of(
                 ContainerAction.class,
+                ServiceHold.class,
+                MoveMemberData.class,
                 ContainerRunningProbe.class,
                 ContainerStoppedProbe.class,
                 StartupRequirementsProbe.class,

@@ -9,9 +9,12 @@ import dev.runbook.engine.controller.RecoveryStrategy;
 import dev.runbook.engine.controller.RevertPlan;
 import dev.runbook.engine.controller.UsageException;
 import dev.runbook.engine.language.RunbookLoadRequest;
+import dev.runbook.engine.runtime.execute.ServiceHolds;
 import dev.runbook.engine.runtime.journal.RunPlan;
+import dev.runbook.engine.transport.NodeSet;
 import dev.runbook.etcd.cluster.model.ControlPlaneRoles;
 import dev.runbook.etcd.operations.restore.EtcdRevertPlanner;
+import dev.runbook.etcd.operations.restore.NewWritesFinder;
 import dev.runbook.etcd.operations.restore.RestoreReversal;
 import java.util.List;
 import java.util.Optional;
@@ -37,6 +40,11 @@ public final class EtcdRecoveryStrategy implements RecoveryStrategy {
                         + SuggestedCommand.apply("rejoin")
                                 .withInputs("member=HOST")
                                 .inBackticks();
+    }
+
+    @Override
+    public List<String> describeNewData(ServiceHolds.Inspection inspection, NodeSet fleet) {
+        return new NewWritesFinder(inspection, fleet).describe();
     }
 
     @Override

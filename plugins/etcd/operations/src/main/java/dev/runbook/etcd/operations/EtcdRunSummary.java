@@ -44,10 +44,12 @@ public final class EtcdRunSummary {
         var steps = run.plan().steps();
         boolean hasRestored = run.isRunCommitted() && run.hasStepWithExecutionRole(ControlPlaneRoles.RESTORES_DATA);
         if (hasRestored) {
+            var replaced = ReplacedDataFinder.findReplacedData(run.plan());
             lines.add("The cluster now has the data of the snapshot."
-                    + (ReplacedDataFinder.findReplacedData(run.plan()).isEmpty()
+                    + (replaced.isEmpty()
                             ? ""
-                            : " The hosts retain the old data."));
+                            : " The hosts retain the old data in " + ReplacedDataFinder.formatDirectories(replaced)
+                                    + "."));
             lines.add("next: check your workloads, and take a new backup");
         } else {
             for (var event : run.events()) {

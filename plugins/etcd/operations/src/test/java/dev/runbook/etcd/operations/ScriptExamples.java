@@ -4,6 +4,7 @@ import dev.runbook.api.action.Action;
 import dev.runbook.api.action.ActionExecutionPhase;
 import dev.runbook.api.action.CommandOptions;
 import dev.runbook.api.action.ControllerEvaluatedAction;
+import dev.runbook.api.action.Effect;
 import dev.runbook.api.action.ExtractionOptions;
 import dev.runbook.api.action.FileAction;
 import dev.runbook.api.action.HostQuery;
@@ -30,6 +31,7 @@ import dev.runbook.etcd.backup.actions.BackUpSnapshot;
 import dev.runbook.etcd.backup.actions.BackupTarget;
 import dev.runbook.etcd.backup.actions.SaveSnapshot;
 import dev.runbook.etcd.backup.actions.StreamSnapshot;
+import dev.runbook.etcd.cluster.components.ServiceHold;
 import dev.runbook.etcd.cluster.containers.ContainerLogQuery;
 import dev.runbook.etcd.cluster.containers.ContainerRunningProbe;
 import dev.runbook.etcd.cluster.containers.ContainerStoppedProbe;
@@ -39,6 +41,7 @@ import dev.runbook.etcd.cluster.containers.StartupRequirementsProbe;
 import dev.runbook.etcd.cluster.containers.StopContainers;
 import dev.runbook.etcd.cluster.containers.TerminateContainers;
 import dev.runbook.etcd.cluster.containers.TerminateContainers.TerminationTimeout;
+import dev.runbook.etcd.cluster.datadir.MoveMemberData;
 import dev.runbook.etcd.cluster.etcdctl.CheckWriteLatency;
 import dev.runbook.etcd.cluster.etcdctl.DisarmNoSpaceAlarm;
 import dev.runbook.etcd.cluster.etcdctl.EtcdctlConnection;
@@ -150,6 +153,14 @@ public final class ScriptExamples {
                 restoreAction(IMAGE, Optional.empty()),
                 restoreAction(BY_PODMAN, Optional.empty()),
                 new RemoveRestoredData("/var/lib/etcd.runbook-r1/new", Optional.of("/var/wal.runbook-r1/new")),
+                MoveMemberData.install("/var/lib/etcd.runbook-r1/new/member", "/var/lib/etcd/member", Optional.empty()),
+                ServiceHold.declare(
+                                new ServiceHold.HeldUnit("etcd.service", "/etc/held", "a\n", "/etc/hold.conf", "b\n"),
+                                Optional.of("/var/lib/etcd/member"))
+                        .streamEffects(Effect.HoldsService.class)
+                        .findFirst()
+                        .orElseThrow()
+                        .stop(),
                 new SaveSnapshot(HOST, ACCESS, "/var/snap.db", MINUTE),
                 new SaveSnapshot(IMAGE, ACCESS, "/var/snap.db", MINUTE),
                 new PutAndDeleteKeys(IMAGE, ACCESS, Map.of("/a", "{\"b\": 1}"), List.of("/c")),

@@ -2,7 +2,6 @@ package dev.runbook.engine.controller.reports.html;
 
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.Effect;
-import dev.runbook.api.action.FileAction;
 import dev.runbook.api.action.PathAction;
 import dev.runbook.engine.controller.reports.ActionRecord;
 import dev.runbook.engine.controller.reports.ActionState;
@@ -85,28 +84,27 @@ record RetainedArtifacts(RunReportData data) {
         }
         return inDoubt || IN_EFFECT.contains(record.state())
                 ? findActionThatMovesFileIntoDirectory(record.action(), directory + "/")
-                        .filter(move -> !written.contains(move.from()))
+                        .filter(move -> !written.contains(move.path()))
                         .map(move -> new Artifact(
-                                move.to(),
-                                "the version of " + move.from() + " that existed before the run"
+                                move.target(),
+                                "the version of " + move.path() + " that existed before the run"
                                         + (inDoubt ? " (may not have been moved yet)" : "")))
                 : Optional.empty();
     }
 
-    private static Optional<FileAction.MovePath> findActionThatMovesFileIntoDirectory(
+    private static Optional<Effect.MovesPath> findActionThatMovesFileIntoDirectory(
             Action action, String directoryPrefix) {
-        return switch (action) {
-            case FileAction.MovePath move
-            when move.to().startsWith(directoryPrefix) && !move.from().startsWith(directoryPrefix) -> Optional.of(move);
-            // An installed file may have had no predecessor.
-            case PathAction edit
-            when !(edit.goal() instanceof PathAction.WorkFile) ->
-                edit.options()
-                        .findRetainedPath()
-                        .filter(path -> path.startsWith(directoryPrefix))
-                        .map(path -> new FileAction.MovePath(edit.path(), path));
-            default -> Optional.empty();
-        };
+        // An installed file may have had no predecessor.
+        if (action instanceof PathAction edit && !(edit.goal() instanceof PathAction.WorkFile)) {
+            return edit.options()
+                    .findRetainedPath()
+                    .filter(path -> path.startsWith(directoryPrefix))
+                    .map(path -> new Effect.MovesPath(edit.path(), path));
+        }
+        return action.streamEffects(Effect.MovesPath.class)
+                .filter(move -> move.target().startsWith(directoryPrefix)
+                        && !move.path().startsWith(directoryPrefix))
+                .findFirst();
     }
 
     private List<Artifact> findLocalArtifacts() {

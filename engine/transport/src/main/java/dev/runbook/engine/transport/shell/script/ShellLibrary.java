@@ -65,6 +65,8 @@ public final class ShellLibrary {
                 "rb_supervisor=" + ShellQuoter.quote(SUPERVISOR),
                 "rb_config_paths=" + quoteAsLines(ConfigurationConventions::configurationPaths),
                 "rb_service_names=" + quoteAsLines(ConfigurationConventions::serviceNames),
+                "rb_data_directories=" + quoteAsLines(ConfigurationConventions::dataDirectoryPatterns),
+                "rb_data_files=" + quoteAsLines(ConfigurationConventions::dataFilePatterns),
                 tools.isEmpty() ? "" : "PATH=" + ShellQuoter.quote(tools) + ":$PATH",
                 START);
     }

@@ -6,6 +6,10 @@
 rb_is_in_use() { # directory (rb_target_run holds the run ID)
     rb_name=${1##*/}
     case $rb_name in .*) rb_name=/$rb_name ;; esac
+    rb_is_name_in_use
+}
+
+rb_is_name_in_use() { # (rb_name holds the name)
     rb_is_in_configuration || rb_is_link_target || rb_has_process
 }
 
@@ -100,6 +104,42 @@ rb_holds_only_copy() { # directory named-run (whose markers are ignored; "-" for
     [ -n "$rb_used_by" ]
 }
 
+# Prints the paths below a directory that the plugins do not know as files of their services, without the contents of
+# such paths. See ConfigurationConventions.
+rb_list_foreign_paths() { # directory [pattern-of-the-paths-to-examine]
+    find "$1" -mindepth 1 -xdev 2>/dev/null | grep -aE -e "${2-/}" | grep -avE -e "$rb_data_files" | {
+        rb_listed=//
+        while IFS= read -r rb_line; do
+            case $rb_line in "$rb_listed"/*) continue ;; esac
+            rb_listed=$rb_line
+            printf '%s\n' "$rb_line"
+        done
+    }
+}
+
+# Sets rb_used_by to a file that somebody has stored among the data of a service, and that has moved with that data.
+rb_holds_foreign_file() { # directory
+    [ -n "${rb_data_directories-}" ] || return 1
+    rb_used_by=$(rb_list_foreign_paths "$1" "$rb_data_directories" | head -n 1)
+    [ -n "$rb_used_by" ] || return 1
+    rb_used_by="$rb_used_by, which somebody else has stored there. Move or delete it, and repeat the cleanup"
+}
+
+# Sets rb_used_by to the reason why a directory of a run must stay. Returns 1 if the directory can be removed.
+rb_must_keep() { # directory (rb_target_run holds the run ID)
+    rb_holds_only_copy "$1" "$rb_target_run" || rb_holds_foreign_file "$1" || rb_is_in_use "$1"
+}
+
+# Does the same for the run's own directory and its holding directories, where a rollback retains data. Somebody may
+# have started a service on that data to read it.
+rb_must_keep_records() { # directory (rb_target_run holds the run ID)
+    if rb_holds_only_copy "$1" "$rb_target_run" || rb_holds_foreign_file "$1"; then return 0; fi
+    [ -n "${rb_data_directories-}" ] && find "$1" -xdev 2>/dev/null | grep -aqE -e "$rb_data_directories" || return 1
+    # Only the names of the retained data count, because this shell has other files of the run open.
+    case $1 in "$rb_root"/runs/*) rb_name=runs/$rb_target_run/path- ;; *) rb_name=${1##*/} ;; esac
+    rb_is_name_in_use
+}
+
 rb_measure_directory() { # directory (sets rb_bytes)
     rb_bytes=$(du -sx -B1 -- "$1" 2>/dev/null | cut -f 1)
     rb_bytes=${rb_bytes:-0}
@@ -112,12 +152,12 @@ rb_list_retained() { # run directory...
     for rb_item in "$@"; do
         rb_is_retained_by "$rb_target_run" "$rb_item" || continue
         rb_measure_directory "$rb_item"
-        rb_holds_only_copy "$rb_item" "$rb_target_run" || rb_is_in_use "$rb_item" || :
+        rb_must_keep "$rb_item" || :
         printf '%s\t%s\t%s\n' "$rb_bytes" "$rb_item" "$rb_used_by"
     done
     if [ -d "$rb_root/runs/$rb_target_run" ]; then
         rb_measure_directory "$rb_root/runs/$rb_target_run"
-        rb_holds_only_copy "$rb_root/runs/$rb_target_run" "$rb_target_run" || :
+        rb_must_keep_records "$rb_root/runs/$rb_target_run" || :
         printf '%s\t%s\t%s\n' "$rb_bytes" "$rb_root/runs/$rb_target_run" "$rb_used_by"
         (rb_list_holdings "$rb_target_run")
     fi
@@ -133,7 +173,7 @@ rb_list_holdings() { # run
         case $rb_holding in */".runbook-$1".*) ;; *) continue ;; esac
         [ -d "$rb_holding" ] || continue
         rb_measure_directory "$rb_holding"
-        rb_holds_only_copy "$rb_holding" "$1" || :
+        rb_must_keep_records "$rb_holding" || :
         # A tab or a line break in the path would break the format of the list.
         printf '%s\t%s\t%s\n' "$rb_bytes" "$(printf %s "$rb_holding" | tr '\t\n' '??')" "$rb_used_by"
     done
@@ -178,7 +218,7 @@ rb_remove_retained() { # run directory...
     rb_removed_all=yes
     for rb_item in "$@"; do
         rb_is_retained_by "$rb_target_run" "$rb_item" || continue
-        if rb_holds_only_copy "$rb_item" "$rb_target_run" || rb_is_in_use "$rb_item"; then
+        if rb_must_keep "$rb_item"; then
             rb_removed_all=
             continue
         fi
@@ -187,7 +227,7 @@ rb_remove_retained() { # run directory...
     done
     # Remove the node's record of the run last, so that an interrupted cleanup can be repeated.
     if [ -n "$rb_removed_all" ] && [ -d "$rb_root/runs/$rb_target_run" ] &&
-        ! rb_holds_only_copy "$rb_root/runs/$rb_target_run" "$rb_target_run" &&
+        ! rb_must_keep_records "$rb_root/runs/$rb_target_run" &&
         rb_remove_holdings "$rb_root/runs/$rb_target_run"; then
         rb_keep_fence "$rb_target_run"
         rm -rf --one-file-system -- "$rb_root/runs/$rb_target_run"

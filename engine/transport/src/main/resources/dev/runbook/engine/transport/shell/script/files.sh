@@ -80,17 +80,24 @@ rb_remove_empty_directory() { # path
     sync .
 }
 
-# A rollback moves the current data to "new" in the run's directory, moves "old" back, and deletes "new". If the operator
-# has already moved "old" back, the current data is the original.
-rb_require_old_data() { # from to
-    case $2 in
-        *".runbook-$rb_run_id/new") [ -d "$1/member" ] || return 0 ;;
-        *".runbook-$rb_run_id/new/member") ;;
-        *) return 0 ;;
-    esac
-    set -- "$1" "$2" "${2%/new*}" "${2%/new*}/old${2##*/new}"
-    [ ! -d "$3/ONLY-COPY" ] || rb_exists "$4" ||
-        rb_refuse "$4 is missing, so $1 may be the original data. If you moved it back yourself, move it to $4 again and create the empty directory $2"
+# Sets rb_used_by to a process that has a file below a directory open for writing. A container has its own path to the
+# file, so the end of that path selects the candidates, and the inode decides. No other file system is touched.
+rb_has_writer() { # directory
+    rb_used_by=$(
+        set +f
+        find /proc/[0-9]*/fd -lname '/*' ! -lname /dev/null -perm -200 -printf '%p %l\n' 2>/dev/null |
+            while read -r rb_descriptor rb_name; do
+                while [ "$rb_name" != "${rb_name#*/}" ]; do
+                    rb_name=${rb_name#*/}
+                    # shellcheck disable=SC3013 # -ef is in dash, bash and busybox
+                    [ "$1/$rb_name" -ef "$rb_descriptor" ] || continue
+                    rb_pid=${rb_descriptor#/proc/}
+                    printf 'process %s' "${rb_pid%%/*}"
+                    exit 0
+                done
+            done
+    ) || :
+    [ -n "$rb_used_by" ]
 }
 
 rb_move() { # from to
@@ -98,8 +105,8 @@ rb_move() { # from to
         if rb_exists "$2"; then rb_exit_already_done; fi
         rb_refuse "neither $1 nor $2 exists"
     fi
-    if rb_exists "$2"; then rb_refuse "both $1 and $2 exist"; fi
-    rb_require_old_data "$1" "$2"
+    # Somebody may have done the work of this action with cp.
+    if rb_exists "$2" && ! rb_is_copy_of "$1" "$2"; then rb_refuse "both $1 and $2 exist"; fi
     rb_require_work_parent "$1"
     rb_keep_parent_open
     rb_require_work_parent "$2"
@@ -107,6 +114,12 @@ rb_move() { # from to
         rb_refuse "$1 and $rb_parent are on different file systems or mounts"
     rb_rename "$rb_other" "$rb_leaf"
     sync . "$rb_other_parent"
+}
+
+# Succeeds if two paths are different regular files with the same content.
+rb_is_copy_of() {
+    [ -f "$1" ] && [ -f "$2" ] && [ ! -L "$1" ] && [ ! -L "$2" ] && ! rb_is_same_inode "$1" "$2" &&
+        [ "$(sha256sum <"$1")" = "$(sha256sum <"$2")" ]
 }
 
 # Succeeds if two paths refer to the same inode. Symbolic links are not followed.

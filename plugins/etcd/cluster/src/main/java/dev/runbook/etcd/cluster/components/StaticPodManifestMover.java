@@ -2,6 +2,7 @@ package dev.runbook.etcd.cluster.components;
 
 import dev.runbook.api.action.ActionExecutionPhase;
 import dev.runbook.api.action.FileAction;
+import dev.runbook.api.model.PathAttributes;
 import dev.runbook.etcd.cluster.containers.ContainerRunningProbe;
 import dev.runbook.etcd.cluster.containers.ContainerStoppedProbe;
 import dev.runbook.etcd.cluster.containers.StopContainers;
@@ -81,6 +82,24 @@ public record StaticPodManifestMover(
             awaitRestart(actions, pod);
         }
         actions.add(new FileAction.MovePath(activeManifestPath(pod), movedManifestPath(pod)));
+    }
+
+    /** Leaves a note next to the moved manifests, for a person who finds the manifest directory empty. */
+    public void explainHold(ActionListBuilder actions) {
+        var note = runDirectory() + "/README";
+        if (!actions.predictedHostState().exists(note)) {
+            actions.ensureDirectory(runDirectory());
+            var text = ServiceHold.explain(context, "the static pods whose manifests are in " + movedManifestsDirectory());
+            actions.createFile(note, text, new PathAttributes("0644", 0, 0));
+        }
+    }
+
+    /** Describes the state in which {@link #moveManifestOut} and {@link #awaitContainerTermination} leave the pods. */
+    public ServiceHold.HeldPods describeHold(List<String> pods) {
+        var held = pods.stream()
+                .map(pod -> new ServiceHold.HeldPod(pod, activeManifestPath(pod), movedManifestPath(pod)))
+                .toList();
+        return new ServiceHold.HeldPods(held, computeGracePeriod(pods));
     }
 
     /** Makes a rollback wait until the static pod's container is running, if it was running before the run. */

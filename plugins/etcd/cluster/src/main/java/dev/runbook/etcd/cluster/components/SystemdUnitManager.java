@@ -110,16 +110,28 @@ public final class SystemdUnitManager {
                 .filter(earlier -> !(actions.predictedHostState().paths().get(earlier) instanceof PathState.AbsentPath))
                 .forEach(earlier -> actions.add(new FileAction.MovePath(
                         earlier, chooseBackupPath(actions, RunDirectories.getFileName(earlier) + ".earlier"))));
-        actions.createFile(
-                chooseDropInPath(),
-                """
-                # Written by runbook: this unit cannot start while the file below exists. Run `runbook runs` for details.
-                [Unit]
-                ConditionPathExists=!%s
-                %s\
-                """.formatted(getMarkerPathThatPreventsUnitStart(), isSlowStartExpected() ? NO_START_TIMEOUT : ""),
-                new PathAttributes("0644", 0, 0));
+        actions.createFile(chooseDropInPath(), formatDropIn(), new PathAttributes("0644", 0, 0));
         actions.add(new SystemdUnitAction.ReloadUnits(FORWARD));
+    }
+
+    private String formatDropIn() {
+        var comment = new StringBuilder("# This unit cannot start while the file below exists.\n");
+        explainHold().lines().forEach(line -> comment.append("# ").append(line).append('\n'));
+        return comment + """
+            [Unit]
+            ConditionPathExists=!%s
+            %s\
+            """.formatted(getMarkerPathThatPreventsUnitStart(), isSlowStartExpected() ? NO_START_TIMEOUT : "");
+    }
+
+    private String explainHold() {
+        return ServiceHold.explain(context, unit.unit());
+    }
+
+    /** Describes the state in which {@link #stop} leaves the unit. */
+    public ServiceHold.HeldUnit describeHold() {
+        return new ServiceHold.HeldUnit(
+                unit.unit(), getMarkerPathThatPreventsUnitStart(), explainHold(), chooseDropInPath(), formatDropIn());
     }
 
     /**
@@ -136,7 +148,7 @@ public final class SystemdUnitManager {
             }
             actions.add(new SystemdUnitAction.StopUnit(unit.unit()));
         }
-        actions.createFile(getMarkerPathThatPreventsUnitStart(), "held by runbook\n", new PathAttributes("0644", 0, 0));
+        actions.createFile(getMarkerPathThatPreventsUnitStart(), explainHold(), new PathAttributes("0644", 0, 0));
         actions.addWaitForProbe(new Probe.SystemdUnitInactiveProbe(unit.unit()), deadline);
     }
 

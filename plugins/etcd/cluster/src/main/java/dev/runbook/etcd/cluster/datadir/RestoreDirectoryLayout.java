@@ -1,10 +1,10 @@
 package dev.runbook.etcd.cluster.datadir;
 
-import dev.runbook.api.action.Action;
 import dev.runbook.api.action.FileAction;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.api.model.PathState;
 import dev.runbook.api.model.PredictedHostState;
+import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.RunIdentity;
 import dev.runbook.engine.transport.OnlyCopyMarker;
 import dev.runbook.etcd.cluster.facts.DataDirectoryFacts;
@@ -21,7 +21,8 @@ import java.util.Optional;
 
 /**
  * The paths of a member's new data and the renames that switch to it. All paths are on the file system of the live
- * data, so that the switch needs only renames and no additional space.
+ * data, so that the switch needs only renames and no additional space. Only the subdirectory {@code member} moves, so
+ * everything else in the data directory stays at its path.
  *
  * @param workDirectory the run's directory, which is next to the data directory, or inside it if the data directory is
  *     a mount point
@@ -34,6 +35,7 @@ public record RestoreDirectoryLayout(
         String newDataDirectory,
         Optional<String> walWorkDirectory,
         Optional<String> newWalDirectory) {
+    private static final String MEMBER = "/member";
     public static RestoreDirectoryLayout of(MemberFacts member, RunIdentity run) {
         var work = workDirectory(member.data(), run);
         var walWork = member.walDir()
@@ -73,6 +75,10 @@ public record RestoreDirectoryLayout(
     public void createWorkDirectories(ActionListBuilder actions) {
         createWorkDirectory(actions, workDirectory);
         walWorkDirectory.ifPresent(directory -> createWorkDirectory(actions, directory));
+        if (member.data().present()) {
+            // A new directory needs a free block, which the disk may no longer have at the time of the switch.
+            actions.ensureDirectory(oldDataDirectory(), member.data().attributes());
+        }
     }
 
     private void createWorkDirectory(ActionListBuilder actions, String directory) {
@@ -106,91 +112,120 @@ public record RestoreDirectoryLayout(
         return workDirectory + "/snapshot.db";
     }
 
-    /**
-     * Returns whether the data directories can be swapped by renaming. A WAL directory that is a mount point prevents
-     * this.
-     */
-    public boolean canRenameDataDirectories() {
-        return member.walDir().filter(DataDirectoryFacts::mountPoint).isEmpty();
+    /** Returns the mount point that keeps the old data from being replaced by renaming, if there is one. */
+    public Optional<String> findBlockingMount() {
+        return member.walDir()
+                .filter(DataDirectoryFacts::mountPoint)
+                .map(DataDirectoryFacts::path)
+                .or(member.data()::innerMount);
     }
 
-    /** Returns the actions that move the old data to the run's directory and the new data into place. */
-    public List<Action> buildDataDirectorySwitchActions() {
-        var renames = new ArrayList<Action>();
+    /** Adds the actions that move the old data to the run's directory and the restored data into place. */
+    public void switchToRestoredData(ActionListBuilder actions) {
         findNestedWalPath()
-                .ifPresent(destination ->
-                        renames.add(new FileAction.MovePath(newWalDirectory.orElseThrow(), destination)));
-        renames.addAll(buildDirectorySwapActions());
-        return renames;
+                .ifPresent(destination -> actions.add(
+                        MoveMemberData.install(newWalDirectory.orElseThrow(), destination, Optional.empty())));
+        swapData(actions);
     }
 
-    /**
-     * Returns the path of the new WAL directory inside the new data directory, if the old WAL directory is inside the
-     * directory that is renamed.
-     */
+    /** Returns the path of the WAL directory inside the new data, if the old WAL directory is inside {@code member}. */
     private Optional<String> findNestedWalPath() {
-        var inside = member.data().mountPoint() ? "/member" : "";
-        var renamed = member.data().path() + inside;
+        var data = member.data().path();
         return member.walDir()
                 .map(DataDirectoryFacts::path)
-                .filter(path -> path.startsWith(renamed + "/"))
-                .map(path -> newDataDirectory + inside + path.substring(renamed.length()));
+                .filter(path -> path.startsWith(data + MEMBER + "/"))
+                .map(path -> newDataDirectory + path.substring(data.length()));
     }
 
-    private List<Action> buildDirectorySwapActions() {
-        if (!canRenameDataDirectories()) {
-            throw new IllegalArgumentException("the WAL directory is a mount point and cannot be renamed");
+    private void swapData(ActionListBuilder actions) {
+        if (findBlockingMount().isPresent()) {
+            throw new IllegalArgumentException(findBlockingMount().get() + " is a mount point and cannot be renamed");
         }
-        var renames = new ArrayList<>(buildOldDataMoveActions());
-        var moved = member.data().mountPoint() ? "/member" : "";
-        renames.add(
-                new FileAction.MovePath(newDataDirectory + moved, member.data().path() + moved));
-        if (findNestedWalPath().isEmpty()) {
-            var old = walWorkDirectory.map(directory -> directory + "/old").orElse(workDirectory + "/old-wal");
-            member.walDir()
-                    .ifPresent(wal ->
-                            addDirectorySwap(renames, wal.present(), wal.path(), old, newWalDirectory.orElseThrow()));
+        retireOldData(actions);
+        installNewData(actions, member.data(), findOldMemberDirectory());
+        var wal = findSeparateWal();
+        if (wal.isPresent()) {
+            var old = Optional.of(oldWalDirectory()).filter(_ -> wal.get().present());
+            old.ifPresent(path -> actions.add(MoveMemberData.retire(wal.get().path(), path, old)));
+            actions.add(MoveMemberData.install(
+                    newWalDirectory.orElseThrow(), wal.get().path(), old));
         }
-        return renames;
     }
 
-    /** Returns the actions that move the member's current data to {@link #oldDataDirectory}. */
-    public List<Action> buildOldDataMoveActions() {
+    private Optional<DataDirectoryFacts> findSeparateWal() {
+        return findNestedWalPath().isPresent() ? Optional.empty() : member.walDir();
+    }
+
+    private String oldWalDirectory() {
+        return walWorkDirectory.map(directory -> directory + "/old").orElse(workDirectory + "/old-wal");
+    }
+
+    private Optional<String> findOldMemberDirectory() {
+        return member.data().memberPresent() ? Optional.of(oldDataDirectory() + MEMBER) : Optional.empty();
+    }
+
+    /**
+     * Adds the actions that move the member's current data to {@link #oldDataDirectory}. A member without data gets them
+     * too, because every attempt of a member in a restart loop can create an empty database.
+     */
+    public void retireOldData(ActionListBuilder actions) {
         var data = member.data();
-        if (!data.mountPoint()) {
-            return data.present() ? List.of(new FileAction.MovePath(data.path(), oldDataDirectory())) : List.of();
+        if (data.present()) {
+            actions.add(MoveMemberData.retire(data.path() + MEMBER, oldDataDirectory() + MEMBER, findOldMemberDirectory()));
         }
-        return data.memberPresent()
-                ? List.of(
-                        new FileAction.CreateDirectory(oldDataDirectory(), data.attributes()),
-                        new FileAction.MovePath(data.path() + "/member", oldDataDirectory() + "/member"))
-                : List.of();
     }
 
-    private static void addDirectorySwap(List<Action> renames, boolean present, String path, String old, String fresh) {
-        if (present) {
-            renames.add(new FileAction.MovePath(path, old));
+    /**
+     * Adds the actions that move the new data into a data directory, which is created if necessary.
+     *
+     * @param oldData see {@link MoveMemberData#oldData}
+     */
+    public void installNewData(ActionListBuilder actions, DataDirectoryFacts target, Optional<String> oldData) {
+        if (!target.present() && !actions.predictedHostState().exists(target.path())) {
+            actions.add(new FileAction.CreateDirectory(target.path(), member.data().attributes()));
+            if (member.data().label().isPresent()) {
+                copyDataDirectoryAttributes(actions, member.data(), target.path());
+            }
         }
-        renames.add(new FileAction.MovePath(fresh, path));
+        actions.add(MoveMemberData.install(newDataDirectory + MEMBER, target.path() + MEMBER, oldData));
     }
 
-    /** Adds actions that give the member an empty data directory and move the existing data to the run's directory. */
+    /** Returns a warning if other people's files are inside the directories that a switch by renaming moves. */
+    public Optional<Problem> warnAboutForeignFiles(String host) {
+        var moves = new ArrayList<String>();
+        addForeignFiles(moves, member.data(), oldDataDirectory());
+        findSeparateWal().ifPresent(wal -> addForeignFiles(moves, wal, oldWalDirectory()));
+        if (moves.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(Problem.onHost(
+                        host,
+                        "foreign-files",
+                        "files that are not etcd's move together with the old data: " + String.join(", ", moves),
+                        "if a program needs them at their paths, move them back after the run. `runbook runs clean`"
+                                + " does not delete them")
+                .asWarning());
+    }
+
+    private static void addForeignFiles(List<String> moves, DataDirectoryFacts directory, String destination) {
+        for (var path : directory.foreignPaths().orElse(List.of())) {
+            moves.add(directory.path() + "/" + path + " to " + destination + "/" + path);
+        }
+    }
+
+    /** Adds actions that leave the member without data, and move the existing data to the run's directory. */
     public void switchToEmptyDirectory(ActionListBuilder actions) {
         createWorkDirectories(actions);
         createDirectoryWithSameAttributes(actions, member.data(), newDataDirectory);
-        if (member.data().mountPoint()) {
-            createDirectoryWithSameAttributes(actions, member.data(), newDataDirectory + "/member");
-        }
-        if (findNestedWalPath().isEmpty()) {
-            member.walDir()
-                    .ifPresent(wal -> createDirectoryWithSameAttributes(actions, wal, newWalDirectory.orElseThrow()));
-        }
-        buildDirectorySwapActions().forEach(actions::add);
+        createDirectoryWithSameAttributes(actions, member.data(), newDataDirectory + MEMBER);
+        findSeparateWal()
+                .ifPresent(wal -> createDirectoryWithSameAttributes(actions, wal, newWalDirectory.orElseThrow()));
+        swapData(actions);
     }
 
-    /** Returns whether an earlier step of the plan has moved the new data directory into place. */
+    /** Returns whether an earlier step of the plan has moved the new data into place. */
     public boolean isSwitchedToNewData(PredictedHostState state) {
-        return state.findPathState(member.data().mountPoint() ? newDataDirectory + "/member" : newDataDirectory)
+        return state.findPathState(newDataDirectory + MEMBER)
                 .filter(PathState.AbsentPath.class::isInstance)
                 .isPresent();
     }
@@ -212,7 +247,6 @@ public record RestoreDirectoryLayout(
         var state = context.predictedHostState();
         var prepared = of(member, context.run()).newDataDirectory();
         return findRestoredMemberAt(state, member.data().path() + "/member")
-                .or(() -> findRestoredMemberAt(state, member.data().path()))
                 .or(() -> findRelocatedData(context)
                         .filter(_ -> context.isStateFlagSetByEarlierStep(ControlPlaneFlag.SWITCHED))
                         .flatMap(path -> findRestoredMemberAt(state, path + "/member")))

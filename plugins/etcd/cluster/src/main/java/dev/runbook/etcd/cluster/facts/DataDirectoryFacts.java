@@ -2,6 +2,7 @@ package dev.runbook.etcd.cluster.facts;
 
 import dev.runbook.api.model.MissingMount;
 import dev.runbook.api.model.PathAttributes;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -18,6 +19,9 @@ import java.util.Optional;
  * @param temporaryDatabases the allocated bytes of each member/snap/db.tmp.* file by path, or empty if there are none
  * @param missingMount a file system that is configured for the directory, but is not mounted
  * @param memoryFileSystem the type of the directory's file system, if it keeps files only in memory
+ * @param foreignPaths the relative paths in member/, or in a WAL directory, that etcd has not created, or empty if there
+ *     are none
+ * @param innerMount the path of member/, member/snap or member/wal, if a file system is mounted there
  */
 public record DataDirectoryFacts(
         String path,
@@ -31,4 +35,6 @@ public record DataDirectoryFacts(
         boolean memberPresent,
         Optional<Map<String, Long>> temporaryDatabases,
         Optional<MissingMount> missingMount,
-        Optional<String> memoryFileSystem) {}
+        Optional<String> memoryFileSystem,
+        Optional<List<String>> foreignPaths,
+        Optional<String> innerMount) {}

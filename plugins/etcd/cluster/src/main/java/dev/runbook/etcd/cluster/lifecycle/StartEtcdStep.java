@@ -84,7 +84,7 @@ public final class StartEtcdStep extends ControlPlaneStep<StartEtcdStep.Paramete
         }
         var prepared = relocated.orElse(
                 RestoreDirectoryLayout.of(member.get(), context.run()).newDataDirectory());
-        if (actions.predictedHostState().exists(prepared)) {
+        if (actions.predictedHostState().exists(prepared + "/member")) {
             // The etcd member was reconfigured to use the restored data directory directly, so a rollback must also
             // wait until the database in that directory is unlocked.
             actions.waitForProbeDuringRollback(new Probe.FileUnlockedProbe(prepared + "/member/snap/db"), deadline);

@@ -13,6 +13,7 @@ import dev.runbook.api.step.StepPlan;
 import dev.runbook.etcd.cluster.components.ControlPlaneStepConditions;
 import dev.runbook.etcd.cluster.components.EtcdConfigEditor;
 import dev.runbook.etcd.cluster.components.EtcdServersFlag;
+import dev.runbook.etcd.cluster.components.ServiceHold;
 import dev.runbook.etcd.cluster.components.ServiceRestartChecks;
 import dev.runbook.etcd.cluster.components.StaticPodManifestMover;
 import dev.runbook.etcd.cluster.components.SystemdUnitManager;
@@ -26,6 +27,7 @@ import dev.runbook.etcd.core.identity.PeerUrl;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Stops the Kubernetes components that write to etcd, and keeps them stopped across a reboot. */
@@ -78,6 +80,7 @@ public final class StopApiServerStep extends ControlPlaneStep<StopApiServerStep.
             var control = new SystemdUnitManager(context, ControlPlaneComponent.unitName(component), deadline);
             if (!control.isBlockedFromStarting(actions)) {
                 control.stop(actions);
+                actions.add(ServiceHold.declare(control.describeHold(), Optional.empty()));
             }
         }
         if (actions.isEmpty()) {
@@ -157,7 +160,11 @@ public final class StopApiServerStep extends ControlPlaneStep<StopApiServerStep.
                     new Probe.SystemdUnitActiveProbe(ControlPlaneComponent.KUBELET_UNIT), deadline);
             actions.add(new SystemdUnitAction.StopUnit(ControlPlaneComponent.KUBELET_UNIT));
         }
-        pods.forEach(pod -> mover.moveManifestOut(actions, pod));
-        mover.awaitContainerTermination(actions, pods);
+        if (!pods.isEmpty()) {
+            mover.explainHold(actions);
+            pods.forEach(pod -> mover.moveManifestOut(actions, pod));
+            mover.awaitContainerTermination(actions, pods);
+            actions.add(ServiceHold.declare(mover.describeHold(pods), Optional.empty()));
+        }
     }
 }

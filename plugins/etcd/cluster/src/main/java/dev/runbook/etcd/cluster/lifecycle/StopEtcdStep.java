@@ -10,6 +10,7 @@ import dev.runbook.api.step.StepConditions;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.etcd.cluster.components.ControlPlaneStepConditions;
+import dev.runbook.etcd.cluster.components.ServiceHold;
 import dev.runbook.etcd.cluster.components.ServiceRestartChecks;
 import dev.runbook.etcd.cluster.components.StaticPodManifestMover;
 import dev.runbook.etcd.cluster.components.SystemdUnitManager;
@@ -76,7 +77,7 @@ public final class StopEtcdStep extends ControlPlaneStep<StopEtcdStep.Parameters
         var deadline = context.timeoutOrDefault(Duration.ofMinutes(2));
         var actions = new ActionListBuilder(context.predictedHostState());
         ServiceRestartChecks.checkPrerequisites(context, actions, List.of(ControlPlaneComponent.ETCD, "kubelet"));
-        switch (member.get().source()) {
+        ServiceHold.Service held = switch (member.get().source()) {
             case MemberConfigSource.StaticPodSource _ -> stopEtcdPod(context, member.get(), actions, deadline);
             case MemberConfigSource.SystemdUnitSource unit -> {
                 var control = new SystemdUnitManager(context, unit.unit(), deadline);
@@ -84,9 +85,11 @@ public final class StopEtcdStep extends ControlPlaneStep<StopEtcdStep.Parameters
                 ServiceRestartChecks.awaitMemberInRollback(context, actions, member.get());
                 createWaitForPreviousMember(context, deadline).ifPresent(actions::add);
                 control.stop(actions);
+                yield control.describeHold();
             }
-        }
+        };
         actions.addWaitForProbe(new Probe.FileUnlockedProbe(member.get().databasePath()), deadline);
+        actions.add(ServiceHold.declare(held, Optional.of(member.get().data().path() + "/member")));
         return StepPlan.PlannedActions.builder()
                 .actions(actions.toList())
                 .routineNote(describeOrder(context, actions.toList()))
@@ -94,10 +97,11 @@ public final class StopEtcdStep extends ControlPlaneStep<StopEtcdStep.Parameters
                 .build();
     }
 
-    private static void stopEtcdPod(
+    private static ServiceHold.HeldPods stopEtcdPod(
             ControlPlaneContext context, MemberFacts member, ActionListBuilder actions, Duration deadline) {
         var mover =
                 new StaticPodManifestMover(context, context.facts().manifests().orElseThrow(), deadline);
+        mover.explainHold(actions);
         if (actions.isKubeletRunning()) {
             // If an earlier step has already stopped the kubelet, the wait for the etcd member belongs to the rollback
             // of that earlier step.
@@ -110,6 +114,7 @@ public final class StopEtcdStep extends ControlPlaneStep<StopEtcdStep.Parameters
             createWaitForPreviousMember(context, deadline).ifPresent(actions::add);
         }
         mover.awaitContainerTermination(actions, List.of(ControlPlaneComponent.ETCD));
+        return mover.describeHold(List.of(ControlPlaneComponent.ETCD));
     }
 
     /**

@@ -33,4 +33,22 @@ public final class KubernetesConventions implements ConfigurationConventions {
     public List<String> serviceNames() {
         return List.of("etcd", "kubelet");
     }
+
+    /** Covers the replaced data, the data of a joining member, and the restored data that a rollback has retained. */
+    @Override
+    public List<String> dataDirectoryPatterns() {
+        return List.of(
+                "[.]runbook-[^/]+/(old|old-wal|new/member)/", "[.]displaced-[0-9]+([.]files)?/original/member/");
+    }
+
+    /** See etcd's server/storage/datadir, wal/wal.go, wal/file_pipeline.go, backend/backend.go and api/snap. */
+    @Override
+    public List<String> dataFilePatterns() {
+        var id = "[0-9a-f]{16}";
+        return List.of(
+                "/member(/snap|/wal|/wal[.]tmp|/wal[.]broken[.][0-9.]+)?$",
+                "/member/snap/(db|db[.]tmp([.][0-9]+)?|tmp[0-9]+|" + id + "[.]snap[.]db)$",
+                "/" + id + "-" + id + "[.](snap|wal)([.]broken)?$",
+                "/[01][.]tmp$");
+    }
 }

@@ -186,6 +186,11 @@ public final class SimulatedCluster {
         stores.put(memberKey, store);
     }
 
+    /** Returns whether a client has written to a member's data since that data was created or restored. */
+    public boolean hasTakenWrites(SimulatedEtcdMember member) {
+        return !getOrCreateStore(member).writes().isEmpty();
+    }
+
     /** Returns the store of a running member. A member that started on an empty directory has an empty store. */
     SimulatedEtcdStore getOrCreateStore(SimulatedEtcdMember member) {
         return stores.computeIfAbsent(member.id(), _ -> SimulatedEtcdStore.createEmpty("3.5.0", List.of(), 1));

@@ -207,7 +207,9 @@ public final class FactEdits {
                 false,
                 Optional.empty(),
                 data.missingMount(),
-                data.memoryFileSystem());
+                data.memoryFileSystem(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     /** Copies a record, replacing the components with the given names. */

@@ -214,6 +214,8 @@ public final class SampleFacts {
                 true,
                 Optional.empty(),
                 Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
                 Optional.empty());
     }
 

@@ -128,8 +128,9 @@ public final class AddMemberStep extends ControlPlaneStep<AddMemberStep.Paramete
                 .toString();
         var actions = new ActionListBuilder(context.predictedHostState());
         var edit = new EtcdConfigEditor(context, actions);
+        var layout = RestoreDirectoryLayout.of(member, context.run());
         try {
-            RestoreDirectoryLayout.of(member, context.run()).switchToEmptyDirectory(actions);
+            layout.switchToEmptyDirectory(actions);
             edit.editMemberFlags(
                     member.source(), Map.of("initial-cluster", initial, "initial-cluster-state", "existing"));
         } catch (MemberConfigException | IllegalArgumentException e) {
@@ -143,12 +144,14 @@ public final class AddMemberStep extends ControlPlaneStep<AddMemberStep.Paramete
         var endpoint = cluster.buildConnection(member, etcdctl);
         RemoveMember.buildRemoval(cluster, membersToRemove, endpoint).forEach(actions::add);
         actions.add(new AddLearner(endpoint, member.name(), member.peerUrls()));
+        var warnings = new ArrayList<>(DataDiskChecks.findMemoryWarnings(context.host(), member));
+        layout.warnAboutForeignFiles(context.host()).ifPresent(warnings::add);
         return StepPlan.PlannedActions.builder()
                 .actions(actions.toList())
                 .outputs(Map.of("initial_cluster", initial))
                 .notes(buildPlanNotes(member, cluster, membersToRemove))
                 .diffs(edit.fileDiffs())
-                .warnings(DataDiskChecks.findMemoryWarnings(context.host(), member))
+                .warnings(warnings)
                 .build();
     }
 

@@ -8,6 +8,7 @@ import dev.runbook.api.model.PredictedHostState;
 import dev.runbook.api.model.StoredName;
 import dev.runbook.etcd.cluster.action.ControlPlaneAction;
 import dev.runbook.etcd.cluster.simulation.SimulatedControlPlane;
+import dev.runbook.etcd.cluster.simulation.SimulatedEtcdMember;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,9 +16,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Deletes the data written by {@link RestoreSnapshot}. If the path holds other data, nothing is deleted and the
- * action succeeds. If a member has run on the data, the host retains it instead, because clients may have written to it.
- * A simulated cluster has no clients, so a simulation always deletes the data.
+ * Deletes the data written by {@link RestoreSnapshot}. If a member has run on the data or somebody has replaced it, the
+ * host retains the data instead, because clients may have written to it. A simulation knows whether they have.
  */
 @StoredName("data.remove-restored")
 public record RemoveRestoredData(String dataDir, Optional<String> walDir) implements ControlPlaneAction {
@@ -64,6 +64,25 @@ public record RemoveRestoredData(String dataDir, Optional<String> walDir) implem
             node.simulation()
                     .recordViolation(node.name() + " deleted " + dataDir + " while a running member was using it");
         }
-        return tree.removeAll(trees);
+        if (!hasTakenWrites(host, dataDir)) {
+            return tree.removeAll(trees);
+        }
+        var retained = dataDir + ".retained-" + tree.findEntry(dataDir).orElseThrow().inode();
+        var _ = tree.move(dataDir, retained);
+        walDir.ifPresent(wal -> tree.move(wal, retained + "-wal"));
+        var _ = tree.removeAll(trees);
+        return new ActionResult.SuccessResult(
+                Duration.ZERO,
+                Optional.of("A member has run on the restored data, and may have accepted writes. That data is retained"
+                        + " in " + retained));
+    }
+
+    /** Returns whether a directory on a simulated host has restored data to which a client has written. */
+    static boolean hasTakenWrites(SimulatedControlPlane host, String directory) {
+        return host.fileSystem()
+                .findEntry(directory + "/member")
+                .filter(entry -> host.restoredInodes().contains(entry.inode()))
+                .filter(entry -> host.cluster().hasTakenWrites(SimulatedEtcdMember.of(entry.content())))
+                .isPresent();
     }
 }

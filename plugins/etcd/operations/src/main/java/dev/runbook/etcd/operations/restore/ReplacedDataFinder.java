@@ -1,9 +1,11 @@
 package dev.runbook.etcd.operations.restore;
 
-import dev.runbook.api.action.FileAction;
+import dev.runbook.api.action.Effect;
 import dev.runbook.engine.runtime.journal.RunPlan;
+import dev.runbook.etcd.cluster.datadir.MoveMemberData;
 import dev.runbook.etcd.cluster.model.MemberDataLocation;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -23,13 +25,20 @@ public final class ReplacedDataFinder {
                 for (var action : actions) {
                     if (action instanceof RestoreSnapshot restore) {
                         restore.replaces().ifPresent(data -> locations.put(host, data));
-                    } else if (action instanceof FileAction.MovePath move) {
-                        locations.computeIfPresent(host, (_, data) -> applyMove(move, data));
                     }
+                    action.streamEffects(Effect.MovesPath.class)
+                            .forEach(move -> locations.computeIfPresent(host, (_, data) -> applyMove(move, data)));
                 }
             });
         }
         return locations;
+    }
+
+    /** Lists the distinct data directories in a result of {@link #findReplacedData}. */
+    public static String formatDirectories(Map<String, MemberDataLocation> locations) {
+        var directories = new TreeSet<String>();
+        locations.values().forEach(location -> directories.add(location.dataDirectory()));
+        return String.join(", ", directories);
     }
 
     /** Returns the distinct data directories that the members had before a restore with {@code data_dir}. */
@@ -38,7 +47,7 @@ public final class ReplacedDataFinder {
         for (var step : plan.steps()) {
             for (var actions : step.actions().values()) {
                 // Only a restore step with data_dir moves the restored data itself. Otherwise, switch-data moves it.
-                boolean isRelocated = actions.stream().anyMatch(FileAction.MovePath.class::isInstance);
+                boolean isRelocated = actions.stream().anyMatch(MoveMemberData.class::isInstance);
                 for (var action : actions) {
                     if (isRelocated && action instanceof RestoreSnapshot restore) {
                         restore.replaces().ifPresent(data -> directories.add(data.dataDirectory()));
@@ -49,17 +58,16 @@ public final class ReplacedDataFinder {
         return List.copyOf(directories);
     }
 
-    private static MemberDataLocation applyMove(FileAction.MovePath move, MemberDataLocation data) {
-        // If the data directory is a mount point, only its member subdirectory moves.
+    private static MemberDataLocation applyMove(Effect.MovesPath move, MemberDataLocation data) {
         var member = applyMove(move, data.dataDirectory() + "/member");
         return new MemberDataLocation(
                 member.substring(0, member.lastIndexOf('/')),
                 data.walDirectory().map(wal -> applyMove(move, wal)));
     }
 
-    private static String applyMove(FileAction.MovePath move, String path) {
-        return (path + "/").startsWith(move.from() + "/")
-                ? move.to() + path.substring(move.from().length())
+    private static String applyMove(Effect.MovesPath move, String path) {
+        return (path + "/").startsWith(move.path() + "/")
+                ? move.target() + path.substring(move.path().length())
                 : path;
     }
 }

@@ -261,10 +261,7 @@ final class RestorePlanner {
                         : Optional.of(parameters.snapshot().toString())));
         layout.copyDataDirectoryAttributes(actions);
         if (target.isPresent()) {
-            // An existing directory may be a mount point, which cannot be replaced.
-            var moved = actions.predictedHostState().exists(target.get().path()) ? "/member" : "";
-            actions.add(new FileAction.MovePath(
-                    layout.newDataDirectory() + moved, target.get().path() + moved));
+            layout.installNewData(actions, target.get(), Optional.empty());
         }
         if (snapshot.size() > MAX_RETAINED_UPLOAD_SIZE) {
             // Free the disk space and the page cache before the member has to read its new database.

@@ -20,11 +20,14 @@ import java.util.Optional;
  * The directory that a {@code restore} step names in {@code data_dir}, on one host.
  *
  * @param directory the directory, with symbolic links resolved
- * @param isEmpty whether the directory is absent, or has only {@code lost+found} and the directories of runs
+ * @param isEmpty whether the directory is absent, has only {@code lost+found}, or is a former data directory without
+ *     member data
  * @param hasArchiver whether the continuous backup is installed, whose settings name the current data directory
  */
 record RestoreTarget(DataDirectoryFacts directory, boolean isEmpty, boolean hasArchiver) {
     static final String CODE = "bad-data-dir";
+
+    private static final String WORK_DIRECTORY = ".runbook-";
 
     /** etcd preallocates the first WAL segment and the next one (server/storage/wal, {@code SegmentSizeBytes}). */
     private static final long INITIAL_WAL_BYTES = 2 * 64_000_000L;
@@ -34,10 +37,20 @@ record RestoreTarget(DataDirectoryFacts directory, boolean isEmpty, boolean hasA
         var directory = new DataDirectoryFactCollector(host).collect(path, "member", path + "/member/wal");
         var listing = new HostQuery.DirectoryListingQuery(directory.path());
         var archiver = new HostQuery.FileStatQuery("/etc/systemd/system/runbook-etcd-archive.timer");
-        host.query(List.of(listing, archiver));
-        boolean isEmpty = !directory.present()
-                || (host.getResult(listing) instanceof HostQueryResult.NameList(var names)
-                        && names.stream().allMatch(name -> name.equals("lost+found") || name.startsWith(".runbook-")));
+        var siblings = new HostQuery.DirectoryListingQuery(
+                directory.path().substring(0, Math.max(1, directory.path().lastIndexOf('/'))));
+        host.query(List.of(listing, archiver, siblings));
+        var workPrefix = RunDirectories.getFileName(directory.path()) + WORK_DIRECTORY;
+        boolean isEmpty = !directory.present();
+        if (host.getResult(listing) instanceof HostQueryResult.NameList(var names)) {
+            // An earlier restore has left other people's files in the former data directory, to which its revert returns.
+            boolean isFormerDirectory = directory.mountPoint()
+                    ? names.stream().anyMatch(name -> name.startsWith(WORK_DIRECTORY))
+                    : host.listNames(siblings).stream().anyMatch(name -> name.startsWith(workPrefix));
+            isEmpty = isFormerDirectory
+                    ? !directory.memberPresent()
+                    : names.stream().allMatch(name -> name.equals("lost+found") || name.startsWith(WORK_DIRECTORY));
+        }
         return new RestoreTarget(directory, isEmpty, host.getResult(archiver) instanceof HostQueryResult.PathInfo);
     }
 

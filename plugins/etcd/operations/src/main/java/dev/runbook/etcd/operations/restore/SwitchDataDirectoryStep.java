@@ -25,22 +25,21 @@ import dev.runbook.etcd.core.config.StaticPodManifest;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /** Switches an etcd member to the restored data, by renaming directories or editing its configuration. */
 public final class SwitchDataDirectoryStep extends ControlPlaneStep<SwitchDataDirectoryStep.Parameters> {
     public enum SwitchStrategy {
-        /** Moves the old data directory into the run's directory, and the new data directory to the original path. */
+        /** Moves the old data into the run's directory, and the new data into the data directory. */
         RENAME,
         /** Changes the member's configuration to use the new data directory. */
         REPOINT
     }
 
     public record Parameters(
-            @Doc("How to make the member use the restored data. The value `rename` moves the old data directory to"
+            @Doc("How to make the member use the restored data. The value `rename` moves the old directory `member` to"
                     + " a backup directory, and moves the restored directory to the original path. The value"
                     + " `repoint` changes the data directory path in the member's configuration instead; a later"
-                    + " kubeadm upgrade reverts that change. If the WAL directory is a mount point, the"
+                    + " kubeadm upgrade reverts that change. If the WAL directory or `member` is a mount point, the"
                     + " configuration is always changed.")
             @Default("rename")
             SwitchStrategy strategy) {}
@@ -75,7 +74,7 @@ public final class SwitchDataDirectoryStep extends ControlPlaneStep<SwitchDataDi
         }
         var layout = RestoreDirectoryLayout.of(member.get(), context.run());
         var relocated = RestoreDirectoryLayout.findRelocatedData(context);
-        var prepared = relocated.map(path -> path + "/member").orElse(layout.newDataDirectory());
+        var prepared = relocated.orElse(layout.newDataDirectory()) + "/member";
         if (!context.predictedHostState().exists(prepared)) {
             return context.createPlanningFailure(
                     "nothing-prepared",
@@ -91,16 +90,15 @@ public final class SwitchDataDirectoryStep extends ControlPlaneStep<SwitchDataDi
                 .ifPresent(actions::add);
         if (relocated.isPresent()) {
             // At its original path, the old data would start again as soon as a tool regenerates the configuration.
-            layout.buildOldDataMoveActions().forEach(actions::add);
+            layout.retireOldData(actions);
             return actions.isEmpty()
                     ? PlannedActions.noOp("the member has no old data")
-                    : PlannedActions.of(actions.toList());
+                    : planMoves(context, actions, layout);
         }
         try {
-            if (parameters.strategy() == SwitchStrategy.RENAME && layout.canRenameDataDirectories()) {
-                return PlannedActions.of(
-                        Stream.concat(actions.toList().stream(), layout.buildDataDirectorySwitchActions().stream())
-                                .toList());
+            if (parameters.strategy() == SwitchStrategy.RENAME && layout.findBlockingMount().isEmpty()) {
+                layout.switchToRestoredData(actions);
+                return planMoves(context, actions, layout);
             }
             return planDataPathChange(context, actions, layout);
         } catch (MemberConfigException | IllegalArgumentException e) {
@@ -113,6 +111,14 @@ public final class SwitchDataDirectoryStep extends ControlPlaneStep<SwitchDataDi
                             + (parameters.strategy() == SwitchStrategy.RENAME ? "repoint" : "rename")
                             + "` in the `switch-data` step");
         }
+    }
+
+    private static StepPlan planMoves(
+            ControlPlaneContext context, ActionListBuilder actions, RestoreDirectoryLayout layout) {
+        return PlannedActions.builder()
+                .actions(actions.toList())
+                .warnings(layout.warnAboutForeignFiles(context.host()).stream().toList())
+                .build();
     }
 
     private static StepPlan planDataPathChange(

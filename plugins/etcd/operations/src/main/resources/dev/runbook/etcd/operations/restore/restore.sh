@@ -50,32 +50,58 @@ rb_print_data_inode() { # directory
     if [ -d "$1/member" ]; then stat -c %i -- "$1/member"; else stat -c %i -- "$1"; fi
 }
 
-# Undoes a complete or partial restore. A directory is removed only if it is the same directory that the restore wrote.
-# Anything else that now has the same name is kept. Data on which a member has run is retained, because clients may have
-# written to it.
+# Succeeds for a data or WAL directory that the restore has written, wherever the directory is now.
+rb_is_restored_data() { # directory marker
+    [ -d "$1" ] && [ -f "$2" ] || return 1
+    case " $(sed -n 2p "$2") " in *" $(rb_print_data_inode "$1") "*) return 0 ;; esac
+    return 1
+}
+
+rb_has_newer_file() { # directory marker
+    [ -n "$(find "$1" -type f -newer "$2" -print -quit)" ]
+}
+
+rb_is_unused_restore() { # directory marker
+    rb_is_restored_data "$1" "$2" && ! rb_has_newer_file "$1" "$2" && [ -z "$(rb_list_foreign_paths "$1")" ]
+}
+
+# Prints the directory in which a member has run on the restored data.
+rb_find_used_restored_data() { # marker data-dir...
+    rb_marker=$1
+    shift
+    for rb_tree; do
+        if rb_is_restored_data "$rb_tree" "$rb_marker" && [ -d "$rb_tree/member" ] &&
+            rb_has_newer_file "$rb_tree/member" "$rb_marker"; then printf '%s\n' "$rb_tree"; fi
+    done
+}
+
+# Undoes a complete or partial restore. A directory is removed only if it is as the restore wrote it. Anything else is
+# retained, because clients may have written to it.
 rb_remove_restored() { # data-dir [wal-dir]
     # Data in a temporary directory is removed together with that directory, after the temporary members have stopped.
     case $1 in */"runbook-scratch-$rb_run_id"/*) rb_exit_already_done ;; esac
     rb_read_uptime
-    rb_inodes='' rb_removed=''
-    if [ -f "$1.restored" ]; then rb_inodes=$(sed -n 2p "$1.restored"); fi
+    rb_removed=
     for rb_tree; do
         rb_require_run_path "$rb_tree"
         { rb_enter_work_parent "$rb_tree" && [ -d "$rb_leaf" ]; } || continue
-        case " $rb_inodes " in
-            *" $(rb_print_data_inode "$rb_tree") "*) ;;
-            # A WAL directory has its final name from the start, so a WAL directory next to a partial result belongs to
-            # the same attempt.
-            *) if [ -n "$rb_inodes" ] || [ "$rb_tree" = "$1" ] || ! rb_exists "$1.part"; then continue; fi ;;
-        esac
-        rb_is_unlocked "$rb_tree/member/snap/db" >&2 || rb_fail "$rb_tree is in use"
-        if [ -f "$1.restored" ] && [ -n "$(find "$rb_leaf" -type f -newer "$1.restored" -print -quit)" ]; then
-            rb_location=$(rb_retain_path "$rb_tree")
-            rb_note "A member has run on the restored data, and may have accepted writes. That data is retained in $rb_location"
-            rb_removed=yes
-        else
+        # A WAL directory has its final name from the start, so a WAL directory next to a partial result belongs to the
+        # same attempt.
+        [ -f "$1.restored" ] || { [ "$rb_tree" != "$1" ] && rb_exists "$1.part"; } || continue
+        rb_files=$rb_tree
+        [ "$rb_tree" != "$1" ] || rb_files=$rb_tree/member
+        rb_require_unused_data rb_fail "$rb_files"
+        if [ ! -f "$1.restored" ] || (rb_is_empty "$rb_leaf") || rb_is_unused_restore "$rb_tree" "$1.restored"; then
             rb_rename "$rb_leaf" "$rb_leaf.part.$rb_number.$rb_uptime"
+            continue
         fi
+        rb_item="Somebody has replaced the restored data, and clients may have written to the replacement"
+        if rb_is_restored_data "$rb_tree" "$1.restored"; then
+            rb_item="A member has run on the restored data, and may have accepted writes"
+        fi
+        rb_location=$(rb_retain_path "$rb_tree")
+        rb_note "$rb_item. That data is retained in $rb_location"
+        rb_removed=yes
     done
     for rb_tree; do
         if rb_enter_work_parent "$rb_tree"; then rb_remove_partial_files "$rb_leaf"; fi

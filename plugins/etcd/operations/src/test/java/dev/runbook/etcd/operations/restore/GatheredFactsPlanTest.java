@@ -5,7 +5,7 @@ import static dev.runbook.etcd.cluster.testing.SampleClusters.gatherFacts;
 import static dev.runbook.etcd.cluster.testing.SampleClusters.stackedFacts;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.api.action.FileAction;
+import dev.runbook.api.action.Effect;
 import dev.runbook.api.facts.PathFacts;
 import dev.runbook.engine.runtime.simulator.SimulatedNodeSet;
 import dev.runbook.engine.runtime.simulator.SimulationContext;
@@ -54,16 +54,15 @@ class GatheredFactsPlanTest {
         var plans = new SamplePlans(directory, facts);
         var moved = SamplePlans.requirePlan(plans.planBundled("restore.yml", plans.snapshotInput())).steps().stream()
                 .flatMap(step -> step.actionsOn("cp1").stream())
-                .filter(FileAction.MovePath.class::isInstance)
-                .map(FileAction.MovePath.class::cast)
+                .flatMap(action -> action.streamEffects(Effect.MovesPath.class))
                 .toList();
         assertThat(moved)
-                .extracting(FileAction.MovePath::from)
-                .contains("/data/etcd")
-                .doesNotContain(live);
+                .extracting(Effect.MovesPath::path)
+                .contains("/data/etcd/member")
+                .doesNotContain(live, live + "/member");
         assertThat(moved)
-                .extracting(FileAction.MovePath::to)
-                .contains("/data/etcd")
-                .doesNotContain(live);
+                .extracting(Effect.MovesPath::target)
+                .contains("/data/etcd/member")
+                .doesNotContain(live, live + "/member");
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.engine.transport.shell.script.ShellLibrary;
 import dev.runbook.engine.transport.shell.script.ShellSettings;
+import dev.runbook.etcd.cluster.shell.MemberDataScript;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -38,7 +39,7 @@ class RemoveRestoredDataTest {
         var init = ShellLibrary.buildInitScript(ShellSettings.forDirectory(directory.toString()));
         var script = Files.writeString(
                 directory.resolve("script"),
-                String.join("\n", "rb_nonce=N; exec 4>&1", init, RestoreScript.SCRIPT.readText(), """
+                String.join("\n", "rb_nonce=N; exec 4>&1", init, MemberDataScript.SCRIPT.readText(), RestoreScript.SCRIPT.readText(), """
                     cd "$rb_root"
                     rb_run=$PWD/runs/one rb_run_id=one rb_no_copy= data=$PWD/etcd.runbook-one/new
                     set -eu

@@ -45,7 +45,7 @@ class ReplacedDataFinderTest {
     @Test
     void findsWalDirectoryInsideDataDirectory() throws IOException {
         assertThat(findData(withWalDirectory("/var/lib/etcd/log")).flatMap(MemberDataLocation::walDirectory))
-                .contains("/var/lib/etcd" + RUN + "/old/log");
+                .contains("/var/lib/etcd" + RUN + "/old-wal");
     }
 
     @Test

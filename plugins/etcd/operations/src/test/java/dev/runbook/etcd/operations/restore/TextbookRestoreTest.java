@@ -102,10 +102,23 @@ class TextbookRestoreTest {
 
         assertThat(files.findContent("/var/lib/etcd.runbook-" + SamplePlans.RUN.id() + "/old/member"))
                 .contains(old);
-        assertThat(files.exists("/var/lib/etcd")).isFalse();
+        assertThat(files.exists("/var/lib/etcd/member")).isFalse();
         assertThat(files.findContent("/etc/kubernetes/manifests/etcd.yaml").orElseThrow())
                 .containsPattern("--initial-cluster=cp1=.*,cp2=.*,cp3=")
                 .contains("--initial-cluster-state=existing");
+    }
+
+    /** A revert returns to the former data directory, in which the operator's files have stayed. */
+    @Test
+    void restoresIntoFormerDataDirectoryWithOtherFiles() throws IOException {
+        var plans = createStackedPlans();
+        var host = plans.fleet().node("cp1");
+        host.writeFile(DATA_DIR + "/monday.db", "mine");
+        host.fileSystem().createDefaultDirectory(DATA_DIR + ".runbook-20260101-120000-abcd");
+
+        assertRestores(plans, readExample());
+
+        assertThat(host.readFile(DATA_DIR + "/monday.db")).contains("mine");
     }
 
     @Test

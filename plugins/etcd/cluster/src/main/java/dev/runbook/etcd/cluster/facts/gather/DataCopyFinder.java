@@ -119,8 +119,10 @@ public record DataCopyFinder(CachingHostQueryClient host, MemberFacts member) {
             var sibling = parent + name;
             int marker = name.lastIndexOf(RUN_MARKER);
             // A restore into another directory retains the old data under the name of the former data directory.
-            boolean isOfFormerDirectory =
-                    marker > 0 && name.contains("etcd") && !names.contains(name.substring(0, marker));
+            boolean isOfFormerDirectory = marker > 0
+                    && name.contains("etcd")
+                    && !host.listNames(new HostQuery.DirectoryListingQuery(parent + name.substring(0, marker)))
+                            .contains("member");
             if (sibling.startsWith(path + RUN_MARKER) || isOfFormerDirectory) {
                 candidates.add(
                         new Candidate(sibling + "/old", Optional.of(name.substring(marker + RUN_MARKER.length()))));

@@ -6,11 +6,14 @@ import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.engine.runtime.facts.CachingHostQueryClient;
 import dev.runbook.etcd.cluster.facts.DataDirectoryFacts;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Gathers the facts of a data or WAL directory, which may be missing. */
 public record DataDirectoryFactCollector(CachingHostQueryClient host) {
@@ -28,8 +31,15 @@ public record DataDirectoryFactCollector(CachingHostQueryClient host) {
         var free = new HostQuery.FreeSpaceQuery(path);
         var parentLocation = new HostQuery.RealPathQuery(path.substring(0, Math.max(1, path.lastIndexOf('/'))));
         var mounts = new HostQuery.MountStateQuery(wal);
-        host.query(List.of(
-                stat, insideStat, database, walSize, free, mounts, parentLocation, new HostQuery.RealPathQuery(path)));
+        var foreign = new ForeignPathsQuery(insideStat.path());
+        var location = new HostQuery.RealPathQuery(path);
+        var ownDirectories = Stream.of("/member", "/member/snap", "/member/wal")
+                .map(name -> new HostQuery.FileStatQuery(path + name))
+                .toList();
+        var queries = new LinkedHashSet<HostQuery>(
+                List.of(stat, insideStat, database, walSize, free, mounts, parentLocation, location, foreign));
+        queries.addAll(ownDirectories);
+        host.query(List.copyOf(queries));
         if (!host.getResolvedPath(path).equals(path)) {
             // Follow the symbolic link, because a restore renames the target on its own disk and keeps the link.
             return collect(host.getResolvedPath(path), subdirectory, wal);
@@ -55,7 +65,26 @@ public record DataDirectoryFactCollector(CachingHostQueryClient host) {
                         ? findTemporaryDatabases(path + "/member/snap")
                         : Optional.empty(),
                 mountState.flatMap(HostQueryResult.MountState::missing),
-                mountState.map(HostQueryResult.MountState::type).filter(MEMORY_FILE_SYSTEMS::contains));
+                mountState.map(HostQueryResult.MountState::type).filter(MEMORY_FILE_SYSTEMS::contains),
+                findForeignPaths(foreign, path + "/"),
+                findMountPoint(ownDirectories));
+    }
+
+    private Optional<String> findMountPoint(List<HostQuery.FileStatQuery> directories) {
+        for (var directory : directories) {
+            if (host.getResult(directory) instanceof HostQueryResult.PathInfo info && info.mountPoint()) {
+                return Optional.of(directory.path());
+            }
+        }
+        return Optional.empty();
+    }
+
+    private Optional<List<String>> findForeignPaths(ForeignPathsQuery query, String prefix) {
+        var paths = new ArrayList<String>();
+        if (host.getResult(query) instanceof HostQueryResult.TextResult(var text)) {
+            text.lines().filter(line -> line.startsWith(prefix)).forEach(line -> paths.add(line.substring(prefix.length())));
+        }
+        return paths.isEmpty() ? Optional.empty() : Optional.of(paths);
     }
 
     /**

@@ -57,7 +57,9 @@ public enum MemberJoinScenario {
                 false,
                 Optional.empty(),
                 data.missingMount(),
-                data.memoryFileSystem());
+                data.memoryFileSystem(),
+                Optional.empty(),
+                Optional.empty());
         return QuorumLossScenario.withFailedMember(host, member, none, Optional.empty());
     }
 

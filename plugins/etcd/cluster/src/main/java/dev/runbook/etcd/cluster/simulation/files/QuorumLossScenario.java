@@ -57,7 +57,9 @@ public final class QuorumLossScenario {
                         data.memberPresent(),
                         Optional.empty(),
                         data.missingMount(),
-                        data.memoryFileSystem()),
+                        data.memoryFileSystem(),
+                        Optional.empty(),
+                        Optional.empty()),
                 keepsData ? Optional.of(List.of(buildSurvivingData(member))) : Optional.empty());
     }
 
