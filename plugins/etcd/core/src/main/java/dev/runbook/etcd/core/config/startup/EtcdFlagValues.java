@@ -137,10 +137,10 @@ public final class EtcdFlagValues {
             objections.add(new Objection("cipher-suites", "HTTP/2 requires an ECDHE suite with AES_128_GCM_SHA256"));
         }
         if ("TLS1.3".equals(flags.get("tls-min-version")) && "TLS1.2".equals(flags.get("tls-max-version"))) {
-            objections.add(new Objection("tls-min-version", "--tls-max-version is lower"));
+            objections.add(new Objection("tls-min-version", "the maximum TLS version is lower"));
         }
         if (flags.containsKey("peer-cert-allowed-cn") && flags.containsKey("peer-cert-allowed-hostname")) {
-            objections.add(new Objection("peer-cert-allowed-cn", "--peer-cert-allowed-hostname is set too"));
+            objections.add(new Objection("peer-cert-allowed-cn", "the allowed host names are set too"));
         }
     }
 }
