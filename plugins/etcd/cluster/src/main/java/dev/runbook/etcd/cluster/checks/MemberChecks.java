@@ -164,7 +164,8 @@ final class MemberChecks {
         cluster.findUnstartedMembers().forEach(peer -> problems.add(createNeverStartedWarning(cluster, peer)));
         var clusters = cluster.groupByCluster();
         var separated = cluster.listSeparatedHosts().stream().map(HostFacts::host).toList();
-        if (!separated.isEmpty()) {
+        // The following warning lists the clusters by ID, which shows them all only if their IDs differ.
+        if (separated.size() > clusters.size()) {
             problems.add(Problem.onCommandLine(
                             "foreign-members",
                             String.join(", ", separated) + " each run a cluster of their own, with its own data",
