@@ -41,3 +41,5 @@ steps:
     if_present: true
     mark-control-plane:
   - include: parts/verify-service.yml
+  - include: parts/archive-new-member.yml
+    hosts: '{{ inputs.member }}'

@@ -86,3 +86,5 @@ steps:
   - name: Verify the remaining members
     when: inventory_hostname != inputs.old_host
     verify: {etcd: true, writes: true}
+  - include: parts/archive-new-member.yml
+    hosts: '{{ inputs.member }}'

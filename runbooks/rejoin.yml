@@ -42,3 +42,5 @@ steps:
     if_present: true
     restart-apiserver:
   - include: parts/verify-service.yml
+  - include: parts/archive-new-member.yml
+    hosts: '{{ inputs.member }}'

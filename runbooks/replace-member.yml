@@ -31,3 +31,5 @@ steps:
     with:
       initial_cluster: '{{ steps.joined.initial_cluster }}'
   - include: parts/verify-service.yml
+  - include: parts/archive-new-member.yml
+    hosts: '{{ inputs.member }}'

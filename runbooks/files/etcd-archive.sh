@@ -5,14 +5,22 @@
 # Usage: etcd-archive.sh SETTINGS_FILE [--now]
 # With --now, a snapshot that is due does not wait for the turn of this member.
 #
-# The archive has a file "status", and one directory log-NUMBER-TIME for each WAL that the member has had:
+# The archive has these files:
+#   status       "time ok", "time floor: reason" or "time limit: reason" for a pause, or "time reason" for a failure
+#   losses       lines "time size-limit|disk-full first-revision last-revision" and "time damaged path"
+#   checked      lines "path size change-time time" for the compressed files whose checksum was correct at that time
+#   limits       the limits of the last run, which outlive the settings
+#   directories  the database and the WAL directory that the member used last
+#   reserved     the space that the file system reserves for root
+# It also has one directory log-NUMBER-TIME for each WAL that the member has had:
 #   NAME.wal                             a hard link to the open segment
 #   NAME.wal.open.zst                    a copy of a segment that was still open
 #   NAME.wal.zst                         a finished segment (.gz on a host without zstd)
 #   snapshot-INDEX-TIME-REVISION.db.zst  a snapshot, with the Raft index before it and the revision after it
+#   damaged-NAME                         a file whose checksum was wrong
 #   marks                                lines "time index revision segment database-file cluster-id member-id"
 #   cursor                               identifies the oldest segment of etcd that is not completely archived
-#   next-snapshot                        the time before which a snapshot that is due must not start
+#   next-snapshot                        exists while a snapshot is due, with the earliest time for it
 # Sizes are in KiB, and times in seconds since 1970.
 set -eu
 umask 077
@@ -23,6 +31,9 @@ DAY=86400
 SEGMENT_SIZE=70000
 # The pause between members whose snapshots are due together, as after a restore, and between the attempts of one member.
 SNAPSHOT_PAUSE=300
+# etcd lacks room if it cannot allocate one more segment, grow its database twice by 16 MiB, and create a few files.
+ETCD_MIN_SIZE=100000
+ETCD_MIN_FILES=16
 
 archive='' wal_directory='' database='' endpoint='' ca_file='' cert_file='' key_file=''
 days='' max_size_mb='' min_free_percent='' position='' members=''
@@ -35,21 +46,32 @@ fail() {
     exit 1
 }
 
-# Gives the temporary file its name, so that no incomplete file has a name even after a power failure.
-publish() { # path
-    sync partial
-    mv -T partial "$1"
-    sync "$(dirname "$1")"
+pause() { # floor|limit reason
+    result="$1: $2"
+    printf '%s\n' "$2" >&2
+    exit 1
+}
+
+# Gives a temporary file its name, so that no incomplete file has a name even after a power failure.
+publish() { # temporary-file path
+    sync "$1" && mv -T "$1" "$2" && sync "$(dirname "$2")"
 }
 
 write_line() { # path text
-    printf '%s\n' "$2" >partial
-    publish "$1"
+    printf '%s\n' "$2" >partial.line && publish partial.line "$1"
 }
 
+# Updates a file that the run does not depend on, so that a full disk cannot prevent a deletion.
+remember() { # path text
+    [ "$(cat "$1" 2>/dev/null)" = "$2" ] || write_line "$1" "$2" || rm -f partial.line
+}
+
+# Overwrites the status in place, which needs neither a free block nor a free inode.
 finish() {
     rm -f partial*
-    write_line status "$(date +%s) $result"
+    status="$(date +%s) $result"
+    printf '%s\n' "$status" 1<>status
+    truncate -s $((${#status} + 1)) status
 }
 
 # Prints the paths that exist, because a pattern without a match expands to itself.
@@ -59,7 +81,11 @@ list() { # path...
     done
 }
 
-# --- Queries to etcd ---
+identify_file() { # path
+    stat -L -c %d:%i -- "$1" 2>/dev/null || echo "missing $1"
+}
+
+# --- The member ---
 
 call_gateway() { # method seconds
     set -- "$endpoint/v3/maintenance/$1" --max-time "$2"
@@ -85,27 +111,194 @@ read_field() { # name
     printf '%s\n' "$response" | sed -n "s/.*\"$1\": *\"\{0,1\}\([0-9][0-9]*\).*/\1/p" | grep . || echo 0
 }
 
+# Runs a command that reads the open files of a process. In a container without CAP_SYS_PTRACE, only its owner may.
+inspect() ( # pid command...
+    process=/proc/$1
+    shift
+    cd /
+    if [ "$process" = /proc/ ] || [ -e "$process/root" ]; then exec "$@"; fi
+    exec setpriv --reuid "$(stat -c %u "$process")" --regid "$(stat -c %g "$process")" --clear-groups "$@"
+)
+
 # The birth time tells files apart if the file system reuses an inode.
 identify_database() {
-    stat -L -c %i-%W -- "$database" 2>/dev/null || echo missing
+    inspect "$pid" stat -L -c %i-%W -- "$database_handle" 2>/dev/null || echo missing
 }
 
-# Sets index and revision, or sets unavailable to the reason why the member has no usable status.
+# Prints the processes that listen on the port of the endpoint. etcd locks its database, which narrows the search.
+list_listeners() {
+    sockets=$(cat /proc/net/tcp /proc/net/tcp6 2>/dev/null | awk -v port="$(printf ':%04X$' "${endpoint##*:}")" '
+        $4 == "0A" && $2 ~ port { print "socket:[" $10 "]" }')
+    [ -n "$sockets" ] || return 0
+    awk '$2 == "FLOCK" { print $5 }' /proc/locks | sort -u | while read -r holder; do
+        if inspect "$holder" find "/proc/$holder/fd" -printf '%l\n' 2>/dev/null | grep -qxF "$sockets"; then echo "$holder"; fi
+    done
+}
+
+# Prints /proc/PID/fd/N for the last open file of the member whose path matches.
+find_open_file() { # pattern
+    inspect "$pid" find "/proc/$pid/fd" -lname "$1" -printf '%l %p\n' 2>/dev/null | sort | tail -n 1 | sed 's/.* //'
+}
+
+# Prints the path of an open file on the host. In a container, the member may know the file by another path.
+find_host_path() { # /proc/PID/fd/N
+    inner=$(inspect "$pid" readlink "$1") && wanted=$(inspect "$pid" stat -L -c %d:%i "$1") || return 0
+    mount_id=$(inspect "$pid" sed -n 's/^mnt_id:[^0-9]*//p' "/proc/$pid/fdinfo/${1##*/}")
+    {
+        printf '%s\n' "$inner"
+        INNER=$inner awk -v id="$mount_id" '
+            { for (i = 4; i <= 5; i++) { gsub(/\\040/, " ", $i); sub(/\/$/, "", $i) } }
+            NR == FNR { if ($1 == id) { device = $3; path = $4 substr(ENVIRON["INNER"], length($5) + 1) } next }
+            $3 == device && index(path, $4 "/") == 1 { print $5 substr(path, length($4) + 1) }
+        ' "/proc/$pid/mountinfo" /proc/self/mountinfo
+        printf '%s\n' "/proc/$pid/root$inner"
+    } | while IFS= read -r candidate; do
+        if [ "$(identify_file "$candidate")" = "$wanted" ]; then printf '%s\n' "$candidate"; fi
+    done | sed -n 1p
+}
+
+# The settings name the directories that the member had when the archiver was installed. They count only if the
+# process of the member is unknown, as behind a proxy, and only while some process has locked that database.
+follow_member() {
+    if [ -n "$pid" ]; then
+        open_database=$(find_host_path "$database_handle") open_wal=$(find_host_path "$(find_open_file '*.wal')")
+        if [ -z "$open_database" ] || [ -z "$open_wal" ]; then
+            unavailable="the database or the write-ahead log of the running member has been deleted or is hidden"
+            return 0
+        fi
+        database=$open_database wal_directory=${open_wal%/*}
+    elif ! grep -q "FLOCK .*:${database_id%-*} " /proc/locks; then
+        unavailable="the member at $endpoint does not use $database, and its process cannot be found"
+        return 0
+    fi
+    remember directories "$(printf '%s\n' "$database" "$wal_directory")"
+    # Every database begins with bbolt's magic number.
+    od -An -tx4 -j 16 -N 4 -- "$database" | grep -q ed0cdaed || unavailable="$database is not a readable database"
+}
+
+# Sets index, revision and the paths of the member. Sets unavailable to a reason unless the member is known to work.
 query_member() {
-    unavailable='' client=gateway now=$(date +%s) database_id=$(identify_database)
+    unavailable='' client=gateway now=$(date +%s) pid=$(list_listeners)
+    case $pid in
+    '' | *[!0-9]*) pid='' database_handle=$database ;;
+    *) database_handle=$(find_open_file '*/db') ;;
+    esac
+    database_id=$(identify_database)
     if ! response=$(call_gateway status 10 2>&1); then
         unavailable="etcd does not respond at $endpoint: $(printf '%s\n' "$response" | head -n 1)"
         # kubeadm hosts have no etcdctl. Others may need it, because --config-file and authentication disable the gateway.
-        response=$(call_etcdctl 10 endpoint status -w json 2>/dev/null) || return 0
+        if ! response=$(call_etcdctl 10 endpoint status -w json 2>/dev/null); then
+            [ ! -s directories ] || { IFS= read -r database && IFS= read -r wal_directory; } <directories
+            return 0
+        fi
         unavailable='' client=etcdctl
     fi
     index=$(read_field raftAppliedIndex) revision=$(read_field revision)
     if [ "$(read_field leader)" = 0 ] || [ $(($(read_field raftIndex) - index)) -gt 1000 ]; then
         unavailable="the member has no leader, or is still catching up"
     fi
+    case $response in *alarm:CORRUPT*) unavailable="etcd has raised the alarm CORRUPT" ;; esac
+    follow_member
+}
+
+require_member() {
+    [ -z "$unavailable" ] || fail "$unavailable"
+}
+
+# --- Checksums ---
+
+# Every write to a file, and every copy, gives the file another change time.
+identify_compressed_files() { # path...
+    find "$@" -type f \( -name '*.zst' -o -name '*.gz' \) ! -name 'damaged-*' -printf '%p %s %C@\n'
+}
+
+record_check() { # path
+    identify_compressed_files "$1" | sed "s/\$/ $now/" >>checked
+}
+
+# Prints each compressed file as a line of "checked". The time is 0 if the file has changed since its last check.
+list_checks() {
+    {
+        sed 's/^/known /' checked 2>/dev/null || :
+        for old in $(list log-*); do identify_compressed_files "$old"; done
+    } | awk '$1 == "known" { time[$2 " " $3 " " $4] = $5; next } { print $0, ($0 in time) ? time[$0] : 0 }'
+}
+
+check_file() { # path
+    case $1 in *.zst) tester=zstd ;; *) tester=gzip ;; esac
+    verdict=0
+    "$tester" -q -t <"$1" || verdict=$?
+    # Any other status means that the program is missing or was killed.
+    if [ "$verdict" = 0 ]; then
+        record_check "$1" || :
+    elif [ "$verdict" = 1 ] && record_loss "damaged $1"; then
+        mv -T "$1" "${1%/*}/damaged-${1#*/}"
+        # The history after the damage needs a new snapshot.
+        [ "${1%/*}" != "$log" ] || remember "$log/next-snapshot" "$now waiting"
+    fi
+}
+
+# Reads every file that has changed. A failing disk changes no time, so each run also repeats one check of a day ago.
+check_files() {
+    for file in $(list_checks | awk -v due=$((now - DAY)) '$4 == 0 || ($4 < due && !repeated++) { print $1 }'); do
+        check_file "$file"
+    done
+    remember checked "$(list_checks | awk '$4 != 0')"
+}
+
+# --- Space ---
+
+# Sets used, the free space, and the part of it that must stay free.
+measure_space() {
+    used=$(du -sk . | cut -f 1)
+    read -r available_blocks free_blocks total_blocks block_size free_files total_files <<END
+$(stat -f -c '%a %f %b %S %d %c' .)
+END
+    available=$((available_blocks * block_size / 1024)) free=$((free_blocks * block_size / 1024))
+    floor=$((total_blocks * block_size * min_free_percent / 102400))
+    file_floor=$((total_files * min_free_percent / 100 + 2 * ETCD_MIN_FILES))
+    # Some file systems, such as Btrfs, have no fixed number of inodes.
+    [ "$total_files" != 0 ] || free_files=$file_floor
+    # etcd needs a second copy of its database to defragment or to catch up, and preallocates the next segment.
+    if is_on_disk_of_etcd; then floor=$((floor + database_size + 2 * SEGMENT_SIZE)); fi
+}
+
+is_on_disk_of_etcd() {
+    stat -L -c %d -- "${database%/*}" "$wal_directory" 2>/dev/null | grep -qx "$(stat -c %d .)"
+}
+
+# Succeeds if a file fits above the floor, and otherwise sets shortage.
+has_free_space() { # size
+    measure_space
+    if [ $((available - $1)) -lt "$floor" ]; then
+        shortage="$((floor * 1024 / 1000000)) MB of the file system must stay free"
+        [ "$1" = 0 ] || shortage="$shortage after a file of up to $(($1 * 1024 / 1000000)) MB"
+        shortage="$shortage, and $((available * 1024 / 1000000)) MB are free"
+    elif [ "$free_files" -lt "$file_floor" ]; then
+        shortage="$file_floor inodes of the file system must stay free, and $free_files are free"
+    else
+        return 0
+    fi
+    return 1
+}
+
+require_free_space() { # size
+    has_free_space "$1" || pause floor "$shortage"
+}
+
+pause_at_size_limit() { # reason
+    protected=$(list_protected_logs | xargs)
+    pause limit "the size limit of $max_size_mb MB $1${protected:+. History that the member has lost is kept in $protected}"
+}
+
+require_room_for_segment() {
+    [ -n "$unavailable" ] || enforce_size_limit
+    require_free_space "$SEGMENT_SIZE"
+    [ "$used" -le "$max_size" ] || pause_at_size_limit "is reached"
 }
 
 # --- Retention ---
+# Nothing is deleted unless the member works, because the archive may otherwise be the only copy of the database.
 
 read_last_mark() { # log field
     tail -n 1 "$1/marks" 2>/dev/null | cut -d ' ' -f "$2" | grep . || echo 0
@@ -123,71 +316,130 @@ read_snapshot_field() { # log sed-address field
     list "$1"/snapshot-* | sed -n "$2s,.*/snapshot-,,p" | cut -d - -f "$3"
 }
 
+list_protected_logs() {
+    for old in $(list log-*); do
+        if is_ahead_of_member "$old"; then echo "$old"; fi
+    done
+}
+
+# Prints the other logs in the order in which their history is given up.
+list_expendable_logs() {
+    for old in $(list log-*); do
+        [ "$old" = "$log" ] || is_ahead_of_member "$old" || echo "$old"
+    done
+    list "$log"
+}
+
+# Succeeds if the archive keeps a newer snapshot when a log loses its oldest one.
+has_newer_snapshot() { # log
+    [ -z "$(read_snapshot_field "$1" 2 1)" ] || return 0
+    [ "$1" != "$log" ] || return 1
+    [ -z "$log" ] || [ -z "$(list "$log"/snapshot-*)" ] || return 0
+    [ "$(list log-*/snapshot-* | sort -t - -k 5,5n | sed -n '$s,/.*,,p')" != "$1" ]
+}
+
+# Prints the segments that the oldest snapshot of a log does not need. A reader also needs the segment before the one
+# with the snapshot's index, to check that the two belong together.
+list_unneeded_segments() { # log
+    list "$1"/0*.wal* | awk -F - -v kept="x$(read_snapshot_field "$1" 1 1)" '"x" substr($NF, 1, 16) <= kept' | head -n -2
+}
+
+drop_unneeded_files() { # log
+    { list_unneeded_segments "$1" && list "$1"/damaged-*; } | xargs -r rm -v
+}
+
 # Deletes the oldest snapshot of a log, and the segments that no later snapshot needs.
 drop_oldest_snapshot() { # log
-    kept_index=$(read_snapshot_field "$1" 2 1)
     list "$1"/snapshot-* | head -n 1 | xargs -r rm -v
-    if [ -n "$kept_index" ]; then
-        # A reader also needs the segment before the one with the snapshot's index, to check that the two belong together.
-        list "$1"/*.wal* | awk -F - -v kept="x$kept_index" '"x" substr($NF, 1, 16) <= kept' | head -n -2 | xargs -r rm -v
+    if [ -n "$(list "$1"/snapshot-*)" ]; then
+        drop_unneeded_files "$1"
     elif [ "$1" = "$log" ]; then
-        rm -fv "$1"/*.wal*
+        rm -fv "$1"/0*.wal* "$1"/damaged-*
     else
         rm -rv "$1"
     fi
 }
 
+record_loss() { # text
+    # A full disk can leave the last line incomplete.
+    { [ -z "$(tail -c 1 losses 2>/dev/null)" ] || echo >>losses; } && echo "$now $1" >>losses && sync losses
+}
+
+read_first_revision() { # log
+    head -n 1 "$1/marks" 2>/dev/null | cut -d ' ' -f 3 | grep . || echo 0
+}
+
+# The record comes first, so that a crash cannot hide the loss. On a full disk, only the deletion makes room for it.
+drop_early() { # log size-limit|disk-full
+    first=$(read_snapshot_field "$1" 1 3) last=$(read_snapshot_field "$1" 2 3)
+    first=${first:-$(read_first_revision "$1")} last=${last:-$(read_last_mark "$1" 3)}
+    loss="$2 ${first%%.*} ${last%%.*}"
+    if record_loss "$loss"; then loss=; fi
+    drop_oldest_snapshot "$1"
+    [ -z "$loss" ] || record_loss "$loss"
+}
+
 drop_expired_history() {
-    for old in $(list log-*); do
-        while [ -d "$old" ] && ! is_ahead_of_member "$old"; do
+    for old in $(list_expendable_logs); do
+        while [ -d "$old" ] && has_newer_snapshot "$old"; do
             needed_until=$(read_snapshot_field "$old" 2 2)
             [ "${needed_until:-$(read_last_mark "$old" 1)}" -lt $((now - days * DAY)) ] || break
             drop_oldest_snapshot "$old"
         done
     done
+    # The first line keeps a block allocated for the next record.
+    remember losses "$(echo '# Early deletions and damaged files' &&
+        awk -v since=$((now - days * DAY)) '$1 + 0 >= since' losses 2>/dev/null)"
 }
 
-# Sets used, and capacity to the size that the archive may have now.
-measure_space() {
-    used=$(du -sk . | cut -f 1)
-    read -r available_blocks total_blocks block_size <<END
-$(stat -f -c '%a %b %S' .)
+is_above_size_limit() {
+    [ "$(du -sk . | cut -f 1)" -gt "$max_size" ]
+}
+
+# The size of a compressed file is not known in advance, so the old history goes after the new file is complete.
+enforce_size_limit() {
+    is_above_size_limit || return 0
+    for old in $(list_expendable_logs); do
+        while [ -d "$old" ] && is_above_size_limit && has_newer_snapshot "$old"; do drop_early "$old" size-limit; done
+    done
+    if [ -n "$log" ] && is_above_size_limit; then
+        last=$(read_snapshot_field "$log" 1 3)
+        [ -z "$(list_unneeded_segments "$log")" ] || record_loss "size-limit $(read_first_revision "$log") ${last%%.*}"
+        drop_unneeded_files "$log"
+    fi
+}
+
+# Sets the size and the number of the files that a deletion would free. A hard link to a file of etcd frees nothing.
+measure_history() {
+    read -r history_size history_files <<END
+$(list_expendable_logs | xargs -r -I LOG find LOG -type f -links 1 \( -name '*.wal*' -o -name '*.db.*' \) -printf '%k\n' |
+        awk '{ size += $1 } END { printf "%.0f %d", size, NR }')
 END
-    # etcd needs a second copy of its database to defragment or to catch up, and preallocates the next segment.
-    floor=$((total_blocks * block_size * min_free_percent / 102400 + database_size + 2 * SEGMENT_SIZE))
-    capacity=$((used + available_blocks * block_size / 1024 - floor))
-    constraint="$((floor * 1024 / 1000000)) MB of the file system must stay free"
-    if [ "$capacity" -gt $((max_size_mb * 1000000 / 1024)) ]; then
-        capacity=$((max_size_mb * 1000000 / 1024)) constraint="the size limit is $max_size_mb MB"
-    fi
 }
 
-shrink_log() { # log size-to-add
-    while [ $((used + $2)) -gt "$capacity" ] && [ -n "$(list "$1"/snapshot-* "$1"/*.wal*)" ]; do
-        drop_oldest_snapshot "$1"
-        measure_space
-    done
-}
-
-# Deletes the oldest history until a file fits. Recent history that the member has lost never gives way to a new file.
-make_room() { # size
+# Deletes the oldest history if etcd lacks room, unless etcd would still lack room afterwards.
+free_space_for_etcd() {
+    is_on_disk_of_etcd || return 0
     measure_space
-    [ $((used + $1)) -gt "$capacity" ] || return 0
-    expendable='' protected='' protected_size=0
-    for old in $(list log-*); do
-        if is_ahead_of_member "$old" && [ "$(read_last_mark "$old" 1)" -ge $((now - days * DAY)) ]; then
-            protected="$protected $old" protected_size=$((protected_size + $(du -sk "$old" | cut -f 1)))
-        elif [ "$old" != "$log" ]; then
-            expendable="$expendable $old"
-        fi
-    done
-    if [ "$1" = 0 ]; then
-        for old in $expendable $log $protected; do shrink_log "$old" 0; done
-    elif [ $((protected_size + $1)) -lt "$capacity" ]; then
-        for old in $expendable $log; do shrink_log "$old" "$1"; done
+    # Once other users have no space, the file system no longer shows how much must be freed before they have some.
+    [ "$available" = 0 ] || remember reserved $((free - available))
+    if [ "$(stat -L -c %u -- "$database")" = 0 ]; then
+        available=$free
+    elif [ "$available" = 0 ] && [ -s reserved ] && [ "$(cat reserved)" -gt "$free" ]; then
+        available=$((free - $(cat reserved)))
     fi
-    [ $((used + $1)) -le "$capacity" ] ||
-        fail "$archive has no room, because $constraint${protected:+, and history that the member has lost is kept in$protected}"
+    [ "$available" -lt "$ETCD_MIN_SIZE" ] || [ "$free_files" -lt "$ETCD_MIN_FILES" ] || return 0
+    # The free space is not measured again, because it can lag behind a deletion, or go to another program.
+    measure_history
+    kept_size=$((history_size + available - ETCD_MIN_SIZE)) kept_files=$((history_files + free_files - ETCD_MIN_FILES))
+    [ "$kept_size" -ge 0 ] && [ "$kept_files" -ge 0 ] || return 0
+    for old in $(list_expendable_logs); do
+        while [ -n "$(list "$old"/*.db.* "$old"/*.wal*)" ]; do
+            [ "$history_size" -gt "$kept_size" ] || [ "$history_files" -gt "$kept_files" ] || return 0
+            drop_early "$old" disk-full
+            measure_history
+        done
+    done
 }
 
 # --- The write-ahead log ---
@@ -218,16 +470,25 @@ find_log() {
     log=
 }
 
-create_log() { # first-segment
+create_log() {
+    require_member
+    require_free_space "$SEGMENT_SIZE"
+    segment=$(list_segments | head -n 1)
+    [ -n "$segment" ] || fail "$wal_directory has no write-ahead log"
     log=$(list log-* | awk -F - '{ last = $2 } END { printf "log-%06d", last + 1 }')-$now
     mkdir "$log"
-    write_line "$log/cursor" "$(identify_segment "$1")"
+    write_line "$log/cursor" "$(identify_segment "$segment")"
 }
 
 # Writes the temporary file. Small synchronous writes keep etcd's fsync from waiting for one large flush.
 compress() { # max-size
     "$compressor" -q -1 -c | dd of=partial bs=1M count=$(($1 / 1024)) iflag=fullblock oflag=dsync status=none
     "$compressor" -q -t <partial || fail "cannot write a compressed file in $archive"
+}
+
+publish_compressed() { # path
+    publish partial "$1.$extension"
+    record_check "$1.$extension"
 }
 
 compress_segment() { # source
@@ -241,11 +502,11 @@ require_same_log() {
 }
 
 archive_finished_segment() { # name next-name
-    make_room "$SEGMENT_SIZE"
+    require_room_for_segment
     compress_segment "$wal_directory/$1"
     next_cursor=$(identify_segment "$2")
     require_same_log
-    publish "$log/$1.$extension"
+    publish_compressed "$log/$1"
     rm -f "$log/$1" "$log/$1".open.*
     write_line "$log/cursor" "$next_cursor"
 }
@@ -255,8 +516,9 @@ archive_open_segment() { # name
     next_cursor=$(identify_segment "$1")
     require_same_log
     [ "$next_cursor" = "$cursor" ] || write_line "$log/cursor" "$next_cursor"
-    [ ! -f "$log/$1" ] || return 0
-    make_room "$SEGMENT_SIZE"
+    # A copy of the archive, as on a new disk, has an ordinary file in place of the link.
+    [ "$(identify_file "$log/$1")" != "$(identify_file "$wal_directory/$1")" ] || return 0
+    require_room_for_segment
     # Nothing ever writes to this name, because a write would go to the segment of etcd.
     if ln -P -- "$wal_directory/$1" partial.link 2>/dev/null; then
         require_same_log
@@ -266,15 +528,14 @@ archive_open_segment() { # name
         # The WAL is on another file system.
         compress_segment "$wal_directory/$1"
         require_same_log
-        publish "$log/$1.open.$extension"
+        publish_compressed "$log/$1.open"
+        rm -f "$log/$1"
     fi
 }
 
 # Sets open_segment.
 archive_segments() {
     segments=$(list_segments)
-    [ -n "$segments" ] || fail "$wal_directory has no write-ahead log"
-    [ -n "$log" ] || create_log "${segments%%.*}.wal"
     read -r open_segment _ <"$log/cursor"
     for segment in $(echo "$segments" | awk -v cursor="$open_segment" '$0 > cursor'); do
         archive_finished_segment "$open_segment" "$segment"
@@ -285,10 +546,9 @@ archive_segments() {
 
 compress_abandoned_segments() {
     for link in $(list log-*/*.wal); do
-        measure_space
-        if [ "${link%/*}" != "$log" ] && [ $((used + SEGMENT_SIZE)) -le "$capacity" ]; then
+        if [ "${link%/*}" != "$log" ] && has_free_space "$SEGMENT_SIZE"; then
             compress_segment "$link"
-            publish "$link.open.$extension"
+            publish_compressed "$link.open"
             rm "$link"
         fi
     done
@@ -298,10 +558,9 @@ compress_abandoned_segments() {
 # segment and database file, only the first and the last are kept.
 archive_log() {
     archive_segments
-    [ -z "$unavailable" ] || fail "$unavailable"
+    require_member
     [ "$(identify_database)" = "$database_id" ] || fail "$database was replaced while the log was archived"
-    [ "$database_id" != missing ] || fail "$database does not exist"
-    oldest=$(list "$log"/*.wal* | head -n 1)
+    oldest=$(list "$log"/0*.wal* | head -n 1)
     {
         [ ! -f "$log/marks" ] || cat "$log/marks"
         echo "$now $index $revision $open_segment $database_id $(read_field cluster_id) $(read_field member_id)"
@@ -310,33 +569,30 @@ archive_log() {
         $4 $5 == group { last = $0 "\n"; next }
         { print last $0; group = $4 $5; last = "" }
         END { printf "%s", last }' >partial
-    publish "$log/marks"
+    publish partial "$log/marks"
 }
 
 # --- Snapshots ---
 
 is_snapshot_due() {
     taken=$(read_snapshot_field "$log" '$' 2)
-    [ -n "$taken" ] || return 0
+    [ -n "$taken" ] && [ ! -f "$log/next-snapshot" ] || return 0
     # Each member has its own time of day.
     offset=$((position * DAY / members))
     [ $(((taken - offset) / DAY)) = $(((now - offset) / DAY)) ] || return 0
     # History is deleted from one snapshot to the next, so a busy cluster needs snapshots more often.
-    growth=$(list "$log"/*.wal.* | awk -F - -v taken="x$(read_snapshot_field "$log" '$' 1)" '"x" substr($NF, 1, 16) > taken' |
+    growth=$(list "$log"/0*.wal.* | awk -F - -v taken="x$(read_snapshot_field "$log" '$' 1)" '"x" substr($NF, 1, 16) > taken' |
         xargs -r du -ck | tail -n 1 | cut -f 1)
-    [ "${growth:-0}" -gt $((capacity / 4)) ]
+    [ -n "$growth" ] && { [ "$growth" -gt $((max_size / 4)) ] || is_above_size_limit; }
 }
 
 download_snapshot() {
     # While a snapshot is being read, etcd cannot reuse free pages, so a slow transfer is abandoned.
     time_limit=$((120 + database_size / 5000))
-    size_limit=$((database_size + database_size / 10 + 20480))
     if [ "$client" = gateway ]; then
-        make_room "$size_limit"
         call_gateway snapshot "$time_limit" | awk -F '"' '{ for (i = 2; i < NF; i++) if ($i == "blob") print $(i + 2) }' |
             base64 -d | compress "$size_limit"
     else
-        make_room $((2 * size_limit))
         (ulimit -f $((2 * size_limit)) && call_etcdctl "$time_limit" snapshot save partial.db) || fail "etcdctl cannot save a snapshot"
         compress "$size_limit" <partial.db
         rm partial.db
@@ -346,16 +602,26 @@ download_snapshot() {
     [ "$("$compressor" -dc <partial | head -c -32 | sha256sum)" = "$expected  -" ] || fail "the snapshot from $endpoint is incomplete"
 }
 
+# A snapshot that displaces its predecessor at once would leave no history. The plan applies the same rule.
+can_keep_snapshot() {
+    together=$({ echo partial && list "$log"/snapshot-* | tail -n 1 && list_protected_logs; } | xargs du -csk | tail -n 1 | cut -f 1)
+    [ $((together + 2 * SEGMENT_SIZE)) -le "$max_size" ]
+}
+
 take_snapshot() {
+    size_limit=$((database_size + database_size / 10 + 20480))
+    if [ "$client" = gateway ]; then require_free_space "$size_limit"; else require_free_space $((2 * size_limit)); fi
+    write_line "$log/next-snapshot" "$((now + members * SNAPSHOT_PAUSE)) attempted"
     first_index=$(printf %016x "$index")
     download_snapshot
+    if ! can_keep_snapshot; then
+        write_line "$log/next-snapshot" "$((now + DAY)) too-large"
+        pause_at_size_limit "cannot hold two snapshots"
+    fi
     query_member
-    [ -z "$unavailable" ] || fail "$unavailable"
+    require_member
     require_same_log
-    publish "$log/snapshot-$first_index-$now-$revision.db.$extension"
-    archive_log
-    # Without this check, a snapshot and the open segment could displace each other in every run.
-    [ -n "$(list "$log"/snapshot-*)" ] || fail "$archive has no room for a snapshot, because $constraint"
+    publish_compressed "$log/snapshot-$first_index-$now-$revision.db"
     rm "$log/next-snapshot"
 }
 
@@ -365,12 +631,12 @@ take_snapshot_in_turn() {
         [ -f "$log/next-snapshot" ] || write_line "$log/next-snapshot" "$((now + position * SNAPSHOT_PAUSE)) waiting"
         read -r start state <"$log/next-snapshot"
         # A start in the distant future means that the clock was set back.
-        if [ "$now" -lt "$start" ] && [ "$start" -le $((now + members * SNAPSHOT_PAUSE)) ]; then
+        if [ "$now" -lt "$start" ] && [ "$start" -le $((now + DAY)) ]; then
+            [ "$state" != too-large ] || pause_at_size_limit "cannot hold two snapshots"
             [ "$state" = waiting ] || fail "the last snapshot failed, and the next attempt is in $((start - now)) s"
             return 0
         fi
     fi
-    write_line "$log/next-snapshot" "$((now + members * SNAPSHOT_PAUSE)) attempted"
     take_snapshot
 }
 
@@ -388,16 +654,32 @@ trap 'fail "the archiver was stopped, or has timed out"' HUP INT TERM
 
 if [ "${2:-}" = --now ]; then is_timer_run=no; else is_timer_run=yes; fi
 if command -v zstd >/dev/null; then compressor=zstd extension=zst; else compressor=gzip extension=gz; fi
-database_size=$(($(stat -L -c %s -- "$database" 2>/dev/null || echo 0) / 1024))
+max_size=$((max_size_mb * 1000000 / 1024))
+remember limits "$(printf '%s\n' "days=$days" "max_size_mb=$max_size_mb" "min_free_percent=$min_free_percent")"
 revision=0
 query_member
+database_size=$(($(stat -L -c %s -- "$database" 2>/dev/null || echo 0) / 1024))
 find_log
-if [ "$revision" = 0 ] && [ -n "$log" ]; then revision=$(read_last_mark "$log" 3); fi
 
-# The limits come first, so that they also hold while everything else fails.
-make_room 0
+# The deletions come first, so that they also happen while nothing can be added.
+check_files
+if [ -z "$unavailable" ]; then
+    drop_expired_history
+    enforce_size_limit
+    free_space_for_etcd
+fi
+# On a full disk, any write can end the run. Until the open segment is finished, its hard link needs no space.
+has_free_space 0 || result="floor: $shortage"
+[ -n "$log" ] || create_log
+# Only a new snapshot lets the last one and its segments go.
+if [ -z "$unavailable" ] && is_above_size_limit && is_snapshot_due; then take_snapshot_in_turn; fi
 archive_log
-drop_expired_history
+require_free_space 0
 compress_abandoned_segments
-if is_snapshot_due; then take_snapshot_in_turn; fi
+enforce_size_limit
+if is_snapshot_due; then
+    take_snapshot_in_turn
+    [ -f "$log/next-snapshot" ] || archive_log
+fi
+require_room_for_segment
 result=ok

@@ -56,7 +56,11 @@ public record RunbookText(String text) {
      */
     private static String inlineIncludes(String text, Path file, Map<String, String> inputs) {
         return INCLUDE.matcher(text).replaceAll(include -> {
-            assertThat(include.group(3)).as("keys that cannot be inlined").isEmpty();
+            if (!include.group(3).isEmpty()) {
+                // The keys apply to all steps of the file, so the include stays.
+                return Matcher.quoteReplacement(
+                        include.group().replace("include: ", "include: " + file.getParent() + "/"));
+            }
             var arguments = new HashMap<>(inputs);
             Objects.requireNonNullElse(include.group(2), "")
                     .lines()

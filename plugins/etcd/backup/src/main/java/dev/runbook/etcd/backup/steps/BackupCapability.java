@@ -11,7 +11,7 @@ import java.util.List;
 public final class BackupCapability implements Capability {
     @Override
     public List<StepType<?>> steps() {
-        return List.of(new SnapshotStep(), new BackupPkiStep(), new MemberFactsStep());
+        return List.of(new SnapshotStep(), new BackupPkiStep(), new ArchiveSettingsStep());
     }
 
     @Override

@@ -11,9 +11,12 @@ import java.util.List;
 record ArchiveListingQuery(String directory) implements PluginQuery {
     private static final ShellScript SCRIPT = ShellScript.of(ArchiveListingQuery.class, "archive.sh");
 
+    /** Half of the time that a query may take. */
+    private static final String SECONDS_FOR_CHECKS = "15";
+
     @Override
     public ShellCall call() {
-        return SCRIPT.call("rb_list_etcd_archive", List.of(directory));
+        return SCRIPT.call("rb_list_etcd_archive", List.of(directory, ClusterArchive.TIMER, SECONDS_FOR_CHECKS));
     }
 
     @Override

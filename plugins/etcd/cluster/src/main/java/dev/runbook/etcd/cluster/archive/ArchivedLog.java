@@ -2,14 +2,30 @@ package dev.runbook.etcd.cluster.archive;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
-/** What one host has archived from one WAL directory. The lists are sorted, oldest first, and there is at least one mark. */
+/**
+ * What one host has archived from one WAL directory. The lists are sorted, oldest first, and there is at least one mark.
+ *
+ * @param unchecked the paths on the host whose checksum has not been tested since they last changed
+ */
 record ArchivedLog(
         String host,
         String directory,
         List<ArchiveMark> marks,
         List<ArchivedFile.Snapshot> snapshots,
-        List<ArchivedFile.Segment> segments) {
+        List<ArchivedFile.Segment> segments,
+        Set<String> unchecked) {
+
+    ArchivedLog without(Set<String> paths) {
+        return new ArchivedLog(
+                host,
+                directory,
+                marks,
+                snapshots.stream().filter(file -> !paths.contains(file.path())).toList(),
+                segments.stream().filter(file -> !paths.contains(file.path())).toList(),
+                unchecked);
+    }
 
     /** Returns the consecutive segments that should hold the entries from one index to another, as far as they exist. */
     List<ArchivedFile.Segment> selectSegments(long firstIndex, long lastIndex) {
@@ -35,7 +51,7 @@ record ArchivedLog(
         return selected;
     }
 
-    /** Returns the index up to which the marks show that this log continues the given index without a gap. */
+    /** Returns the index up to which the marks show that finished segments continue the given index without a gap. */
     long findCertainReach(long index) {
         long reach = index;
         for (int next = 1; next < marks.size(); next++) {
@@ -47,7 +63,7 @@ record ArchivedLog(
                 var needed = selectSegments(reach, after.index());
                 if (!needed.isEmpty()
                         && needed.getLast().sequence() >= after.sequence()
-                        && needed.subList(0, needed.size() - 1).stream().allMatch(ArchivedFile.Segment::finished)) {
+                        && needed.stream().allMatch(ArchivedFile.Segment::finished)) {
                     reach = after.index();
                 }
             }

@@ -1,6 +1,7 @@
 package dev.runbook.etcd.cluster.archive;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -8,7 +9,26 @@ import java.util.Optional;
  *
  * @param installed whether the unit file of the timer exists. A revert removes that file and keeps the archive.
  * @param sinceLastRun the time since a run last ended, by the clock of the host, or empty if none has ended
- * @param failure why that run failed. The text comes from the host.
+ * @param failure why that run did not archive everything
+ * @param losses the losses within the days that the archive is to keep
  */
 public record ArchiverStatus(
-        String host, boolean installed, Optional<Duration> sinceLastRun, Optional<String> failure) {}
+        String host,
+        boolean installed,
+        Optional<Duration> sinceLastRun,
+        Optional<Failure> failure,
+        List<ArchiveLoss> losses) {
+    public ArchiverStatus {
+        losses = List.copyOf(losses);
+    }
+
+    /** The reason for a failed or paused run. The message comes from the host. */
+    public record Failure(FailureKind kind, String message) {}
+
+    public enum FailureKind {
+        /** The file system has less free space, or fewer free inodes, than the archiver must leave. */
+        BELOW_FLOOR,
+        SIZE_LIMIT,
+        OTHER
+    }
+}

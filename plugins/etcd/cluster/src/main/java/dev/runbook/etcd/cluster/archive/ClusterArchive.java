@@ -24,6 +24,9 @@ public final class ClusterArchive {
     /** The directory of the archive on each host. It may be a mount point or a symbolic link. */
     public static final String DIRECTORY = "/var/lib/runbook-etcd-archive";
 
+    /** The unit file whose presence shows that the archiver is installed. */
+    public static final String TIMER = "/etc/systemd/system/runbook-etcd-archive.timer";
+
     private final NodeSet fleet;
     private final List<ArchiverStatus> archivers = new ArrayList<>();
     private final List<String> failures = new ArrayList<>();

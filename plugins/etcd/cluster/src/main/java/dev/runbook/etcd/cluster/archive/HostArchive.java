@@ -5,8 +5,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
 import java.util.regex.Matcher;
@@ -17,7 +20,12 @@ record HostArchive(ArchiverStatus status, List<ArchivedLog> logs) {
     private static final String LOG = "(?<log>log-\\d+-\\w+)";
     private static final String TIME = "(?<time>\\d{1,12})";
     private static final Pattern NOW = compile("now " + TIME);
-    private static final Pattern STATUS = compile("status " + TIME + " (?<result>.+)");
+    private static final Pattern STATUS = compile("status " + TIME + " ((?<pause>floor|limit): )?(?<result>.+)");
+    private static final Pattern DELETION =
+            compile("loss " + TIME + " (?<reason>size-limit|disk-full) (?<first>\\d{1,18}) (?<last>\\d{1,18})");
+    private static final Pattern RECORDED_DAMAGE = compile("loss " + TIME + " damaged (?<path>\\S+)");
+    private static final Pattern DAMAGED = compile("damaged (?<path>\\S+)");
+    private static final Pattern UNCHECKED = compile("unchecked (?<path>\\S+)");
     private static final Pattern MARK = compile("mark " + LOG + " " + TIME
             + " (?<index>\\d{1,18}) (?<revision>\\d{1,18}) (?<sequence>0\\p{XDigit}{15})\\S* (?<database>\\S+)"
             + " (?<cluster>\\d{1,20}) (?<member>\\d{1,20})");
@@ -35,7 +43,10 @@ record HostArchive(ArchiverStatus status, List<ArchivedLog> logs) {
         return Pattern.compile("^" + line + "$", Pattern.MULTILINE);
     }
 
-    /** Parses the result of {@link ArchiveListingQuery}. Ignores unknown files, and logs whose member never responded. */
+    /**
+     * Parses the result of {@link ArchiveListingQuery}. Ignores unknown and damaged files, and logs whose member never
+     * responded.
+     */
     static HostArchive parse(String host, String directory, String listing) {
         var marks = new TreeMap<String, List<ArchiveMark>>();
         for (var line = MARK.matcher(listing); line.find(); ) {
@@ -49,14 +60,43 @@ record HostArchive(ArchiverStatus status, List<ArchivedLog> logs) {
                             Long.parseLong(line.group("sequence"), 16),
                             line.group("database")));
         }
+        var damaged = parsePaths(DAMAGED, directory, listing);
+        var unchecked = parsePaths(UNCHECKED, directory, listing);
         var logs = new ArrayList<ArchivedLog>();
         marks.forEach((log, ownMarks) -> logs.add(new ArchivedLog(
-                host,
-                directory + "/" + log,
-                ownMarks,
-                parseSnapshots(host, directory, log, listing),
-                parseSegments(host, directory, log, listing))));
-        return new HostArchive(parseStatus(host, listing), logs);
+                        host,
+                        directory + "/" + log,
+                        ownMarks,
+                        parseSnapshots(host, directory, log, listing),
+                        parseSegments(host, directory, log, listing),
+                        unchecked)
+                .without(damaged)));
+        return new HostArchive(parseStatus(host, listing, parseLosses(directory, listing)), logs);
+    }
+
+    private static Set<String> parsePaths(Pattern pattern, String directory, String listing) {
+        var paths = new LinkedHashSet<String>();
+        for (var line = pattern.matcher(listing); line.find(); ) {
+            paths.add(directory + "/" + line.group("path"));
+        }
+        return paths;
+    }
+
+    private static List<ArchiveLoss> parseLosses(String directory, String listing) {
+        var losses = new ArrayList<ArchiveLoss>();
+        for (var line = DELETION.matcher(listing); line.find(); ) {
+            losses.add(new ArchiveLoss.Deletion(
+                    readTime(line),
+                    line.group("reason").equals("disk-full")
+                            ? ArchiveLoss.Reason.DISK_FULL
+                            : ArchiveLoss.Reason.SIZE_LIMIT,
+                    Long.parseLong(line.group("first")),
+                    Long.parseLong(line.group("last"))));
+        }
+        var damaged = parsePaths(RECORDED_DAMAGE, directory, listing);
+        damaged.addAll(parsePaths(DAMAGED, directory, listing));
+        damaged.forEach(path -> losses.add(new ArchiveLoss.Damage(path)));
+        return losses;
     }
 
     private static List<ArchivedFile.Snapshot> parseSnapshots(
@@ -92,19 +132,25 @@ record HostArchive(ArchiverStatus status, List<ArchivedLog> logs) {
         return List.copyOf(segments.values());
     }
 
-    private static ArchiverStatus parseStatus(String host, String listing) {
+    private static ArchiverStatus parseStatus(String host, String listing, List<ArchiveLoss> losses) {
         boolean installed = listing.lines().anyMatch("installed"::equals);
         var now = NOW.matcher(listing);
         var status = STATUS.matcher(listing);
         if (!now.find() || !status.find()) {
-            return new ArchiverStatus(host, installed, Optional.empty(), Optional.empty());
+            return new ArchiverStatus(host, installed, Optional.empty(), Optional.empty(), losses);
         }
         var result = status.group("result");
+        var kind = switch (Objects.requireNonNullElse(status.group("pause"), "")) {
+            case "floor" -> ArchiverStatus.FailureKind.BELOW_FLOOR;
+            case "limit" -> ArchiverStatus.FailureKind.SIZE_LIMIT;
+            default -> ArchiverStatus.FailureKind.OTHER;
+        };
         return new ArchiverStatus(
                 host,
                 installed,
                 Optional.of(Duration.between(readTime(status), readTime(now))),
-                result.equals("ok") ? Optional.empty() : Optional.of(result));
+                result.equals("ok") ? Optional.empty() : Optional.of(new ArchiverStatus.Failure(kind, result)),
+                losses);
     }
 
     private static Instant readTime(Matcher line) {

@@ -203,8 +203,25 @@ public final class Timeline {
         return entries.selectCommitted(afterIndex, applied);
     }
 
-    /** Returns the recoverable periods, oldest first. Reads segments only where the marks of no member rule out a gap. */
+    /**
+     * Returns the recoverable periods, oldest first. Relies only on files whose checksum has been tested. An open segment
+     * has none and is read, and so are the segments in which the marks of no member rule out a gap.
+     */
     public List<RecoverableWindow> findWindows(SegmentLoader loader, Consumer<String> failures) {
+        var checked = new Timeline();
+        checked.marks.addAll(marks);
+        checked.rolledBack = rolledBack;
+        for (var log : logs) {
+            checked.logs.add(log.without(log.unchecked()));
+            if (!log.unchecked().isEmpty()) {
+                failures.accept("the archiver on " + log.host() + " has not tested all its files yet, so the archive may"
+                        + " cover more");
+            }
+        }
+        return checked.listWindows(loader, failures);
+    }
+
+    private List<RecoverableWindow> listWindows(SegmentLoader loader, Consumer<String> failures) {
         var windows = new ArrayList<RecoverableWindow>();
         long reach = -1;
         for (var snapshot : snapshots()) {
@@ -212,8 +229,12 @@ public final class Timeline {
                 continue;
             }
             reach = findReach(snapshot.index(), loader, failures);
+            if (reach == snapshot.index()
+                    && read(reach, reach, loader, failures).isEmpty()) {
+                continue;
+            }
             for (var mark : marks.reversed()) {
-                if (mark.index() <= reach && mark.revision() >= snapshot.revision() && hasSegmentAt(snapshot.index())) {
+                if (mark.index() <= reach && mark.revision() >= snapshot.revision()) {
                     windows.add(new RecoverableWindow(
                             snapshot.revision(), mark.revision(), snapshot.time(), mark.time(), rolledBack));
                     break;
@@ -221,10 +242,6 @@ public final class Timeline {
             }
         }
         return windows;
-    }
-
-    private boolean hasSegmentAt(long index) {
-        return logs.stream().anyMatch(log -> !log.selectSegments(index, index).isEmpty());
     }
 
     private long findReach(long index, SegmentLoader loader, Consumer<String> failures) {

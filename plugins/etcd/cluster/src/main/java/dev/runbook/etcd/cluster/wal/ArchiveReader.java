@@ -1,5 +1,6 @@
 package dev.runbook.etcd.cluster.wal;
 
+import dev.runbook.etcd.cluster.archive.ArchiveLoss;
 import dev.runbook.etcd.cluster.archive.ArchivedFile;
 import dev.runbook.etcd.cluster.archive.ClusterArchive;
 import dev.runbook.etcd.cluster.archive.RecoverableWindow;
@@ -88,6 +89,7 @@ public final class ArchiveReader {
     /** Downloads the last snapshot before a target and the segments from there to the target. */
     public Point findPoint(RecoveryTarget target, CachingSnapshotReader snapshots, PrivateFileFactory files)
             throws UnreachablePointException {
+        reportDamage();
         var refusals = new ArrayList<UnreachablePointException>();
         for (var timeline : selectTimelines(target)) {
             if (target instanceof RecoveryTarget.Latest) {
@@ -120,6 +122,16 @@ public final class ArchiveReader {
             }
         }
         throw explainRefusal(refusals);
+    }
+
+    private void reportDamage() {
+        for (var archiver : archive.archivers()) {
+            for (var loss : archiver.losses()) {
+                if (loss instanceof ArchiveLoss.Damage(var path)) {
+                    failures.add(archiver.host() + ":" + path + " cannot be read: the file is damaged");
+                }
+            }
+        }
     }
 
     /** Returns the timelines to try. The latest point is that with the most revisions, because etcd may have come back empty. */

@@ -9,13 +9,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.runbook.LocalBinaries;
-import dev.runbook.engine.formats.ssh.HostConnectionConfig.PrivilegeEscalation;
 import dev.runbook.engine.transport.Node;
 import dev.runbook.engine.transport.NodeSet;
-import dev.runbook.engine.transport.local.LocalTransport;
-import dev.runbook.engine.transport.shell.RemoteShellNode;
-import dev.runbook.engine.transport.shell.script.ShellSettings;
 import dev.runbook.etcd.cluster.archive.ArchivedFile;
+import dev.runbook.etcd.cluster.archive.ArchiverStatus;
 import dev.runbook.etcd.cluster.archive.ClusterArchive;
 import dev.runbook.etcd.cluster.archive.RecoverableWindow;
 import dev.runbook.etcd.cluster.snapshot.CachingSnapshotReader;
@@ -49,8 +46,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the archiver on three real members through a week of faults. A real etcd replays points of the reported windows,
- * and the result must equal the record of the writer. {@code -Dsegments=21 -Dpoints=5} is the full week, and {@code -Dseed}
+ * Runs the archiver on three real members through a week of faults, in which the disk of one member is between 70 and
+ * 95 % full. A real etcd replays points of the reported windows, and the result must equal the record of the writer.
+ * {@code -Dsegments=21 -Dpoints=5} is the full week, and {@code -Dseed}
  * selects other points.
  */
 @Tag("slow")
@@ -67,6 +65,12 @@ class ArchivedWeekTest {
     /** A leader keeps 5,000 entries for slow members, and sends a snapshot to a member that is further behind. */
     private static final int ENTRIES_FOR_GAP = 5700;
 
+    /** At 95 %, this disk still has room for the next segment of etcd. */
+    private static final int DISK_KIB = 2_500_000;
+
+    /** The use of the disk on each day. With the default limits, the archiver pauses above about 76 %. */
+    private static final List<Integer> DISK_PERCENT = List.of(70, 84, 70, 95, 90, 73, 95, 70);
+
     private final Random random = new Random(Long.getLong("seed", 1));
     private final Map<String, String> peers = new TreeMap<>();
     private final List<ArchivingHost> hosts = new ArrayList<>();
@@ -76,6 +80,8 @@ class ArchivedWeekTest {
     private final List<Duration> latenciesWithout = new ArrayList<>();
     private Instant now = Instant.parse("2026-03-02T01:00:00Z");
     private int filledSegments;
+    private int diskPercent;
+    private long firstRevisionOnBusyDisk;
     private NodeSet nodes;
     private ArchivingHost a;
     private ArchivingHost b;
@@ -90,25 +96,18 @@ class ArchivedWeekTest {
         for (var name : List.of("a", "b", "c")) {
             hosts.add(new ArchivingHost(directory, name, hosts.size(), IS_FULL_WEEK ? 19 : 0));
             peers.put(name, LocalEtcd.newPeerUrl());
-            connections.put(
-                    name,
-                    new RemoteShellNode(
-                            name,
-                            "root",
-                            new PrivilegeEscalation.NoPrivilegeEscalation(),
-                            LocalTransport::new,
-                            ShellSettings.forDirectory(directory + "/state-" + name)));
+            connections.put(name, hosts.getLast().connect());
         }
         nodes = new NodeSet(connections);
         a = hosts.get(0);
         b = hosts.get(1);
         c = hosts.get(2);
-        // Host a is like a kubeadm host. Host b can use neither the gateway nor a hard link. The disk of c can be
-        // filled.
+        // Host a is like a kubeadm host. Host b can use neither the gateway nor a hard link. Host c has the busy disk.
         a.replaceCommand("etcdctl", "exit 127");
         b.replaceCommand("curl", "exit 22");
         mount(b.archive);
         mount(c.disk);
+        c.setMinFreePercent(15);
         startMembers("original");
     }
 
@@ -126,40 +125,42 @@ class ArchivedWeekTest {
         LocalBinaries.run(directory, "shellcheck", ArchivingHost.SCRIPT.toString());
         long beforeArchive = write();
         write();
+        fillDisk(DISK_PERCENT.getFirst());
         archiveWhileWriting();
+        firstRevisionOnBusyDisk = findWindows(c).getFirst().firstRevision();
         assertThat(b.runShell("stat -c %a archive")).isEqualTo("700");
 
         beginDay(1);
         killArchiverBeforeRenames();
-        archiveWhileWriting();
+        endDay();
 
         long beforeNoon = beginDay(2);
         var noon = now.plusSeconds(1);
         long missed = letMemberMissEntries();
-        archiveWhileWriting();
+        endDay();
 
         beginDay(3);
-        archiveWhileWriting();
+        endDay();
         assertThat(findWindows(b))
                 .as("the windows around the gap of one member")
                 .hasSize(2);
         assertRefused(missed, b);
 
-        fillDisk();
         beginDay(4);
-        archiveWhileWriting();
+        endDay();
 
         beginDay(5);
         hosts.forEach(ArchivingHost::kill);
         startMembers("original");
-        archiveWhileWriting();
+        endDay();
 
         beginDay(6);
-        archiveWhileWriting();
+        endDay();
+        fillDisk(70);
         restoreCluster();
 
         long last = beginDay(7);
-        archiveWhileWriting();
+        endDay();
 
         var windows = findWindows(a, b, c);
         assertThat(windows).as("the windows before and after the restore").hasSize(2);
@@ -183,7 +184,7 @@ class ArchivedWeekTest {
         checkDamagedSegmentIsFilledFromOtherMember(windows.getFirst());
         checkExpiry(windows.getFirst().firstRevision());
         checkEmptyClusterKeepsHistory(last);
-        checkSizeLimitHoldsWhileMemberIsDown();
+        checkNothingChangesWhileMemberIsDown();
     }
 
     @Test
@@ -228,11 +229,13 @@ class ArchivedWeekTest {
         // A tenth of each request is random, so that the log shrinks about as much as that of Kubernetes.
         var noise = new byte[128_000];
         for (; filledSegments < Math.ceilDiv(SEGMENTS * day, 7); filledSegments++) {
+            fillDisk(DISK_PERCENT.get(day));
             for (int request = 0; request < 50; request++) {
                 random.nextBytes(noise);
                 a.member().fillLog(List.of(Arrays.copyOf(noise, 10 * noise.length)));
             }
         }
+        fillDisk(DISK_PERCENT.get(day));
         return put("/registry/leases/kube-system/kube-scheduler", """
                 {"apiVersion":"coordination.k8s.io/v1","kind":"Lease","metadata":{},"spec":{"renewTime":"%s"}}""".formatted(now));
     }
@@ -272,17 +275,42 @@ class ArchivedWeekTest {
         return status.path("leader").equals(status.at("/header/member_id"));
     }
 
-    private void fillDisk() throws Exception {
-        readAllKeys(c.member());
-        c.runShell("mount -o remount,size=$(($(df -k --output=used . | tail -n 1) + 1024))k \"$PWD\"");
-        assertThat(c.runArchiver(now, 2000, "--now")).isOne();
-        assertThat(list(c).archivers().getFirst().failure().orElseThrow()).contains("must stay free");
-        assertThat(Files.getFileStore(c.disk).getUsableSpace())
-                .as("the space that the archive has given up")
-                .isGreaterThan(5_000_000);
-        assertThat(findWindows(c)).isEmpty();
+    /** Lets another program take or release space on the disk of host c. */
+    private void fillDisk(int percent) throws Exception {
+        diskPercent = percent;
+        c.runShell("""
+            touch images
+            size=$((%d - $(df -k --output=used . | tail -n 1) + $(du -k images | cut -f 1)))
+            truncate -s ${size}K images; fallocate -l ${size}K images
+            """.formatted(DISK_KIB * percent / 100));
+    }
+
+    private boolean isDiskBusy() {
+        return diskPercent > 80;
+    }
+
+    /** Runs the archivers, and checks that the busy disk has cost neither a write nor any history. */
+    private void endDay() throws Exception {
+        var files = "find archive -name '*.wal*' -o -name 'snapshot-*' | sort";
+        var before = c.runShell(files);
+        archiveWhileWriting();
+
         assertThat(write()).isEqualTo(getRevision(readAllKeys(c.member())));
-        c.runShell("mount -o remount,size=2g \"$PWD\"");
+        var status = list(c).archivers().getFirst();
+        assertThat(status.losses()).isEmpty();
+        var windows = findWindows(c);
+        assertThat(windows.getFirst().firstRevision()).isEqualTo(firstRevisionOnBusyDisk);
+        if (isDiskBusy()) {
+            assertThat(status.failure().orElseThrow().kind()).isEqualTo(ArchiverStatus.FailureKind.BELOW_FLOOR);
+            assertThat(c.runShell(files)).isEqualTo(before);
+        } else {
+            assertThat(windows.getLast().end()).isEqualTo(now);
+        }
+        if (isDiskBusy() || IS_FULL_WEEK) {
+            long end = windows.getLast().lastRevision();
+            assertThat(assertReplays(new RecoveryTarget.Revision(end), end, list(c)))
+                    .isEmpty();
+        }
     }
 
     private void restoreCluster() throws Exception {
@@ -307,6 +335,7 @@ class ArchivedWeekTest {
         a.runShell("truncate -s 1000 archive/log-000001-*/0000000000000000-*");
         var first = list(a).timelines().getLast().snapshots().getFirst();
         hideSnapshotsExcept(first);
+        assertThat(findWindows(a)).as("the window after the restore").hasSize(1);
         var target = new RecoveryTarget.Time(window.start().plus(Duration.ofDays(3)));
         long revision = writes.entrySet().stream()
                 .filter(write ->
@@ -359,18 +388,22 @@ class ArchivedWeekTest {
                 .hasMessageContaining("a later history with fewer revisions was in use until " + now);
     }
 
-    private void checkSizeLimitHoldsWhileMemberIsDown() throws Exception {
+    /** Nothing shows whether the database of a stopped member is readable, so the archive may be its only copy. */
+    private void checkNothingChangesWhileMemberIsDown() throws Exception {
         a.kill();
-        assertThat(a.runArchiver(now, 5, "")).isOne();
-        assertThat(Long.parseLong(a.runShell("du -s -B 1 archive | cut -f 1"))).isLessThan(5_000_000);
+        var before = a.runShell("find archive/log-* | sort");
+        assertThat(a.runArchiver(now.plus(Duration.ofDays(30)), 5, "")).isOne();
+        assertThat(a.runShell("find archive/log-* | sort")).isEqualTo(before);
     }
 
     private void archiveWhileWriting() throws Exception {
         try (var pool = Executors.newSingleThreadExecutor()) {
             var runs = pool.submit(() -> {
-                for (var host : hosts) {
-                    host.archive(now, "--now");
-                }
+                a.archive(now, "--now");
+                b.archive(now, "--now");
+                assertThat(c.runArchiver(now, 2000, "--now"))
+                        .as("%s", c.readOutput())
+                        .isEqualTo(isDiskBusy() ? 1 : 0);
                 return true;
             });
             while (!runs.isDone()) {
@@ -419,9 +452,13 @@ class ArchivedWeekTest {
                 .isEmpty();
     }
 
-    /** Returns the failures that the reader has worked around. */
     private List<String> assertReplays(RecoveryTarget target, long revision) throws Exception {
-        var reader = new ArchiveReader(list(a, b, c));
+        return assertReplays(target, revision, list(a, b, c));
+    }
+
+    /** Returns the failures that the reader has worked around. */
+    private List<String> assertReplays(RecoveryTarget target, long revision, ClusterArchive archive) throws Exception {
+        var reader = new ArchiveReader(archive);
         var point = findPoint(reader, target);
         var url = LocalEtcd.newPeerUrl();
         restore(directory, point.snapshot(), "m1", Map.of("m1", url), "replay");
@@ -503,7 +540,7 @@ class ArchivedWeekTest {
                 "-t",
                 "tmpfs",
                 "-o",
-                "size=2g",
+                "size=" + DISK_KIB + "k",
                 "tmpfs",
                 Files.createDirectories(path).toString());
         mounts.add(path);

@@ -4,6 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.LocalBinaries;
 import dev.runbook.Repository;
+import dev.runbook.engine.formats.ssh.HostConnectionConfig.PrivilegeEscalation;
+import dev.runbook.engine.transport.Node;
+import dev.runbook.engine.transport.local.LocalTransport;
+import dev.runbook.engine.transport.shell.RemoteShellNode;
+import dev.runbook.engine.transport.shell.script.ShellSettings;
+import dev.runbook.etcd.core.client.EtcdGateway;
 import dev.runbook.etcd.core.client.LocalEtcd;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,6 +31,7 @@ final class ArchivingHost {
     private final int position;
     private final int niceness;
     private @Nullable LocalEtcd member;
+    private int minFreePercent;
 
     ArchivingHost(Path directory, String name, int position, int niceness) throws IOException {
         this.name = name;
@@ -54,6 +61,34 @@ final class ArchivingHost {
                 disk, name, "data", peers, token, "--snapshot-count=500", "--election-timeout=2000", "--pre-vote");
     }
 
+    /** Starts a cluster of one member with a shell command, which gets the flags as its arguments. */
+    void startAlone(String peerUrl, String command) throws IOException, InterruptedException {
+        replaceCommand("start-etcd", command);
+        member = LocalEtcd.start(
+                tools.resolve("start-etcd"),
+                disk,
+                name,
+                "data",
+                Map.of(name, peerUrl),
+                "alone",
+                "--heartbeat-interval=20",
+                "--election-timeout=100");
+        EtcdGateway.readAllKeys(member);
+    }
+
+    Node connect() {
+        return new RemoteShellNode(
+                name,
+                "root",
+                new PrivilegeEscalation.NoPrivilegeEscalation(),
+                LocalTransport::new,
+                ShellSettings.forDirectory(tools + "/state"));
+    }
+
+    void setMinFreePercent(int percent) {
+        minFreePercent = percent;
+    }
+
     void kill() {
         if (member != null) {
             member.kill();
@@ -65,8 +100,9 @@ final class ArchivingHost {
         var settings = Files.writeString(
                 tools.resolve("settings"), """
                 archive=%s wal_directory=%2$s/data/member/wal database=%2$s/data/member/snap/db endpoint=http://127.0.0.1:%3$d
-                days=7 max_size_mb=%4$d min_free_percent=0 position=%5$d members=3
-                """.formatted(archive, disk, member().clientPort, maxMegabytes, position));
+                days=7 max_size_mb=%4$d min_free_percent=%6$d position=%5$d members=3
+                """.formatted(
+                        archive, disk, member().clientPort, maxMegabytes, position, minFreePercent));
         var command = new ProcessBuilder(
                         "setsid",
                         "nice",
@@ -89,8 +125,12 @@ final class ArchivingHost {
 
     void archive(Instant now, String option) throws IOException, InterruptedException {
         assertThat(runArchiver(now, 2000, option))
-                .as("%s: %s", name, Files.readString(tools.resolve("output")))
+                .as("%s: %s", name, readOutput())
                 .isZero();
+    }
+
+    String readOutput() throws IOException {
+        return Files.readString(tools.resolve("output"));
     }
 
     String runShell(String script) throws IOException, InterruptedException {

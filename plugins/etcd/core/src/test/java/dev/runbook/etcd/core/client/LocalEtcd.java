@@ -56,7 +56,7 @@ public final class LocalEtcd implements AutoCloseable {
     }
 
     /** Starts one member of a cluster with the given etcd binary. */
-    static LocalEtcd start(
+    public static LocalEtcd start(
             Path binary,
             Path directory,
             String name,

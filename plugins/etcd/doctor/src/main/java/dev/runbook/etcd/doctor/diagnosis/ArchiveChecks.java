@@ -1,5 +1,7 @@
 package dev.runbook.etcd.doctor.diagnosis;
 
+import dev.runbook.api.model.Severity;
+import dev.runbook.etcd.cluster.archive.ArchiveLoss;
 import dev.runbook.etcd.cluster.archive.ArchiverStatus;
 import dev.runbook.etcd.cluster.archive.ClusterArchive;
 import dev.runbook.etcd.cluster.archive.RecoverableWindow;
@@ -13,10 +15,13 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** Reports what the continuous backup can recover, and the hosts on which it has stalled. */
+/** Reports what the continuous backup can recover, and the hosts on which it has stalled or lost history. */
 record ArchiveChecks(ClusterView cluster, ShellCommandBuilder commands) {
     /** The timer runs every minute, but a run that takes a snapshot at idle priority can last much longer. */
     private static final Duration MAX_PAUSE = Duration.ofMinutes(30);
+
+    /** A size limit that is too small causes several deletions a day. */
+    private static final int MAX_LISTED_LOSSES = 10;
 
     private ArchiveEvidence archive() {
         return cluster.evidence().archive();
@@ -34,6 +39,13 @@ record ArchiveChecks(ClusterView cluster, ShellCommandBuilder commands) {
             notes.add("The continuous backup is turned off, so its files in " + ClusterArchive.DIRECTORY
                     + " no longer expire.");
         }
+        var healthy = cluster.healthyHosts().stream().map(HostFacts::host).toList();
+        for (var status : archive().archivers()) {
+            if (status.installed() && !healthy.contains(status.host())) {
+                notes.add("While the member on " + status.host() + " does not work, its archiver deletes nothing, even"
+                        + " on a full disk, because " + ClusterArchive.DIRECTORY + " may be the only copy of the data.");
+            }
+        }
         for (var failure : archive().failures()) {
             notes.add("The check of the continuous backup is incomplete: " + Cause.toEvidence(failure) + ".");
         }
@@ -44,19 +56,56 @@ record ArchiveChecks(ClusterView cluster, ShellCommandBuilder commands) {
         return archive().archivers().stream().anyMatch(ArchiverStatus::installed);
     }
 
-    /** Checks only the hosts of healthy members. On any other host, a stalled archive is a symptom. */
+    /** Looks for a stall only on the hosts of healthy members. On any other host, a stalled archive is a symptom. */
     List<Cause> findCauses() {
         var causes = new ArrayList<Cause>();
         if (isInstalled()) {
             cluster.healthyHosts()
                     .forEach(host -> check(host).map(Cause::asWarning).ifPresent(causes::add));
         }
+        for (var status : archive().archivers()) {
+            if (!status.losses().isEmpty()) {
+                causes.add(explainLosses(status).asWarning());
+            }
+        }
         return causes;
+    }
+
+    private static Cause explainLosses(ArchiverStatus status) {
+        var losses = status.losses();
+        int omitted = Math.max(0, losses.size() - MAX_LISTED_LOSSES);
+        var evidence = new ArrayList<String>();
+        for (var loss : losses.subList(omitted, losses.size())) {
+            evidence.add(describe(loss));
+        }
+        if (omitted > 0) {
+            evidence.add(ClusterArchive.DIRECTORY + "/losses lists " + omitted + " more.");
+        }
+        return Cause.onHosts(
+                CauseKind.ARCHIVE_LOST_HISTORY,
+                List.of(status.host()),
+                "the continuous backup has lost history before it expired",
+                evidence,
+                NextStep.createManualStep("Remove the cause: raise max_size_mb, free disk space, or check the disk."
+                        + " Other hosts may still have the history, and the notes list what is recoverable. This warning"
+                        + " ends when the lost history would have expired."));
+    }
+
+    private static String describe(ArchiveLoss loss) {
+        return switch (loss) {
+            case ArchiveLoss.Damage(var path) -> path + " is damaged.";
+            case ArchiveLoss.Deletion(var time, var reason, var first, var last) ->
+                "Revisions " + first + " to " + last + " were deleted early at " + time + ", because "
+                        + switch (reason) {
+                            case SIZE_LIMIT -> "the archive exceeded its size limit.";
+                            case DISK_FULL -> "etcd lacked room on the disk.";
+                        };
+        };
     }
 
     private Optional<Cause> check(HostFacts host) {
         var install = NextStep.createHarmlessStep(
-                "Apply the runbook again, which updates the settings and starts the timer. Add any limits that differ from the defaults.",
+                "Apply the runbook again, which updates the settings and starts the timer. The installed limits stay.",
                 commands.formatApply("continuous-backup"));
         var status = archive().archivers().stream()
                 .filter(found -> found.host().equals(host.host()) && found.installed())
@@ -72,7 +121,8 @@ record ArchiveChecks(ClusterView cluster, ShellCommandBuilder commands) {
                     : Optional.empty();
         }
         var evidence = new ArrayList<String>();
-        status.get().failure().ifPresent(failure -> evidence.add("The last run failed: " + failure + "."));
+        var failure = status.get().failure();
+        failure.ifPresent(found -> evidence.add("The last run failed: " + found.message() + "."));
         var pause = status.get().sinceLastRun();
         if (pause.isEmpty()) {
             evidence.add("No run has recorded a result.");
@@ -85,8 +135,22 @@ record ArchiveChecks(ClusterView cluster, ShellCommandBuilder commands) {
         var inspect = NextStep.createInspectionStep(
                 "Read the log of the archiver. The timer repeats a failed run after a minute.",
                 commands.formatOnHost(host, "journalctl", "--no-pager", "-n", "50", "-u", "runbook-etcd-archive"));
-        return Optional.of(Cause.onHost(
-                CauseKind.ARCHIVE_STALLED, host, "the continuous backup has stalled", evidence, inspect, install));
+        // The same runbook would fail with the same limits.
+        var steps = switch (failure.map(ArchiverStatus.Failure::kind).orElse(ArchiverStatus.FailureKind.OTHER)) {
+            case BELOW_FLOOR ->
+                List.of(NextStep.createManualStep("Free space on the file system of " + ClusterArchive.DIRECTORY
+                        + ", or apply continuous-backup with a lower min_free_percent. The archiver keeps its history,"
+                        + " and continues by itself."));
+            case SIZE_LIMIT -> List.of(NextStep.createManualStep("Apply continuous-backup with a higher max_size_mb."));
+            case OTHER -> List.of(inspect, install);
+        };
+        return Optional.of(new Cause(
+                CauseKind.ARCHIVE_STALLED,
+                Severity.WARNING,
+                List.of(host.host()),
+                "the continuous backup has stalled",
+                evidence,
+                steps));
     }
 
     /**

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.api.facts.SystemdUnitFacts;
 import dev.runbook.engine.runtime.facts.FactCollector;
+import dev.runbook.etcd.cluster.archive.ArchiveLoss;
 import dev.runbook.etcd.cluster.archive.ArchiverStatus;
 import dev.runbook.etcd.cluster.archive.RecoverableWindow;
 import dev.runbook.etcd.cluster.facts.ApiServerFacts;
@@ -938,9 +939,14 @@ class DiagnoserTest {
         var window = new RecoverableWindow(
                 10, 90, Instant.parse("2026-03-01T00:00:00Z"), Instant.parse("2026-03-08T00:00:00Z"), false);
         var archivers = List.of(
-                new ArchiverStatus("cp1", true, Optional.of(Duration.ofMinutes(1)), Optional.empty()),
-                new ArchiverStatus("cp2", true, Optional.of(Duration.ofHours(2)), Optional.empty()),
-                new ArchiverStatus("cp3", true, Optional.of(Duration.ZERO), Optional.of("no room")));
+                new ArchiverStatus("cp1", true, Optional.of(Duration.ofMinutes(1)), Optional.empty(), List.of()),
+                new ArchiverStatus("cp2", true, Optional.of(Duration.ofHours(2)), Optional.empty(), List.of()),
+                new ArchiverStatus(
+                        "cp3",
+                        true,
+                        Optional.of(Duration.ZERO),
+                        Optional.of(new ArchiverStatus.Failure(ArchiverStatus.FailureKind.OTHER, "no room")),
+                        List.of()));
 
         var diagnosis = stacked()
                 .withArchive(new ArchiveEvidence(archivers, List.of(window), List.of()))
@@ -954,6 +960,40 @@ class DiagnoserTest {
                 .containsExactly("cp2, cp3: the continuous backup has stalled");
         assertThat(diagnosis.causes().getFirst().evidence())
                 .containsExactly("cp2: The last run ended 120 min ago.", "cp3: The last run failed: no room.");
+    }
+
+    @Test
+    void reportsPauseAndEveryLossOfContinuousBackup() {
+        var time = Instant.parse("2026-03-01T00:00:00Z");
+        var status = new ArchiverStatus(
+                "cp1",
+                true,
+                Optional.of(Duration.ZERO),
+                Optional.of(new ArchiverStatus.Failure(ArchiverStatus.FailureKind.BELOW_FLOOR, "no room")),
+                List.of(
+                        new ArchiveLoss.Deletion(time, ArchiveLoss.Reason.SIZE_LIMIT, 10, 20),
+                        new ArchiveLoss.Deletion(time, ArchiveLoss.Reason.DISK_FULL, 20, 30),
+                        new ArchiveLoss.Damage("/archive/file")));
+
+        var causes = stacked()
+                .withArchive(new ArchiveEvidence(List.of(status), List.of(), List.of()))
+                .diagnose()
+                .causes();
+
+        assertThat(causes)
+                .filteredOn(cause -> cause.hosts().contains("cp1"))
+                .satisfiesExactly(
+                        paused -> assertThat(paused.steps())
+                                .singleElement()
+                                .satisfies(
+                                        step -> assertThat(step.description()).startsWith("Free space")),
+                        lost -> assertThat(lost.evidence())
+                                .containsExactly(
+                                        "Revisions 10 to 20 were deleted early at " + time
+                                                + ", because the archive exceeded its size limit.",
+                                        "Revisions 20 to 30 were deleted early at " + time
+                                                + ", because etcd lacked room on the disk.",
+                                        "/archive/file is damaged."));
     }
 
     @Test
@@ -973,7 +1013,7 @@ class DiagnoserTest {
 
     @Test
     void doesNotWarnAboutContinuousBackupThatWasTurnedOff() {
-        var reverted = new ArchiverStatus("cp1", false, Optional.of(Duration.ofDays(3)), Optional.empty());
+        var reverted = new ArchiverStatus("cp1", false, Optional.of(Duration.ofDays(3)), Optional.empty(), List.of());
 
         var diagnosis = stacked()
                 .withArchive(new ArchiveEvidence(List.of(reverted), List.of(), List.of()))

@@ -17,7 +17,6 @@ import dev.runbook.etcd.cluster.datadir.RestoreDirectoryLayout;
 import dev.runbook.etcd.cluster.facts.DataDirectoryFacts;
 import dev.runbook.etcd.cluster.facts.MemberConfigSource;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
-import dev.runbook.etcd.cluster.facts.NewControlPlaneFacts;
 import dev.runbook.etcd.cluster.model.ControlPlaneFlag;
 import dev.runbook.etcd.cluster.model.RestoredMemberSpec;
 import dev.runbook.etcd.cluster.planning.ActionListBuilder;
@@ -135,13 +134,6 @@ final class RestorePlanner {
             return Optional.empty();
         }
         target.get().findProblem(context, member, snapshot.size()).ifPresent(problems::add);
-        if (target.get().hasArchiver()) {
-            warnings.add(NewControlPlaneFacts.createFollowUpWarning(
-                    "the continuous backup stops working, because its settings name the old data directory",
-                    "after the run, repeat "
-                            + SuggestedCommand.apply("continuous-backup").inBackticks()
-                            + " with the inputs that you used before"));
-        }
         return Optional.of(target.get().directory());
     }
 

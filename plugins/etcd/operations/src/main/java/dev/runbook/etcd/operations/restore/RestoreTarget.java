@@ -22,9 +22,8 @@ import java.util.Optional;
  * @param directory the directory, with symbolic links resolved
  * @param isEmpty whether the directory is absent, has only {@code lost+found}, or is a former data directory without
  *     member data
- * @param hasArchiver whether the continuous backup is installed, whose settings name the current data directory
  */
-record RestoreTarget(DataDirectoryFacts directory, boolean isEmpty, boolean hasArchiver) {
+record RestoreTarget(DataDirectoryFacts directory, boolean isEmpty) {
     static final String CODE = "bad-data-dir";
 
     private static final String WORK_DIRECTORY = ".runbook-";
@@ -36,10 +35,9 @@ record RestoreTarget(DataDirectoryFacts directory, boolean isEmpty, boolean hasA
         var host = new CachingHostQueryClient(node);
         var directory = new DataDirectoryFactCollector(host).collect(path, "member", path + "/member/wal");
         var listing = new HostQuery.DirectoryListingQuery(directory.path());
-        var archiver = new HostQuery.FileStatQuery("/etc/systemd/system/runbook-etcd-archive.timer");
         var siblings = new HostQuery.DirectoryListingQuery(
                 directory.path().substring(0, Math.max(1, directory.path().lastIndexOf('/'))));
-        host.query(List.of(listing, archiver, siblings));
+        host.query(List.of(listing, siblings));
         var workPrefix = RunDirectories.getFileName(directory.path()) + WORK_DIRECTORY;
         boolean isEmpty = !directory.present();
         if (host.getResult(listing) instanceof HostQueryResult.NameList(var names)) {
@@ -51,7 +49,7 @@ record RestoreTarget(DataDirectoryFacts directory, boolean isEmpty, boolean hasA
                     ? !directory.memberPresent()
                     : names.stream().allMatch(name -> name.equals("lost+found") || name.startsWith(WORK_DIRECTORY));
         }
-        return new RestoreTarget(directory, isEmpty, host.getResult(archiver) instanceof HostQueryResult.PathInfo);
+        return new RestoreTarget(directory, isEmpty);
     }
 
     /** Returns the reason why the member cannot get its data in this directory, if there is one. */

@@ -1,0 +1,15 @@
+# Reads the limits and the extent of the continuous backup.
+
+rb_read_installed_etcd_archive() { # directory settings-file timer-file
+    [ ! -e "$3" ] || echo timer=1
+    [ ! -f "$1/limits" ] || cat -- "$1/limits" || return
+    [ ! -f "$2" ] || cat -- "$2" || return
+    [ -d "$1" ] || return 0
+    (
+        cd -- "$1" || exit
+        # Errors are ignored, because the archiver deletes files while they are listed.
+        printf '\nsize_mb=%s\n' "$(du -s -B 1000000 . 2>/dev/null | cut -f 1)"
+        find . -mindepth 2 -maxdepth 2 -name 'snapshot-*' -printf '%f\n' 2>/dev/null | cut -d - -f 3 | sort -n |
+            awk -v now="$(date +%s)" 'NR == 1 { printf "age=%d\n", (now - $1) / 86400 }'
+    )
+}
