@@ -40,6 +40,6 @@ steps:
     hosts: '{{ inputs.member }}'
     if_present: true
     mark-control-plane:
-  - include: parts/verify-service.yml
   - include: parts/archive-new-member.yml
     hosts: '{{ inputs.member }}'
+  - include: parts/verify-service.yml

@@ -83,8 +83,8 @@ steps:
   - name: Label and taint the new control plane node
     hosts: '{{ inputs.member }}'
     mark-control-plane:
+  - include: parts/archive-new-member.yml
+    hosts: '{{ inputs.member }}'
   - name: Verify the remaining members
     when: inventory_hostname != inputs.old_host
     verify: {etcd: true, writes: true}
-  - include: parts/archive-new-member.yml
-    hosts: '{{ inputs.member }}'

@@ -41,6 +41,6 @@ steps:
     when: inventory_hostname == inputs.member and "kube_control_plane" in group_names
     if_present: true
     restart-apiserver:
-  - include: parts/verify-service.yml
   - include: parts/archive-new-member.yml
     hosts: '{{ inputs.member }}'
+  - include: parts/verify-service.yml

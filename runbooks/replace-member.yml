@@ -30,6 +30,6 @@ steps:
   - include: parts/join-member.yml
     with:
       initial_cluster: '{{ steps.joined.initial_cluster }}'
-  - include: parts/verify-service.yml
   - include: parts/archive-new-member.yml
     hosts: '{{ inputs.member }}'
+  - include: parts/verify-service.yml

@@ -32,8 +32,8 @@ import java.util.Set;
 
 /** Finds points in time in the archive. Downloads each segment at most once, and leaves no copy of it. Not thread-safe. */
 public final class ArchiveReader {
-    /** The number of snapshots to try in each timeline. The snapshots before a damaged one are those of other members. */
-    private static final int SNAPSHOT_ATTEMPTS = 3;
+    /** The number of snapshots to try in each timeline. Five members may all have one that is too close to the target. */
+    private static final int SNAPSHOT_ATTEMPTS = 6;
 
     /** More bytes than a request can hold, so that a chunk of zeros must be preallocated space. */
     private static final int CHUNK_BYTES = 4 << 20;

@@ -306,7 +306,7 @@ class ArchivedWeekTest {
         } else {
             assertThat(windows.getLast().end()).isEqualTo(now);
         }
-        if (isDiskBusy() || IS_FULL_WEEK) {
+        if (diskPercent == 95 || IS_FULL_WEEK) {
             long end = windows.getLast().lastRevision();
             assertThat(assertReplays(new RecoveryTarget.Revision(end), end, list(c)))
                     .isEmpty();

@@ -121,12 +121,12 @@ class ArchiverTest {
 
     @Test
     void completesNewSnapshotBeforeSizeLimitTakesOldOne() throws Exception {
-        long first = writeMegabytes(2);
+        long first = write();
         archiveNextDay();
         long second = write();
         archiveNextDay();
-        // The limit of 152 MB then has no room for a third snapshot.
-        host.runShell("fallocate -l $((151000000 - $(du -s -B 1 archive | cut -f 1))) archive/ballast");
+        // The archive then has the last whole block below 152 MB, and each snapshot takes one block.
+        host.runShell("fallocate -l $((148436 - $(du -sk archive | cut -f 1)))K archive/ballast");
         long third = write();
         now = now.plus(Duration.ofDays(1));
 
@@ -140,7 +140,7 @@ class ArchiverTest {
                 .containsExactly(new ArchiveLoss.Deletion(now, ArchiveLoss.Reason.SIZE_LIMIT, first, second));
 
         // The database outgrows the limit.
-        long grown = writeMegabytes(5);
+        long grown = writeMegabytes(10);
         now = now.plus(Duration.ofDays(1));
         assertPauses(152, FailureKind.SIZE_LIMIT);
         assertWindow(second, grown);
