@@ -7,11 +7,16 @@ import dev.runbook.cli.options.RunbookTargetOptions;
 import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.engine.controller.SimulatedNodeFactory;
 import dev.runbook.engine.controller.UsageException;
+import dev.runbook.engine.formats.text.Secrets;
 import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.language.RunbookLoadResult;
 import dev.runbook.engine.language.RunbookLoader;
 import dev.runbook.engine.language.catalog.Catalog;
+import dev.runbook.engine.language.inventory.SecretResolver;
+import dev.runbook.engine.runtime.facts.FactCollector;
+import dev.runbook.engine.runtime.facts.FactProvider;
 import dev.runbook.engine.runtime.plan.Planner;
+import dev.runbook.engine.runtime.plan.StepRequirementCollector;
 import dev.runbook.engine.transport.LocalFileReader;
 import dev.runbook.engine.transport.NodeSet;
 import dev.runbook.etcd.cluster.facts.gather.ClusterFactCollector;
@@ -94,9 +99,16 @@ class ProveByNameTest {
             var facts = ClusterFactCollector.collectFacts(new NodeSet(cluster.asNodes()), groups, time);
             assertThat(facts.unreachable()).isEmpty();
             var run = new RunIdentity("r1", "runbook-r1", time.instant(), directory);
-            return Planner.plan(
-                    Catalog.installed(), loaded, facts.facts().toFacts(), run, new LocalFileReader(), List.of());
-        } catch (UsageException error) {
+            var known = facts.facts().toFacts();
+            var files = new LocalFileReader();
+            var answered = FactCollector.addRequestedFacts(
+                    known,
+                    StepRequirementCollector.collectFactRequests(loaded, known, files),
+                    List.of(),
+                    new FactProvider.FactSources(new NodeSet(cluster.asNodes()), true, files, run.planned()),
+                    new SecretResolver(loaded.inventory(), Secrets.NONE));
+            return Planner.plan(Catalog.installed(), loaded, answered, run, files, List.of());
+        } catch (UsageException | FactProvider.UnfulfilledRequestException error) {
             throw new AssertionError(error);
         }
     }
