@@ -13,12 +13,12 @@ import tools.jackson.databind.json.JsonMapper;
  *
  * @param status the status of the verdict, or an empty string if the command printed no verdict
  */
-record JsonDiagnosis(CliResult result, String status, List<RootCause> causes) {
+public record JsonDiagnosis(CliResult result, String status, List<RootCause> causes) {
     /** A cause, whose text consists of the summary and the evidence. */
-    record RootCause(String kind, boolean isError, List<String> hosts, String text, List<Advice> steps) {}
+    public record RootCause(String kind, boolean isError, List<String> hosts, String text, List<Advice> steps) {}
 
     /** A suggested step. The script is empty if the step has no commands. */
-    record Advice(String description, String script, String cost, boolean isMarkedAsLosingData) {
+    public record Advice(String description, String script, String cost, boolean isMarkedAsLosingData) {
         private static final Pattern DESTRUCTIVE = Pattern.compile("apply restore|kubeadm reset|\\brm .*/var/lib/etcd");
         private static final Pattern DENIAL = Pattern.compile("\\b(no|nothing|without)\\b[^,;]*");
         private static final Pattern LOSS = Pattern.compile("\\b(loss|lost|loses?|discard(s|ed))\\b");
@@ -33,7 +33,7 @@ record JsonDiagnosis(CliResult result, String status, List<RootCause> causes) {
                     || DESTRUCTIVE.matcher(script).find();
         }
 
-        boolean isRepair() {
+        public boolean isRepair() {
             return !script.isEmpty() && !cost.contains("changes nothing");
         }
     }
@@ -44,7 +44,7 @@ record JsonDiagnosis(CliResult result, String status, List<RootCause> causes) {
         return parse(operator.program().run(arguments));
     }
 
-    static JsonDiagnosis parse(CliResult result) {
+    public static JsonDiagnosis parse(CliResult result) {
         return new JsonDiagnosis(
                 result,
                 selectLines(result, "verdict")
@@ -82,7 +82,7 @@ record JsonDiagnosis(CliResult result, String status, List<RootCause> causes) {
     }
 
     /** Returns whether the verdict says that everything works now, with or without a warning about the future. */
-    boolean isHealthy() {
+    public boolean isHealthy() {
         return status.equals("healthy") || status.equals("at-risk");
     }
 

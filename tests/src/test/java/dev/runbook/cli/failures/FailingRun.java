@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.CliResult;
 import dev.runbook.cli.testing.CliRunner;
+import dev.runbook.cli.testing.KilledController;
 import dev.runbook.engine.controller.UsageException;
 import java.io.IOException;
 import java.nio.file.Files;

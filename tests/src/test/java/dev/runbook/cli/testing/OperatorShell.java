@@ -70,7 +70,8 @@ public final class OperatorShell {
         return startBash(replacePlaceholders(addConfirmation(commandLine)));
     }
 
-    private CliResult execute(String commandLine) {
+    /** Runs a command line, and returns its result whatever the exit code is. */
+    public CliResult execute(String commandLine) {
         var typed = replacePlaceholders(addConfirmation(commandLine));
         var simple = SIMPLE_COMMAND.matcher(typed);
         if (!simple.matches() || CliRunner.needsProcess(environment, List.of())) {

@@ -1,4 +1,4 @@
-package dev.runbook.cli.failures;
+package dev.runbook.cli.testing;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -22,39 +22,58 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
 /**
- * A controller in the test's JVM that dies during one command. It cuts its connections after a given number of events,
- * or after the event that ends the run, and fails every thread that records another event.
+ * A controller in the test's JVM that dies during one command. It cuts its connections after a chosen event, or after
+ * the event that ends the run, and fails every thread that records another event.
  */
-final class KilledController implements RunListener {
+public final class KilledController implements RunListener {
     private static final String MESSAGE = "the controller was killed";
 
     private final Engine engine;
     private final RunbookLoadRequest request;
-    private final int lastEvent;
+    private final Predicate<List<RunEvent>> isComplete;
     private final List<RunEvent> events = new ArrayList<>();
     private Runnable disconnect = () -> {};
 
-    KilledController(Path state, Path playbook, Path inventory, int lastEvent) {
-        this.lastEvent = lastEvent;
+    /** Creates a controller that dies after the given number of events. */
+    public KilledController(Path state, Path playbook, Path inventory, int lastEvent) {
+        this(state, playbook, inventory, List.of(), events -> events.size() == lastEvent);
+    }
+
+    /**
+     * Creates a controller that dies as soon as its events satisfy {@code isComplete}.
+     *
+     * @param state the state directory, which is also the home directory with {@code .ssh/known_hosts}
+     * @param inputs values in the form {@code name=value}
+     */
+    public KilledController(
+            Path state, Path playbook, Path inventory, List<String> inputs, Predicate<List<RunEvent>> isComplete) {
+        this.isComplete = isComplete;
         engine = new Engine(RunStore.forDirectory(state), DefaultHostConnector.withDefaults(state), Clock.systemUTC());
         var environment = new InvocationEnvironment(state, state, "root");
-        request = new RunbookLoadRequest(
-                playbook, List.of(inventory), List.of(), Optional.empty(), Set.of(), environment);
+        var values = inputs.stream()
+                .map(input -> new RunbookLoadRequest.InputArgument(input, "-e"))
+                .toList();
+        request = new RunbookLoadRequest(playbook, List.of(inventory), values, Optional.empty(), Set.of(), environment);
     }
 
     /** Begins to apply the playbook, and returns the ID of the run. */
-    String apply() throws UsageException, IOException {
-        try (var plan = (PlanResult.PreparedPlan) engine.plan(request, _ -> {})) {
+    public String apply() throws UsageException, IOException {
+        var result = engine.plan(request, _ -> {});
+        if (!(result instanceof PlanResult.PreparedPlan plan)) {
+            throw new AssertionError("the plan was refused: " + result);
+        }
+        try (plan) {
             var run = plan.plan().run().id();
             runUntilKilled(run, 0, () -> engine.apply(plan, this));
             return run;
         }
     }
 
-    void resume(String run) throws UsageException, IOException {
+    public void resume(String run) throws UsageException, IOException {
         var previous = engine.findRun(run);
         try (var fleet = engine.connect(previous, request, _ -> {}).orElseThrow()) {
             runUntilKilled(run, previous.events().size(), () -> engine.resume(previous, fleet, List.of(), this));
@@ -68,7 +87,7 @@ final class KilledController implements RunListener {
         Files.write(journal, Files.readAllLines(journal).subList(0, earlierEvents + events.size()));
     }
 
-    boolean hasEndedRun() {
+    public boolean hasEndedRun() {
         return !events.isEmpty() && events.getLast() instanceof RunEvent.RunEnded;
     }
 
@@ -90,7 +109,7 @@ final class KilledController implements RunListener {
     }
 
     private boolean isKilled() {
-        return events.size() == lastEvent || hasEndedRun();
+        return isComplete.test(events) || hasEndedRun();
     }
 
     @Override
