@@ -130,7 +130,24 @@ record RunLockChecks(ClusterView cluster, ShellCommandBuilder commands) {
                 "Roll the run back.",
                 List.of(commands.formatSubcommand(List.of("rollback", run), options)),
                 "services that the run has changed may restart; the hosts get their original data back");
-        return cause.withAlternative(rollback)
+        var recoverable = cause.withAlternative(rollback)
                 .withAlternative(new NextStep("If the run should still take effect, finish it.", resume, cost));
+        var changed = locked.stream()
+                .filter(host -> cluster.etcdHosts().contains(host) && cluster.hasLostData(host))
+                .toList();
+        return changed.isEmpty() ? recoverable : recoverable.withAlternative(buildGiveUpStep(changed));
+    }
+
+    /**
+     * A rollback waits for the original members. If somebody has replaced the data of a member by hand, that wait never
+     * ends, and the locks block every runbook that could repair the member.
+     */
+    private NextStep buildGiveUpStep(List<HostFacts> changed) {
+        return new NextStep(
+                "Only if the rollback has failed on " + String.join(", ", ClusterView.toNames(changed))
+                        + ", where the member's data is missing or has been replaced: give up the run, and run doctor"
+                        + " again.",
+                List.of(commands.formatSubcommand(List.of("unlock"), List.of("--force"))),
+                "the changes that the rollback has not undone stay on the hosts");
     }
 }

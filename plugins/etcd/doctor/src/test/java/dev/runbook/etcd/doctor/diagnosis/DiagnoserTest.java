@@ -821,6 +821,16 @@ class DiagnoserTest {
     }
 
     @Test
+    void offersToGiveUpUnfinishedRunIfMemberHasLostItsData() {
+        assertCauses(external().eraseData("etcd1").lockHosts(false, false), ClusterStatus.DEGRADED, """
+            etcd1, etcd2, etcd3, cp8, cp9: run 20260102-030000-abcd did not finish, and still holds the locks
+              runbook rollback 20260102-030000-abcd -i prod.yml --from-node etcd1
+              runbook resume 20260102-030000-abcd -i prod.yml --from-node etcd1
+              runbook unlock -i prod.yml --force
+            """);
+    }
+
+    @Test
     void reportsRunInProgressAsNoteWhenClusterIsHealthy() {
         assertThat(assertCauses(stacked().lockHosts(true, false), ClusterStatus.HEALTHY, "")
                         .notes())
