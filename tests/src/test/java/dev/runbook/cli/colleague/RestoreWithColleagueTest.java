@@ -14,13 +14,13 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Kills a restore of three members under systemd, lets a colleague work on the hosts, and then follows the printed
  * advice. {@link Incident} lists the checks. {@code -Dseed} and {@code -Dcases} select the generated cases.
  */
 @Tag("fleet")
-@Tag("thorough")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init")
 class RestoreWithColleagueTest {
@@ -47,6 +47,14 @@ class RestoreWithColleagueTest {
         fleet.close();
     }
 
+    /** In both cases, etcd accepts writes on the restored data. The operator then rolls back, or resumes. */
+    @ParameterizedTest(name = "seed {0}")
+    @ValueSource(longs = {98, 7})
+    void recoversWithoutLosingWrites(long seed, @TempDir Path directory) throws Exception {
+        Incident.play(hosts, Scenario.generate(seed), directory);
+    }
+
+    @Tag("thorough")
     @ParameterizedTest(name = "{0}")
     @MethodSource("dev.runbook.cli.colleague.Scenario#listSelected")
     void recoversFromGeneratedIncidents(Scenario scenario, @TempDir Path directory) throws Exception {
