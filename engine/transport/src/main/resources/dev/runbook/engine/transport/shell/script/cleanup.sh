@@ -6,10 +6,6 @@
 rb_is_in_use() { # directory (rb_target_run holds the run ID)
     rb_name=${1##*/}
     case $rb_name in .*) rb_name=/$rb_name ;; esac
-    rb_is_name_in_use
-}
-
-rb_is_name_in_use() { # (rb_name holds the name)
     rb_is_in_configuration || rb_is_link_target || rb_has_process
 }
 
@@ -130,16 +126,6 @@ rb_must_keep() { # directory (rb_target_run holds the run ID)
     rb_holds_only_copy "$1" "$rb_target_run" || rb_holds_foreign_file "$1" || rb_is_in_use "$1"
 }
 
-# Does the same for the run's own directory and its holding directories, where a rollback retains data. Somebody may
-# have started a service on that data to read it.
-rb_must_keep_records() { # directory (rb_target_run holds the run ID)
-    if rb_holds_only_copy "$1" "$rb_target_run" || rb_holds_foreign_file "$1"; then return 0; fi
-    [ -n "${rb_data_directories-}" ] && find "$1" -xdev 2>/dev/null | grep -aqE -e "$rb_data_directories" || return 1
-    # Only the names of the retained data count, because this shell has other files of the run open.
-    case $1 in "$rb_root"/runs/*) rb_name=runs/$rb_target_run/path- ;; *) rb_name=${1##*/} ;; esac
-    rb_is_name_in_use
-}
-
 rb_measure_directory() { # directory (sets rb_bytes)
     rb_bytes=$(du -sx -B1 -- "$1" 2>/dev/null | cut -f 1)
     rb_bytes=${rb_bytes:-0}
@@ -157,7 +143,7 @@ rb_list_retained() { # run directory...
     done
     if [ -d "$rb_root/runs/$rb_target_run" ]; then
         rb_measure_directory "$rb_root/runs/$rb_target_run"
-        rb_must_keep_records "$rb_root/runs/$rb_target_run" || :
+        rb_holds_only_copy "$rb_root/runs/$rb_target_run" "$rb_target_run" || :
         printf '%s\t%s\t%s\n' "$rb_bytes" "$rb_root/runs/$rb_target_run" "$rb_used_by"
         (rb_list_holdings "$rb_target_run")
     fi
@@ -173,7 +159,7 @@ rb_list_holdings() { # run
         case $rb_holding in */".runbook-$1".*) ;; *) continue ;; esac
         [ -d "$rb_holding" ] || continue
         rb_measure_directory "$rb_holding"
-        rb_must_keep_records "$rb_holding" || :
+        rb_holds_only_copy "$rb_holding" "$1" || :
         # A tab or a line break in the path would break the format of the list.
         printf '%s\t%s\t%s\n' "$rb_bytes" "$(printf %s "$rb_holding" | tr '\t\n' '??')" "$rb_used_by"
     done
@@ -227,7 +213,7 @@ rb_remove_retained() { # run directory...
     done
     # Remove the node's record of the run last, so that an interrupted cleanup can be repeated.
     if [ -n "$rb_removed_all" ] && [ -d "$rb_root/runs/$rb_target_run" ] &&
-        ! rb_must_keep_records "$rb_root/runs/$rb_target_run" &&
+        ! rb_holds_only_copy "$rb_root/runs/$rb_target_run" "$rb_target_run" &&
         rb_remove_holdings "$rb_root/runs/$rb_target_run"; then
         rb_keep_fence "$rb_target_run"
         rm -rf --one-file-system -- "$rb_root/runs/$rb_target_run"

@@ -198,7 +198,7 @@ rb_remove_holdings() { # run-directory
         (rb_find_holding) 4>/dev/null || continue
         rb_find_holding
         case $rb_holding in */".runbook-${1##*/}".*) ;; *) continue ;; esac
-        if (exec 6<&- && rb_must_keep_records "$rb_holding"); then return 1; fi
+        if rb_holds_only_copy "$rb_holding" "${1##*/}"; then return 1; fi
         rb_delete_holding || rb_fail "cannot delete $rb_holding"
     done
 }

@@ -39,6 +39,13 @@ rb_retain_path() { # path
     )
 }
 
+# Declares that an undo action leaves the only copy of data in a working directory of the run. The run then stays until a
+# cleanup names it (see rb_holds_moved_data). An empty file needs no free block.
+rb_declare_retained_data() {
+    : >"$rb_run/path-0.displaced-in-place"
+    sync "$rb_run"
+}
+
 # Replaces the entry that rb_enter_parent has reached with a copy of a private file or link, in one rename.
 rb_install_copy() { # source
     (rb_replace_with_copy "$1") || rb_fail "cannot replace $rb_path"

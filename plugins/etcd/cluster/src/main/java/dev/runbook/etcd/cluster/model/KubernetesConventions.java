@@ -37,8 +37,7 @@ public final class KubernetesConventions implements ConfigurationConventions {
     /** Covers the replaced data, the data of a joining member, and the restored data that a rollback has retained. */
     @Override
     public List<String> dataDirectoryPatterns() {
-        return List.of(
-                "[.]runbook-[^/]+/(old|old-wal|new/member)/", "[.]displaced-[0-9]+([.]files)?/original/member/");
+        return List.of("[.]runbook-[^/]+/(old|old-wal|new([.]retained-[0-9]+)?/member)/");
     }
 
     /** See etcd's server/storage/datadir, wal/wal.go, wal/file_pipeline.go, backend/backend.go and api/snap. */

@@ -99,8 +99,13 @@ rb_remove_restored() { # data-dir [wal-dir]
         if rb_is_restored_data "$rb_tree" "$1.restored"; then
             rb_item="A member has run on the restored data, and may have accepted writes"
         fi
-        rb_location=$(rb_retain_path "$rb_tree")
-        rb_note "$rb_item. That data is retained in $rb_location"
+        # The data stays on its own disk, because the disk of the run's directory may be too small for a copy.
+        rb_count=1
+        while rb_exists "$rb_leaf.retained-$rb_count"; do rb_count=$((rb_count + 1)); done
+        rb_declare_retained_data
+        rb_rename "$rb_leaf" "$rb_leaf.retained-$rb_count"
+        sync .
+        rb_note "$rb_item. That data is retained in $rb_tree.retained-$rb_count"
         rb_removed=yes
     done
     for rb_tree; do

@@ -98,7 +98,7 @@ class MemberDataShellTest {
 
     @Test
     void retainsDataThatSomebodyHasRestoredByHandUntilCleanupNamesRun() throws Exception {
-        var retained = directory.resolve("runs/one/path-0.displaced-1.files/original");
+        var retained = directory.resolve("etcd.runbook-one/new.retained-1");
 
         assertThat(run("switch; mv $data/member aside; create $data theirs; undo; act rb_remove_unnamed_run one $work"))
                 .contains("That data is retained in " + retained)
@@ -122,10 +122,10 @@ class MemberDataShellTest {
 
     @Test
     void cleanupKeepsRetainedDataOnWhichSomebodyRunsMember() throws Exception {
-        var database = "runs/one/path-0.displaced-1.files/original/member/snap/db";
+        var database = "etcd.runbook-one/new.retained-1/member/snap/db";
 
         assertThat(run("switch; touch -d tomorrow $data/member/snap/db; undo; exec 3<>" + database + "; clean"))
-                .contains("runs/one\tprocess ");
+                .contains("etcd.runbook-one\tprocess ");
         assertThat(directory.resolve(database)).hasContent("restored");
     }
 

@@ -28,8 +28,8 @@ class RemoveRestoredDataTest {
     void retainsAndNamesDataOnWhichMemberHasRun() throws Exception {
         var output = undoRestore("tomorrow");
 
-        var retained = directory.resolve("runs/one/path-0.displaced-1.files/original");
-        assertThat(directory.resolve("etcd.runbook-one")).isEmptyDirectory();
+        var retained = directory.resolve("etcd.runbook-one/new.retained-1");
+        assertThat(directory.resolve("etcd.runbook-one").toFile().list()).containsExactly("new.retained-1");
         assertThat(retained.resolve("member/snap/db")).hasContent("data");
         assertThat(output).contains("may have accepted writes. That data is retained in " + retained);
     }
