@@ -152,7 +152,10 @@ public record FakeHost(
                         .toList());
             case HostQuery.FreeSpaceQuery _, HostQuery.DirectorySizeQuery _ -> new HostQueryResult.ByteCount(1 << 20);
             case HostQuery.RealPathQuery(var path) -> new HostQueryResult.ResolvedPath(path, Optional.empty());
-            case HostQuery.FileChecksumQuery _, HostQuery.LinkTargetQuery _, StartupRequirementQuery _ ->
+            case HostQuery.FileChecksumQuery _,
+                    HostQuery.LinkTargetQuery _,
+                    ForeignPathsQuery _,
+                    StartupRequirementQuery _ ->
                 new HostQueryResult.NotFoundResult();
             case PluginQuery _ -> throw new AssertionError("unexpected query: " + query);
         };
