@@ -55,8 +55,10 @@ public final class EtcdFlagValues {
             new Syntax("json|console", "json or console", "log-format"),
             new Syntax("TLS1\\.[23]", "TLS1.2 or TLS1.3", "tls-min-version tls-max-version"),
             new Syntax(listOf(CIPHER_SUITE), "a list of cipher suites that Go supports", "cipher-suites"),
-            new Syntax(listOf(LISTEN_URL), "a list of URLs with an IP address and a port", "listen-peer-urls"),
-            new Syntax(listOf("[a-z]+://[^,]+"), "a list of URLs", "listen-metrics-urls listen-client-http-urls"));
+            new Syntax(
+                    listOf(LISTEN_URL),
+                    "a list of URLs with an IP address and a port",
+                    "listen-peer-urls listen-client-urls listen-client-http-urls listen-metrics-urls"));
 
     private static final Pattern HTTP2_CIPHER_SUITE = Pattern.compile("ECDHE_(RSA|ECDSA)_WITH_AES_128_GCM_SHA256");
 
@@ -138,6 +140,9 @@ public final class EtcdFlagValues {
         }
         if ("TLS1.3".equals(flags.get("tls-min-version")) && "TLS1.2".equals(flags.get("tls-max-version"))) {
             objections.add(new Objection("tls-min-version", "the maximum TLS version is lower"));
+        }
+        if ("TLS1.3".equals(flags.get("tls-min-version")) && flags.containsKey("cipher-suites")) {
+            objections.add(new Objection("cipher-suites", "etcd rejects cipher suites if only TLS 1.3 is enabled"));
         }
         if (flags.containsKey("peer-cert-allowed-cn") && flags.containsKey("peer-cert-allowed-hostname")) {
             objections.add(new Objection("peer-cert-allowed-cn", "the allowed host names are set too"));
