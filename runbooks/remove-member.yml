@@ -19,7 +19,10 @@ inputs:
 steps:
   - include: parts/prepare.yml
     with:
-      allow: '{{ inputs.allow + ["member-not-in-inventory"] }}'
+      # The member that leaves never starts again, so its certificates may be unusable.
+      allow: >-
+        {{ inputs.allow + ["member-not-in-inventory"]
+        + (["certificate-expired", "member-query-failed", "client-url-unreachable"] if inventory_hostname == inputs.member else []) }}
   # Transferring leadership avoids an election, which would interrupt writes.
   - name: Transfer leadership away from the member
     when: inventory_hostname == inputs.member

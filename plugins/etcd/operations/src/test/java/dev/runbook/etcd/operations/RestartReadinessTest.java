@@ -7,8 +7,10 @@ import dev.runbook.api.action.RollbackStrategy;
 import dev.runbook.api.action.WaitForProbeAction;
 import dev.runbook.api.model.Problem;
 import dev.runbook.engine.runtime.plan.Planner;
+import dev.runbook.etcd.cluster.facts.CertificateFacts;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.FactEdits;
+import dev.runbook.etcd.cluster.facts.MemberUnreachableReason;
 import dev.runbook.etcd.cluster.facts.SampleFacts;
 import dev.runbook.etcd.cluster.facts.StartupPrerequisite;
 import dev.runbook.etcd.cluster.handshake.HandshakeProbe;
@@ -17,6 +19,7 @@ import dev.runbook.etcd.cluster.model.StartupRequirement;
 import dev.runbook.etcd.cluster.testing.SamplePlans;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -82,6 +85,24 @@ class RestartReadinessTest {
         var plan = SamplePlans.requirePlan(withUnmet("etcd3", CERTIFICATE).planBundled("remove-member.yml", "member=etcd3"));
 
         assertThat(plan.warnings()).extracting(Problem::code).doesNotContain(CODE);
+    }
+
+    @Test
+    void acceptsExpiredCertificateOnlyOnMemberThatLeaves() throws IOException {
+        var expired = new CertificateFacts(PEER, "CN=etcd1", Instant.EPOCH, Optional.empty());
+        var facts = FactEdits.editHost(HEALTHY, "etcd1", FactEdits.withCertificate(expired));
+        var rejecting = FactEdits.withUnreachableMember("certificate expired", MemberUnreachableReason.TLS);
+        var plans = new SamplePlans(directory, FactEdits.editHost(facts, "etcd1", rejecting));
+
+        assertThat(SamplePlans.requirePlan(plans.planBundled("remove-member.yml", "member=etcd1")).warnings())
+                .extracting(Problem::code)
+                .contains("certificate-expired");
+        assertThat(plans.planBundled("remove-member.yml", "member=etcd2"))
+                .isInstanceOfSatisfying(Planner.PlanningResult.RejectedPlan.class, rejected -> assertThat(
+                                rejected.problems())
+                        .filteredOn(Problem::isError)
+                        .extracting(Problem::code)
+                        .contains("certificate-expired"));
     }
 
     @Test
