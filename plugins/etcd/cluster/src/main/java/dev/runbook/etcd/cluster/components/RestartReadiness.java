@@ -46,9 +46,9 @@ public record RestartReadiness(ControlPlaneContext context) {
                 isRenewed |= need.listFiles().contains(file.path());
             }
         }
-        // A renewal keeps the key, the subject and the issuer, so it repairs no other fault of its file.
+        // A renewal keeps the key, the subject and the issuer, but it can add a name that a setting advertises.
         if (isRenewed) {
-            return false;
+            return need instanceof StartupRequirement.RequiredSetting;
         }
         return isAffected(host, need, state.files().changedPaths());
     }

@@ -52,18 +52,22 @@ final class CertificateRules {
                 && PemCertificates.isSignedBy(certificate, issuer);
     }
 
-    /** Returns whether a certificate covers a host name or an IP address. A wildcard matches one label. */
+    /** Like {@link #hasName}, but accepts the common name of a certificate without SANs, as Go did before 1.15. */
     static boolean isValidFor(X509Certificate certificate, String host) {
+        if (PemCertificates.findNames(certificate).orElse(List.of()).isEmpty()) {
+            return UrlHostFormatter.parseAddress(host).isEmpty() && host.equalsIgnoreCase(findCommonName(certificate));
+        }
+        return hasName(certificate, host);
+    }
+
+    /** Returns whether the SANs of a certificate cover a host name or an IP address. A wildcard matches one label. */
+    static boolean hasName(X509Certificate certificate, String host) {
         List<String> names = PemCertificates.findNames(certificate).orElse(List.of());
         var address = UrlHostFormatter.parseAddress(host);
         if (address.isPresent()) {
             return names.stream().map(UrlHostFormatter::parseAddress).anyMatch(address::equals);
         }
         String name = host.toLowerCase(Locale.ROOT).replaceFirst("\\.$", "");
-        if (names.isEmpty()) {
-            // The official builds of etcd 3.4 use a version of Go that still falls back to the common name.
-            return name.equalsIgnoreCase(findCommonName(certificate));
-        }
         String wildcard = name.replaceFirst("^[^.]+", "*");
         return names.stream().anyMatch(own -> own.equalsIgnoreCase(name) || own.equalsIgnoreCase(wildcard));
     }

@@ -17,6 +17,7 @@ import dev.runbook.etcd.cluster.model.StartupRequirement;
 import dev.runbook.etcd.cluster.model.StartupRequirement.RequiredConnection;
 import dev.runbook.etcd.cluster.model.StartupRequirement.RequiredTlsFile;
 import dev.runbook.etcd.core.client.PemCertificates;
+import dev.runbook.etcd.core.config.startup.EtcdVersion;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -53,6 +54,12 @@ public final class ConnectionCheck {
             this.endpoints = reader.read(node);
             this.invalidRevocationLists = reader.invalidRevocationLists();
         }
+
+        HostEndpoints(TlsEndpoint endpoint) {
+            this.host = endpoint.name();
+            this.endpoints = List.of(endpoint);
+            this.invalidRevocationLists = Set.of();
+        }
     }
 
     /** A connection. The server is empty if no host has the URL, as with a load balancer. */
@@ -69,7 +76,7 @@ public final class ConnectionCheck {
     }
 
     /** A certificate file of an endpoint, and what the connections demand of the certificate. */
-    private record Demands(TlsEndpoint owner, Certificates file, Set<String> usages, Set<String> names) {}
+    private record Demands(TlsEndpoint owner, Certificates file, Set<String> usages, Set<String> missingNames) {}
 
     private record FileOfParty(Party party, String path) {}
 
@@ -113,8 +120,12 @@ public final class ConnectionCheck {
                 String urls = ApiServerFacts.of(client.host())
                         .flatMap(api -> api.flag("etcd-servers"))
                         .orElse("");
-                parseTargets(client, List.of(urls.split(",", -1)))
-                        .forEach(target -> links.add(new Link(client, findServer(client, target), target)));
+                List<Link> all = parseTargets(client, List.of(urls.split(",", -1))).stream()
+                        .map(target -> new Link(client, findServer(client, target), target))
+                        .toList();
+                // Next to the URLs of known members, another URL belongs to a host that is excluded or was removed.
+                List<Link> known = all.stream().filter(link -> link.server().isPresent()).toList();
+                links.addAll(known.isEmpty() ? all : known);
             }
             case SERVER -> {}
         }
@@ -158,22 +169,42 @@ public final class ConnectionCheck {
     private void checkCertificates() {
         Map<FileOfParty, Demands> demands = new LinkedHashMap<>();
         for (Link link : links) {
-            if (link.server().isEmpty()) {
-                continue;
-            }
-            TlsEndpoint server = link.server().get();
-            if (server.serving().isPresent()) {
-                Demands own = getDemands(demands, server, server.serving().get());
+            Optional<Certificates> serving = link.server().flatMap(TlsEndpoint::serving);
+            if (serving.isPresent()) {
+                Demands own = getDemands(demands, link.server().orElseThrow(), serving.get());
                 own.usages().add(PemCertificates.SERVER_USAGE);
-                own.names().add(link.target().host());
+                if (!acceptsName(link, serving.get().content())) {
+                    own.missingNames().add(link.target().host());
+                }
             }
-            if (server.policy().requiresCertificate() && link.client().client().isPresent()) {
+            if (requiresClientCertificate(link) && link.client().client().isPresent()) {
                 getDemands(demands, link.client(), link.client().client().get())
                         .usages()
                         .add(PemCertificates.CLIENT_USAGE);
             }
         }
         demands.values().forEach(this::checkCertificate);
+    }
+
+    /** Only early builds of etcd 3.4 use a version of Go that still accepts a common name in place of SANs. */
+    private static boolean acceptsName(Link link, PemCertificates serving) {
+        boolean mayAcceptCommonName = link.client().role() == Role.PEER
+                && getMember(link.client())
+                        .liveVersion()
+                        .flatMap(EtcdVersion::find)
+                        .map(version -> version.isBefore(new EtcdVersion(3, 5, 0)))
+                        .orElse(true);
+        return mayAcceptCommonName
+                ? CertificateRules.isValidFor(serving.first(), link.target().host())
+                : CertificateRules.hasName(serving.first(), link.target().host());
+    }
+
+    /** An unknown server, such as a load balancer or another name of a member, leads to one of the members. */
+    private boolean requiresClientCertificate(Link link) {
+        if (link.server().isPresent()) {
+            return link.server().get().policy().requiresCertificate();
+        }
+        return endpoints.stream().anyMatch(other -> other.role() == Role.SERVER && other.policy().requiresCertificate());
     }
 
     private static Demands getDemands(Map<FileOfParty, Demands> demands, TlsEndpoint owner, Certificates file) {
@@ -188,9 +219,7 @@ public final class ConnectionCheck {
                 .filter(usage -> !chain.permitsUsage(usage))
                 .sorted()
                 .toList();
-        List<String> names = demands.names().stream()
-                .filter(name -> !CertificateRules.isValidFor(chain.first(), name))
-                .toList();
+        List<String> names = List.copyOf(demands.missingNames());
         List<String> defects = new ArrayList<>();
         CertificateRules.findValidityProblem(chain.first(), demands.owner().now()).ifPresent(defects::add);
         usages.forEach(usage -> defects.add("lacks " + PemCertificates.describeUsage(usage)));
@@ -244,15 +273,24 @@ public final class ConnectionCheck {
                 (earlier, later) -> earlier.file().renewal().isPresent() ? later : earlier);
     }
 
-    /** Returns the faulty files of a host, followed by the results of its handshakes. Hosts may call in parallel. */
-    public List<StartupPrerequisite> testHost(RemoteShellNode node) throws NodeUnreachableException {
+    List<StartupPrerequisite> listFaultyFiles(String host) {
         List<StartupPrerequisite> results = new ArrayList<>();
         Set<String> reportedPaths = new HashSet<>();
         faults.forEach((key, fault) -> {
-            if (key.party().host().equals(node.name()) && reportedPaths.add(key.path())) {
+            if (key.party().host().equals(host) && reportedPaths.add(key.path())) {
                 results.add(new StartupPrerequisite(fault.file(), Optional.of(fault.reason())));
             }
         });
+        return results;
+    }
+
+    List<RequiredConnection> listConnections() {
+        return links.stream().map(Link::toRequirement).toList();
+    }
+
+    /** Returns the faulty files of a host, followed by the results of its handshakes. Hosts may call in parallel. */
+    public List<StartupPrerequisite> testHost(RemoteShellNode node) throws NodeUnreachableException {
+        List<StartupPrerequisite> results = new ArrayList<>(listFaultyFiles(node.name()));
         Map<RequiredConnection, Link> tested = new LinkedHashMap<>();
         for (Link link : links) {
             if (!link.client().name().equals(node.name()) || !isServerResponding(link)) {

@@ -22,7 +22,9 @@ import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.FactEdits;
 import dev.runbook.etcd.cluster.facts.ManifestDirectory;
 import dev.runbook.etcd.cluster.facts.SampleFacts;
+import dev.runbook.etcd.cluster.facts.StartupPrerequisite;
 import dev.runbook.etcd.cluster.model.KubeadmFiles;
+import dev.runbook.etcd.cluster.model.StartupRequirement;
 import dev.runbook.etcd.cluster.planning.FollowUpTasks;
 import dev.runbook.etcd.cluster.probes.KubeletHeartbeatProbe;
 import dev.runbook.etcd.cluster.testing.MemoryFleet;
@@ -212,6 +214,20 @@ class CertificateRenewalTest {
     void rejectsInvalidSubjectAltName(String san) {
         assertThatThrownBy(() -> new RenewCertificatesStep.Parameters(365, 0, List.of(), List.of(), List.of(san)))
                 .hasMessageContaining("must be an IP address");
+    }
+
+    @Test
+    void restartsApiServerAfterAddingAddressThatItsCertificateLacks() throws Exception {
+        var unmet = new StartupPrerequisite(
+                new StartupRequirement.RequiredSetting("kube-apiserver", API_SERVER, "--tls-cert-file"),
+                Optional.of("the certificate is not valid for 10.0.0.2"));
+        var renewals = factsWithRenewals(365, "10.0.0.2");
+        var faulty = renewals.withHost(renewals.of("cp2").withMorePrerequisites(List.of(unmet)));
+
+        var result = new SamplePlans(directory, faulty)
+                .planBundled("renew-certificates.yml", "within_days=365", "sans=10.0.0.2");
+
+        assertThat(SamplePlans.requirePlan(result).hasChanges()).isTrue();
     }
 
     @Test

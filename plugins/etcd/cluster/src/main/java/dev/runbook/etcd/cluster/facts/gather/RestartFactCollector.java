@@ -17,7 +17,6 @@ import dev.runbook.etcd.cluster.handshake.ConnectionCheck;
 import dev.runbook.etcd.cluster.model.StartupRequirement;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -122,16 +121,9 @@ final class RestartFactCollector {
     }
 
     private List<StartupPrerequisite> findInvalidSettings(HostFacts host, List<HostFacts> all) {
-        // A missing or wrong file is also a fault of every setting that refers to it.
-        Set<String> reported = new HashSet<>();
-        for (StartupPrerequisite unmet : host.listUnmetPrerequisites()) {
-            if (!(unmet.requirement() instanceof StartupRequirement.RequiredConnection)) {
-                reported.add(unmet.requirement().component());
-            }
-        }
         List<StartupPrerequisite> invalid = new ArrayList<>();
         for (ConfigurationFault fault : getExamined(host).configuration().faults()) {
-            if (!reported.contains(fault.component()) && preventsStart(fault, host, all)) {
+            if (!isReported(fault, host) && preventsStart(fault, host, all)) {
                 invalid.add(new StartupPrerequisite(
                         new StartupRequirement.RequiredSetting(fault.component(), fault.file(), fault.setting()),
                         Optional.of(fault.description())));
@@ -140,7 +132,24 @@ final class RestartFactCollector {
         return invalid;
     }
 
-    private boolean preventsStart(ConfigurationFault fault, HostFacts host, List<HostFacts> all) {
+    /**
+     * A missing or wrong file is also a fault of every setting that refers to it. A rejected certificate explains no
+     * certain fault, which would otherwise stay hidden from a run that renews the certificate.
+     */
+    static boolean isReported(ConfigurationFault fault, HostFacts host) {
+        for (StartupPrerequisite unmet : host.listUnmetPrerequisites()) {
+            StartupRequirement need = unmet.requirement();
+            boolean explains = need instanceof StartupRequirement.RequiredTlsFile
+                    ? fault.certainty() != ConfigurationFault.Certainty.CERTAIN
+                    : !(need instanceof StartupRequirement.RequiredConnection);
+            if (explains && need.component().equals(fault.component())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    boolean preventsStart(ConfigurationFault fault, HostFacts host, List<HostFacts> all) {
         boolean isMember = fault.component().equals(ControlPlaneService.ETCD.component());
         boolean isApiServer = fault.component().equals(ControlPlaneService.API_SERVER.component());
         boolean isRunning = host.isComponentRunning(fault.component());
@@ -152,7 +161,10 @@ final class RestartFactCollector {
         };
     }
 
-    /** Returns whether other hosts run the component, and none has the fault. An unusual installation is uniform. */
+    /**
+     * Returns whether other hosts run the component, and none has the fault. An unusual installation is uniform. A
+     * single member needs no comparison if it listens at an address that its host has lost.
+     */
     private boolean isAbsentFromOtherHosts(ConfigurationFault fault, HostFacts host, List<HostFacts> all) {
         boolean hasPeer = false;
         for (HostFacts other : all) {
@@ -163,6 +175,6 @@ final class RestartFactCollector {
                 hasPeer = true;
             }
         }
-        return hasPeer;
+        return hasPeer || fault.setting().startsWith("--listen-");
     }
 }
