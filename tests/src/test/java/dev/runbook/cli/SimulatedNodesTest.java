@@ -85,7 +85,12 @@ class SimulatedNodesTest {
                         "\nWay back: ",
                         "\nDone.",
                         "`runbook revert " + applied.runId())
-                .doesNotContain("runbook-<run-id>", "runbook-" + applied.runId(), "has ID ", "Recap:");
+                .doesNotContain("runbook-<run-id>", "has ID ", "Recap:");
+        // The result names the retained data, and no other working path.
+        assertThat(applied.stdout().lines().filter(line -> line.contains("runbook-" + applied.runId())))
+                .singleElement()
+                .asString()
+                .contains("retain the old data in ");
         for (int step = 1; step <= steps; step++) {
             assertThat(applied.stdout())
                     .containsOnlyOnce("\n%2d. ".formatted(step))

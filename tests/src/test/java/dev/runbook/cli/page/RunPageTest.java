@@ -47,7 +47,7 @@ public class RunPageTest {
                         // Corrupt the restored data on cp2 without an error, so that only the verification step detects
                         // the problem.
                         fleet ->
-                                fleet.node("cp2").faultInjector().injectFaultAt(3, ControlPlaneFault.SILENT_CORRUPTION),
+                                fleet.node("cp2").faultInjector().injectFaultAt(4, ControlPlaneFault.SILENT_CORRUPTION),
                         List.of(
                                 "Rolled back",
                                 "differs from the prediction",
@@ -66,7 +66,7 @@ public class RunPageTest {
                                 "runbook resume ")),
                 new Restore(
                         "stuck-after-commit",
-                        fleet -> fleet.node("cp2").faultInjector().injectFaultAt(29, InjectedFaultType.FAILED_BEFORE),
+                        fleet -> fleet.node("cp2").faultInjector().injectFaultAt(33, InjectedFaultType.FAILED_BEFORE),
                         List.of(
                                 "Manual intervention required",
                                 "Remaining actions",

@@ -181,8 +181,12 @@ public final class ServiceHolds {
                 && (status.hasBegun() || (status == ActionStatus.ALREADY_DONE && !rollsBack));
     }
 
-    /** A host does not record its waits, so their results can be missing. */
     private static boolean isInEffect(StepState step, String host) {
+        // An undo that has failed may have released the service. Nothing would release a new hold.
+        if (step.undoing().containsKey(host)) {
+            return false;
+        }
+        // A host does not record its waits, so their results can be missing.
         return !step.hasAction(
                 host,
                 (action, status) -> action.direction().appliesToNormalRun()

@@ -172,7 +172,7 @@ class FullDiskTest {
         Files.move(work.resolve("new"), disk.resolve("etcd"));
         Files.createDirectories(work.resolve("new/member/snap"));
         undo(restore);
-        assertThat(work.resolve("new/member/snap")).isDirectory();
+        assertThat(work.resolve("new.retained-1/member/snap")).isDirectory();
         assertThat(disk.resolve("etcd/member/snap/db")).hasContent("new");
         assertThat(work.resolve("new-wal")).doesNotExist();
     }

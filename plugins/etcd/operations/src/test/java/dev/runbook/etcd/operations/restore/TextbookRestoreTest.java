@@ -65,7 +65,7 @@ class TextbookRestoreTest {
 
         assertThat(new PlanSummaryFormatter(OutputStyle.PLAIN, ReportExtension.listInstalledCondensers())
                         .renderSteps(plan))
-                .contains(" 6. Greet (nothing to do)");
+                .contains(" 5. Greet (nothing to do)");
     }
 
     @Test
