@@ -104,7 +104,9 @@ class SpoiledStartExternalTest {
                 new SpoiledFile("other server key", PKI + "server.key", "new_key >server.key"),
                 new SpoiledFile("server certificate for clients", PKI + "server.crt", "issue server clientAuth $own"),
                 new SpoiledFile(
-                        "server certificate of another CA", PKI + "server.crt", "use_other_ca; issue server $both $own"),
+                        "server certificate of another CA",
+                        PKI + "server.crt",
+                        "use_other_ca; issue server $both $own"),
                 new SpoiledFile("other CA", PKI + "ca.crt", "use_other_ca; cat $ca.crt >ca.crt"),
                 new SpoiledFile("empty CA", PKI + "ca.crt", ": >ca.crt"),
                 new SpoiledFile(
@@ -144,7 +146,8 @@ class SpoiledStartExternalTest {
                         "cd /usr/bin; mv etcd etcd.original; head -c 99999 etcd.original >etcd; chmod 755 etcd"),
                 new SpoiledFile("binary only for root", BINARY, "chmod 700 /usr/bin/etcd"),
                 new SpoiledFile("data directory of root", "/var/lib/etcd/default", "chown root: /var/lib/etcd/default"),
-                new SpoiledFile("drop-in without a reload", UNIT + ".d/spoiled.conf", "drop_in ExecStartPre=/bin/false"),
+                new SpoiledFile(
+                        "drop-in without a reload", UNIT + ".d/spoiled.conf", "drop_in ExecStartPre=/bin/false"),
                 new SpoiledFile("unit without a reload", UNIT, "printf '[Service]\\nExecStart=/bin/false' >" + UNIT),
                 new SpoiledFile("unknown user", "etcd.service", "drop_in User=somebody; systemctl daemon-reload"),
                 new SpoiledFile("masked unit", "etcd.service", "systemctl mask etcd"),
@@ -215,8 +218,8 @@ class SpoiledStartExternalTest {
     }
 
     private CliResult plan(String runbook, String... inputs) {
-        var arguments =
-                new ArrayList<>(List.of("plan", CliRunner.shippedRunbook(runbook).toString()));
+        var arguments = new ArrayList<>(
+                List.of("plan", CliRunner.shippedRunbook(runbook).toString()));
         arguments.addAll(members.connectionArguments(LoginAccount.ROOT));
         for (String input : inputs) {
             arguments.addAll(List.of("-e", input));

@@ -59,7 +59,8 @@ class SpoiledStartStackedTest {
                         issue + " $both $own -not_before 20010101000000Z -not_after 20020101000000Z"),
                 new SpoiledFile("other etcd client key", PKI + CLIENT + ".key", "new_key >" + CLIENT + ".key"),
                 new SpoiledFile("other etcd CA", PKI + "etcd/ca.crt", "use_other_ca; cat $ca.crt >etcd/ca.crt"),
-                new SpoiledFile("peer certificate for servers", PKI + "etcd/peer.crt", "issue etcd/peer serverAuth $own"),
+                new SpoiledFile(
+                        "peer certificate for servers", PKI + "etcd/peer.crt", "issue etcd/peer serverAuth $own"),
                 overwrite(PKI + "sa.key"),
                 overwrite(PKI + "sa.pub"),
                 overwrite(PKI + "front-proxy-ca.crt"),

@@ -127,7 +127,9 @@ final class AdviceFollower {
             if (result.exitCode() != ExitCode.DONE.number()) {
                 var option = OPTION.matcher(result.toString());
                 return option.find()
-                        ? List.of(command + " " + option.group().replace("FILE", hosts.snapshot().toString()))
+                        ? List.of(command + " "
+                                + option.group()
+                                        .replace("FILE", hosts.snapshot().toString()))
                         : findCommands(result);
             }
         }

@@ -70,7 +70,8 @@ record Hosts(ControlPlane cluster, Path snapshot) {
 
     /** Calls a function of {@code host.sh}, and returns its output. */
     String call(TestClusterNode node, String function) {
-        return node.exec(TIMEOUT, "sh " + HOME + "/host.sh " + function).requireSuccess(function + " on " + node.name());
+        return node.exec(TIMEOUT, "sh " + HOME + "/host.sh " + function)
+                .requireSuccess(function + " on " + node.name());
     }
 
     List<String> callOnAll(String function) {

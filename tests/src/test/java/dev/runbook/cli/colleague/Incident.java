@@ -50,7 +50,8 @@ final class Incident {
                 incident.recoverAndCheck();
             } catch (AssertionError | TestClusterException failure) {
                 throw new AssertionError(
-                        "%s%n%s%n%s".formatted(scenario, failure.getMessage(), incident.operator.transcript()), failure);
+                        "%s%n%s%n%s".formatted(scenario, failure.getMessage(), incident.operator.transcript()),
+                        failure);
             }
         }
     }

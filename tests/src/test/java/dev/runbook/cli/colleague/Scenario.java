@@ -128,8 +128,8 @@ record Scenario(
             var hosts = new ArrayList<>(List.of(0, 1, 2));
             Collections.shuffle(hosts, random);
             int size = random.nextBoolean() ? action.maxHosts : 1 + random.nextInt(action.maxHosts);
-            interventions.add(new Intervention(
-                    action, hosts.stream().limit(size).sorted().toList()));
+            interventions.add(
+                    new Intervention(action, hosts.stream().limit(size).sorted().toList()));
         }
         return new Scenario(
                 seed,

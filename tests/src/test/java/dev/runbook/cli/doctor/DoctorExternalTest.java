@@ -521,9 +521,9 @@ class DoctorExternalTest {
     /** Edits the configuration of members, and restarts them without waiting for a quorum. */
     private static void reconfigure(List<TestClusterNode> nodes, String expression) {
         nodes.forEach(node -> run(node, "systemctl kill -s KILL etcd; systemctl stop etcd"));
-        nodes.forEach(node ->
-                run(node, "sed -i '/PEER_URLS/%s' /etc/default/etcd; systemctl start --no-block etcd"
-                        .formatted(expression)));
+        nodes.forEach(node -> run(
+                node,
+                "sed -i '/PEER_URLS/%s' /etc/default/etcd; systemctl start --no-block etcd".formatted(expression)));
         nodes.forEach(node -> awaitSuccess(node, "ss -ltn | grep -q ':23[89]0 '"));
     }
 

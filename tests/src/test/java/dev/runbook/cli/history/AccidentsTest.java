@@ -42,7 +42,8 @@ class AccidentsTest {
     private static final String READ_MANAGERS = """
     k get deployment/web configmap/web -o 'jsonpath={..managedFields[?(@.manager != "kube-controller-manager")]}'
     """;
-    private static final String READ_SETTINGS = "k get deployment/web configmap/web -o 'jsonpath={..image} {.items[1].data}'";
+    private static final String READ_SETTINGS =
+            "k get deployment/web configmap/web -o 'jsonpath={..image} {.items[1].data}'";
     private static final String UPGRADE = """
     sed -i 's/web:1/web:3/; s/{key:/{other:/' $ns/templates/objects.yaml
     helm -n $ns upgrade app ./$ns --disable-openapi-validation >&2
@@ -222,7 +223,8 @@ class AccidentsTest {
                 .containsPattern("restored +Deployment.apps strict/web .*would violate PodSecurity \"restricted")
                 .containsPattern("restored +Secret .*pending-upgrade.*`helm rollback app 1 -n strict`")
                 .containsPattern("restored +Service strict/taken .*instead of the health check node port 30002");
-        assertThat(cluster.run("api /api/v1/namespaces/strict/services/free")).contains("\"healthCheckNodePort\": 30001");
+        assertThat(cluster.run("api /api/v1/namespaces/strict/services/free"))
+                .contains("\"healthCheckNodePort\": 30001");
     }
 
     /** After argo-cd#18780. */

@@ -383,7 +383,8 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
         var lines = new ArrayList<String>();
         var found = MultiHostOutputLine.mergeLinesAcrossHosts(new TreeMap<>(inspection.findings()));
         if (!found.isEmpty()) {
-            lines.add("Somebody has started or released services that the run had stopped. They will be stopped again:");
+            lines.add(
+                    "Somebody has started or released services that the run had stopped. They will be stopped again:");
             found.forEach(line -> lines.add("  " + line.format()));
         }
         for (var strategy : catalog.extensions(RecoveryStrategy.class)) {

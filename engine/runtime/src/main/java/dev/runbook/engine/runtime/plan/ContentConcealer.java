@@ -101,7 +101,7 @@ final class ContentConcealer {
                                 : action);
             }
             return new HostPlan(actions, plan.notes(), plan.diffs(), plan.triggers(), plan.routineNote())
-                .withoutDiffsOf(isHidden);
+                    .withoutDiffsOf(isHidden);
         });
     }
 

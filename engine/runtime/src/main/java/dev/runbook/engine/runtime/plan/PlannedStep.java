@@ -115,7 +115,9 @@ public record PlannedStep(
 
     public PlannedStep withActions(String host, List<Action> actions) {
         var changed = new LinkedHashMap<>(hosts);
-        changed.computeIfPresent(host, (_, plan) -> new HostPlan(actions, plan.notes(), plan.diffs(), plan.triggers(), plan.routineNote()));
+        changed.computeIfPresent(
+                host,
+                (_, plan) -> new HostPlan(actions, plan.notes(), plan.diffs(), plan.triggers(), plan.routineNote()));
         return new PlannedStep(index, name, type, roles, changed, commits, rollsBack, question, barrier, serial);
     }
 
@@ -131,11 +133,16 @@ public record PlannedStep(
 
     public PlannedStep mapActions(UnaryOperator<Action> adjuster) {
         return mapHosts((_, plan) -> new HostPlan(
-                plan.actions().stream().map(adjuster).toList(), plan.notes(), plan.diffs(), plan.triggers(), plan.routineNote()));
+                plan.actions().stream().map(adjuster).toList(),
+                plan.notes(),
+                plan.diffs(),
+                plan.triggers(),
+                plan.routineNote()));
     }
 
     PlannedStep withoutDiffs() {
-        return mapHosts((_, plan) -> new HostPlan(plan.actions(), plan.notes(), List.of(), plan.triggers(), plan.routineNote()));
+        return mapHosts((_, plan) ->
+                new HostPlan(plan.actions(), plan.notes(), List.of(), plan.triggers(), plan.routineNote()));
     }
 
     PlannedStep mapHosts(BiFunction<String, HostPlan, HostPlan> change) {

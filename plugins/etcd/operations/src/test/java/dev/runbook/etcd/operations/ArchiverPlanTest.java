@@ -39,8 +39,8 @@ class ArchiverPlanTest {
 
     @Test
     void keepsInstalledLimitsAndPassesThemToHostWithoutArchiver() throws IOException {
-        var plan = SamplePlans.requirePlan(withArchives(cluster, INSTALLED, LIMITS, "")
-                .planBundled(RUNBOOK, "max_size_mb=3000"));
+        var plan = SamplePlans.requirePlan(
+                withArchives(cluster, INSTALLED, LIMITS, "").planBundled(RUNBOOK, "max_size_mb=3000"));
 
         assertThat(plan.warnings()).isEmpty();
         for (var host : List.of("etcd1", "etcd2", "etcd3")) {

@@ -52,11 +52,13 @@ class RestartReadinessTest {
     }
 
     private static void assertRejected(Planner.PlanningResult result) {
-        assertThat(result).isInstanceOfSatisfying(Planner.PlanningResult.RejectedPlan.class, rejected -> assertThat(
-                        rejected.problems())
-                .filteredOn(Problem::isError)
-                .extracting(Problem::code)
-                .containsOnly(CODE));
+        assertThat(result)
+                .isInstanceOfSatisfying(
+                        Planner.PlanningResult.RejectedPlan.class,
+                        rejected -> assertThat(rejected.problems())
+                                .filteredOn(Problem::isError)
+                                .extracting(Problem::code)
+                                .containsOnly(CODE));
     }
 
     @Test
@@ -72,7 +74,8 @@ class RestartReadinessTest {
         assertRejected(plans.planBundled("restore.yml", plans.snapshotInput()));
         for (var result : List.of(
                 plans.planBundled("restore.yml", plans.snapshotInput(), allow),
-                plans.planBundledWithEdit("restore.yml", "'{{ inputs.allow }}'", "'{{ inputs.allow + [\"" + CODE + "\"] }}'"),
+                plans.planBundledWithEdit(
+                        "restore.yml", "'{{ inputs.allow }}'", "'{{ inputs.allow + [\"" + CODE + "\"] }}'"),
                 plans.planSteps("- preflight: {allow: [" + CODE + "]}\n" + RESTART))) {
             assertThat(SamplePlans.requirePlan(result).warnings())
                     .extracting(Problem::code)
@@ -82,7 +85,8 @@ class RestartReadinessTest {
 
     @Test
     void removesMemberThatCannotStart() throws IOException {
-        var plan = SamplePlans.requirePlan(withUnmet("etcd3", CERTIFICATE).planBundled("remove-member.yml", "member=etcd3"));
+        var plan = SamplePlans.requirePlan(
+                withUnmet("etcd3", CERTIFICATE).planBundled("remove-member.yml", "member=etcd3"));
 
         assertThat(plan.warnings()).extracting(Problem::code).doesNotContain(CODE);
     }
@@ -94,23 +98,27 @@ class RestartReadinessTest {
         var rejecting = FactEdits.withUnreachableMember("certificate expired", MemberUnreachableReason.TLS);
         var plans = new SamplePlans(directory, FactEdits.editHost(facts, "etcd1", rejecting));
 
-        assertThat(SamplePlans.requirePlan(plans.planBundled("remove-member.yml", "member=etcd1")).warnings())
+        assertThat(SamplePlans.requirePlan(plans.planBundled("remove-member.yml", "member=etcd1"))
+                        .warnings())
                 .extracting(Problem::code)
                 .contains("certificate-expired");
         assertThat(plans.planBundled("remove-member.yml", "member=etcd2"))
-                .isInstanceOfSatisfying(Planner.PlanningResult.RejectedPlan.class, rejected -> assertThat(
-                                rejected.problems())
-                        .filteredOn(Problem::isError)
-                        .extracting(Problem::code)
-                        .contains("certificate-expired"));
+                .isInstanceOfSatisfying(
+                        Planner.PlanningResult.RejectedPlan.class,
+                        rejected -> assertThat(rejected.problems())
+                                .filteredOn(Problem::isError)
+                                .extracting(Problem::code)
+                                .contains("certificate-expired"));
     }
 
     @Test
     void rejectsRestartOnlyIfFailedConnectionsLeaveNoMajority() throws IOException {
-        var plan = SamplePlans.requirePlan(withUnmet("etcd1", connectionTo("etcd3")).planSteps(RESTART));
+        var plan = SamplePlans.requirePlan(
+                withUnmet("etcd1", connectionTo("etcd3")).planSteps(RESTART));
 
         assertThat(plan.warnings()).extracting(Problem::code).doesNotContain(CODE);
-        assertRejected(withUnmet("etcd1", connectionTo("etcd2"), connectionTo("etcd3")).planSteps(RESTART));
+        assertRejected(
+                withUnmet("etcd1", connectionTo("etcd2"), connectionTo("etcd3")).planSteps(RESTART));
     }
 
     @Test
@@ -127,7 +135,8 @@ class RestartReadinessTest {
 
     @Test
     void acceptsRestartOnlyIfItSetsTheInvalidFlag() throws IOException {
-        var plans = withUnmet("etcd2", new StartupRequirement.RequiredSetting("etcd", "/etc/default/etcd", "--max-wals"));
+        var plans =
+                withUnmet("etcd2", new StartupRequirement.RequiredSetting("etcd", "/etc/default/etcd", "--max-wals"));
 
         assertThat(plans.planSteps("- {hosts: etcd, restart-etcd: {flags: {max-wals: '6'}}}"))
                 .isInstanceOf(Planner.PlanningResult.SuccessfulPlan.class);
@@ -137,7 +146,8 @@ class RestartReadinessTest {
     @Test
     void testsConnectionsAgainBeforeMemberStops() throws IOException {
         var connection = connectionTo("etcd2");
-        var host = HEALTHY.of("etcd1").withMorePrerequisites(List.of(new StartupPrerequisite(connection, Optional.empty())));
+        var host = HEALTHY.of("etcd1")
+                .withMorePrerequisites(List.of(new StartupPrerequisite(connection, Optional.empty())));
         var plans = new SamplePlans(directory, HEALTHY.withHost(host));
 
         var plan = SamplePlans.requirePlan(plans.planBundled("restore.yml", plans.snapshotInput()));
@@ -146,7 +156,8 @@ class RestartReadinessTest {
                 .filteredOn(step -> step.type().equals("stop-etcd"))
                 .flatMap(step -> step.actionsOn("etcd1"))
                 .first()
-                .isInstanceOfSatisfying(WaitForProbeAction.class, wait -> assertThat(wait.probe())
-                        .isEqualTo(new HandshakeProbe(List.of(connection))));
+                .isInstanceOfSatisfying(
+                        WaitForProbeAction.class,
+                        wait -> assertThat(wait.probe()).isEqualTo(new HandshakeProbe(List.of(connection))));
     }
 }

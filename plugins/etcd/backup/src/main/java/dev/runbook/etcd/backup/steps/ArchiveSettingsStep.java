@@ -43,7 +43,8 @@ public final class ArchiveSettingsStep extends AbstractStepType<ArchiveSettingsS
             @Doc("Part of the file system to leave free. By default, the installed limit stays, or 15.")
             Optional<Integer> minFreePercent,
 
-            @Doc("Whether the member joins the cluster in this run, and needs the archiver only if another host has it.")
+            @Doc(
+                    "Whether the member joins the cluster in this run, and needs the archiver only if another host has it.")
             @Default("false")
             boolean joining) {
         public Parameters {

@@ -214,8 +214,8 @@ public final class Timeline {
         for (var log : logs) {
             checked.logs.add(log.without(log.unchecked()));
             if (!log.unchecked().isEmpty()) {
-                failures.accept("the archiver on " + log.host() + " has not tested all its files yet, so the archive may"
-                        + " cover more");
+                failures.accept("the archiver on " + log.host()
+                        + " has not tested all its files yet, so the archive may" + " cover more");
             }
         }
         return checked.listWindows(loader, failures);

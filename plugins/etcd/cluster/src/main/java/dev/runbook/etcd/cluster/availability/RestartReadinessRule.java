@@ -48,7 +48,8 @@ public final class RestartReadinessRule implements PlanRule {
                 || planned.actions().stream().noneMatch(Action::changesHostState)) {
             return planned;
         }
-        Set<String> flags = parameters instanceof SetsEtcdFlags setter ? setter.flags().keySet() : Set.of();
+        Set<String> flags =
+                parameters instanceof SetsEtcdFlags setter ? setter.flags().keySet() : Set.of();
         var step = new StepOnHost(context, type instanceof ControlPlaneStep, flags, planned.actions());
         Set<Problem> problems = new LinkedHashSet<>();
         for (ControlPlaneService service : ControlPlaneService.values()) {
@@ -92,8 +93,8 @@ public final class RestartReadinessRule implements PlanRule {
             var availability = ControlPlaneAvailability.beforeStep(context);
             var disruption = availability.computeServiceDisruption(
                     context.host(), service, context.predictedHostState(), actions);
-            boolean wasStopped = availability.getServiceState(context.host(), service).status()
-                    == ServiceState.Status.STOPPED;
+            boolean wasStopped =
+                    availability.getServiceState(context.host(), service).status() == ServiceState.Status.STOPPED;
             return (wasStopped || disruption.interrupts()) && disruption.after().mayBeServing();
         }
 
@@ -162,7 +163,8 @@ public final class RestartReadinessRule implements PlanRule {
                 }
             }
             boolean isCutOff = switch (service) {
-                case ETCD -> 2 * failingServers.size() >= context.cluster().members().size();
+                case ETCD ->
+                    2 * failingServers.size() >= context.cluster().members().size();
                 case API_SERVER -> !hasWorkingConnection;
             };
             return isCutOff ? problems : List.of();

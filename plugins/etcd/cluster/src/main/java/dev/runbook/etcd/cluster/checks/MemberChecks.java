@@ -163,7 +163,8 @@ final class MemberChecks {
         var problems = new ArrayList<Problem>();
         cluster.findUnstartedMembers().forEach(peer -> problems.add(createNeverStartedWarning(cluster, peer)));
         var clusters = cluster.groupByCluster();
-        var separated = cluster.listSeparatedHosts().stream().map(HostFacts::host).toList();
+        var separated =
+                cluster.listSeparatedHosts().stream().map(HostFacts::host).toList();
         // The following warning lists the clusters by ID, which shows them all only if their IDs differ.
         if (separated.size() > clusters.size()) {
             problems.add(Problem.onCommandLine(

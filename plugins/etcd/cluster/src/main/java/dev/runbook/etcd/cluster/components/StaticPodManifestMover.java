@@ -89,7 +89,8 @@ public record StaticPodManifestMover(
         var note = runDirectory() + "/README";
         if (!actions.predictedHostState().exists(note)) {
             actions.ensureDirectory(runDirectory());
-            var text = ServiceHold.explain(context, "the static pods whose manifests are in " + movedManifestsDirectory());
+            var text =
+                    ServiceHold.explain(context, "the static pods whose manifests are in " + movedManifestsDirectory());
             actions.createFile(note, text, new PathAttributes("0644", 0, 0));
         }
     }

@@ -66,7 +66,9 @@ public record HostConfiguration(
         return collect(host, runner, resources -> {
             var components = new ArrayList<>(readControlPlane(host, resources));
             var kubelet = host.units().get(KUBELET + ".service");
-            if (kubelet != null && CONTROL_PLANE.stream().anyMatch(name -> host.manifest(name).isPresent())) {
+            if (kubelet != null
+                    && CONTROL_PLANE.stream()
+                            .anyMatch(name -> host.manifest(name).isPresent())) {
                 components.add(readService(KUBELET, kubelet, Map.of(), resources));
             }
             components.forEach(component -> new StartupValueChecks(component, host).checkAll());

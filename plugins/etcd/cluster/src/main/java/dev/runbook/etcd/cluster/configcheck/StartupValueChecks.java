@@ -24,7 +24,8 @@ record StartupValueChecks(ComponentConfiguration configuration, HostFacts host) 
             requireContent("--audit-policy-file", AUDIT_POLICY, "does not have the kind Policy");
             configuration
                     .findContent("--encryption-provider-config")
-                    .ifPresent(content -> EncryptionConfiguration.findStartupProblem(content.text().reveal())
+                    .ifPresent(content -> EncryptionConfiguration.findStartupProblem(
+                                    content.text().reveal())
                             .ifPresent(problem -> reject(content, "is invalid: " + problem)));
         }
     }

@@ -36,6 +36,7 @@ public record RestoreDirectoryLayout(
         Optional<String> walWorkDirectory,
         Optional<String> newWalDirectory) {
     private static final String MEMBER = "/member";
+
     public static RestoreDirectoryLayout of(MemberFacts member, RunIdentity run) {
         var work = workDirectory(member.data(), run);
         var walWork = member.walDir()
@@ -171,7 +172,8 @@ public record RestoreDirectoryLayout(
     public void retireOldData(ActionListBuilder actions) {
         var data = member.data();
         if (data.present()) {
-            actions.add(MoveMemberData.retire(data.path() + MEMBER, oldDataDirectory() + MEMBER, findOldMemberDirectory()));
+            actions.add(
+                    MoveMemberData.retire(data.path() + MEMBER, oldDataDirectory() + MEMBER, findOldMemberDirectory()));
         }
     }
 
@@ -182,7 +184,8 @@ public record RestoreDirectoryLayout(
      */
     public void installNewData(ActionListBuilder actions, DataDirectoryFacts target, Optional<String> oldData) {
         if (!target.present() && !actions.predictedHostState().exists(target.path())) {
-            actions.add(new FileAction.CreateDirectory(target.path(), member.data().attributes()));
+            actions.add(
+                    new FileAction.CreateDirectory(target.path(), member.data().attributes()));
             if (member.data().label().isPresent()) {
                 copyDataDirectoryAttributes(actions, member.data(), target.path());
             }

@@ -50,8 +50,9 @@ public enum AutoCompaction {
                 Optional.of("auto-compaction is off on some members, and only the leader compacts the history. To keep"
                         + " the database from filling again, " + remedy);
             case TURNED_OFF_IN_API_SERVERS ->
-                Optional.of("nothing compacts the history, because auto-compaction is off in etcd and every API server"
-                        + " has --etcd-compaction-interval=0. To keep the database from filling again, remove that flag");
+                Optional.of(
+                        "nothing compacts the history, because auto-compaction is off in etcd and every API server"
+                                + " has --etcd-compaction-interval=0. To keep the database from filling again, remove that flag");
             case NONE ->
                 Optional.of("nothing is known to compact the history, because auto-compaction is off and no API server"
                         + " was found. To keep the database from filling again, " + remedy);

@@ -124,7 +124,8 @@ public final class ConnectionCheck {
                         .map(target -> new Link(client, findServer(client, target), target))
                         .toList();
                 // Next to the URLs of known members, another URL belongs to a host that is excluded or was removed.
-                List<Link> known = all.stream().filter(link -> link.server().isPresent()).toList();
+                List<Link> known =
+                        all.stream().filter(link -> link.server().isPresent()).toList();
                 links.addAll(known.isEmpty() ? all : known);
             }
             case SERVER -> {}
@@ -204,7 +205,8 @@ public final class ConnectionCheck {
         if (link.server().isPresent()) {
             return link.server().get().policy().requiresCertificate();
         }
-        return endpoints.stream().anyMatch(other -> other.role() == Role.SERVER && other.policy().requiresCertificate());
+        return endpoints.stream()
+                .anyMatch(other -> other.role() == Role.SERVER && other.policy().requiresCertificate());
     }
 
     private static Demands getDemands(Map<FileOfParty, Demands> demands, TlsEndpoint owner, Certificates file) {
@@ -221,7 +223,8 @@ public final class ConnectionCheck {
                 .toList();
         List<String> names = List.copyOf(demands.missingNames());
         List<String> defects = new ArrayList<>();
-        CertificateRules.findValidityProblem(chain.first(), demands.owner().now()).ifPresent(defects::add);
+        CertificateRules.findValidityProblem(chain.first(), demands.owner().now())
+                .ifPresent(defects::add);
         usages.forEach(usage -> defects.add("lacks " + PemCertificates.describeUsage(usage)));
         if (!names.isEmpty()) {
             defects.add("is not valid for " + String.join(", ", names));
@@ -239,7 +242,8 @@ public final class ConnectionCheck {
         Map<Party, Integer> suspicion = new HashMap<>();
         for (Link link : links) {
             if (link.server().isPresent()) {
-                Optional<Disagreement> result = new HandshakeRules(link.client(), link.server().get()).findDisagreement();
+                Optional<Disagreement> result =
+                        new HandshakeRules(link.client(), link.server().get()).findDisagreement();
                 result.ifPresent(found::add);
                 suspicion.merge(Party.of(link.client()), result.isPresent() ? 1 : -1, Integer::sum);
                 suspicion.merge(Party.of(link.server().get()), result.isPresent() ? 1 : -1, Integer::sum);
@@ -306,7 +310,8 @@ public final class ConnectionCheck {
         if (!tested.isEmpty()) {
             var outcomes = LiveHandshake.test(node, List.copyOf(tested.keySet()), RESPONSE_TIMEOUT);
             tested.forEach((connection, link) -> results.add(new StartupPrerequisite(
-                    connection, judge(link, outcomes.getOrDefault(connection, new LiveHandshake.Outcome.NoObjection())))));
+                    connection,
+                    judge(link, outcomes.getOrDefault(connection, new LiveHandshake.Outcome.NoObjection())))));
         }
         return results;
     }
@@ -322,8 +327,9 @@ public final class ConnectionCheck {
     private boolean hasFault(TlsEndpoint endpoint) {
         return faults.keySet().stream().anyMatch(key -> key.party().equals(Party.of(endpoint)))
                 || endpoint.host().listUnmetPrerequisites().stream()
-                        .anyMatch(unmet ->
-                                unmet.requirement().component().equals(endpoint.role().component()));
+                        .anyMatch(unmet -> unmet.requirement()
+                                .component()
+                                .equals(endpoint.role().component()));
     }
 
     private static Optional<String> judge(Link link, LiveHandshake.Outcome outcome) {

@@ -37,7 +37,8 @@ public record HandshakeProbe(List<RequiredConnection> connections) implements Ss
 
     @Override
     public ProbeResult evaluate(TunnelledMemberConnector connector, Duration timeout) throws NodeUnreachableException {
-        for (var result : LiveHandshake.test(connector.node(), connections, RESPONSE_TIMEOUT).entrySet()) {
+        for (var result : LiveHandshake.test(connector.node(), connections, RESPONSE_TIMEOUT)
+                .entrySet()) {
             if (result.getValue() instanceof LiveHandshake.Outcome.Rejected(var reason)) {
                 RequiredConnection connection = result.getKey();
                 return new ProbeResult.ProbeFailure(

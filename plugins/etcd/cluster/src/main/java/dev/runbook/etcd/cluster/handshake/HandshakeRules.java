@@ -83,7 +83,8 @@ record HandshakeRules(TlsEndpoint client, TlsEndpoint server) {
         if (older.protocols().permitsTls13() || newer.protocols().permitsTls12()) {
             return Optional.empty();
         }
-        return contradict(older, older.protocols().maxVersion(), newer, newer.protocols().minVersion());
+        return contradict(
+                older, older.protocols().maxVersion(), newer, newer.protocols().minVersion());
     }
 
     private Optional<Disagreement> checkCipherSuites() {

@@ -142,9 +142,7 @@ final class LiveHandshake {
                 }
                 // In TLS 1.3, a server verifies the client after the handshake. So does etcd for the source address.
                 socket.getOutputStream().write(toBytes(connection.isToPeer() ? PEER_REQUEST : CLIENT_REQUEST));
-                return socket.getInputStream().read() < 0
-                        ? reject(connection)
-                        : new Outcome.NoObjection();
+                return socket.getInputStream().read() < 0 ? reject(connection) : new Outcome.NoObjection();
             }
         } catch (SocketTimeoutException e) {
             return recorder.chain.isEmpty()

@@ -130,8 +130,9 @@ public final class StartEtcdStep extends ControlPlaneStep<StartEtcdStep.Paramete
                 .anyMatch(action ->
                         action instanceof WaitForProbeAction await && await.probe() instanceof PeerPortOpenProbe);
         return sequential && createWaitForPreviousMember(context, Duration.ZERO).isPresent()
-                ? Optional.of("members start one at a time, because the initial corruption check waits up to 7 s for each"
-                        + " peer that is also starting")
+                ? Optional.of(
+                        "members start one at a time, because the initial corruption check waits up to 7 s for each"
+                                + " peer that is also starting")
                 : Optional.empty();
     }
 

@@ -108,7 +108,9 @@ public final class ControlPlaneContext {
         }
         boolean repairs = facts.forSteps().certificates().stream()
                 .anyMatch(file -> file.renewal().isPresent()
-                        && facts.of(file.host()).findFaultRepairedByRenewal(file).isPresent());
+                        && facts.of(file.host())
+                                .findFaultRepairedByRenewal(file)
+                                .isPresent());
         return repairs
                 && facts.hosts().values().stream()
                         .anyMatch(host -> host.isComponentRunning(ControlPlaneComponent.ETCD)

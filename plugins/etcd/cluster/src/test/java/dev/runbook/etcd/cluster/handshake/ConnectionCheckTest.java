@@ -81,7 +81,9 @@ class ConnectionCheckTest {
     void ignoresUrlOfExcludedMember() throws IOException {
         var check = check(MEMBER_URL, "server.crt", MEMBER_URL + ",https://excluded.test:2379", "client.crt");
 
-        assertThat(check.listConnections()).extracting(each -> each.target().url()).containsExactly(MEMBER_URL);
+        assertThat(check.listConnections())
+                .extracting(each -> each.target().url())
+                .containsExactly(MEMBER_URL);
         assertThat(check.listFaultyFiles("etcd1")).isEmpty();
         assertThat(check.listFaultyFiles("cp8")).isEmpty();
     }

@@ -24,7 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class HandshakeRulesTest {
-    private static final ClientPolicy ANY_CLIENT = new ClientPolicy(true, Setting.ABSENT, Setting.ABSENT, Optional.empty());
+    private static final ClientPolicy ANY_CLIENT =
+            new ClientPolicy(true, Setting.ABSENT, Setting.ABSENT, Optional.empty());
 
     @TempDir
     private Path directory;

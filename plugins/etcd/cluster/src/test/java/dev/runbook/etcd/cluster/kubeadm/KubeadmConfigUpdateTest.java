@@ -28,7 +28,8 @@ class KubeadmConfigUpdateTest extends KubeadmConfigTestBase {
         var raised = ORIGINAL.replace("local:", "local:\n    extraArgs: [{name: quota-backend-bytes, value: '1'}]");
         var tuned = raised.replace("[", "[{name: max-wals, value: '9'}, ") + "kubernetesVersion: v1.36.3\n";
 
-        assertThat(KubeadmConfigComparison.listLostFields(plan, ORIGINAL, raised)).isEmpty();
+        assertThat(KubeadmConfigComparison.listLostFields(plan, ORIGINAL, raised))
+                .isEmpty();
         assertThat(KubeadmConfigComparison.listLostFields(plan, ORIGINAL, tuned))
                 .containsExactly("etcd.local.extraArgs.max-wals", "kubernetesVersion");
     }

@@ -97,8 +97,7 @@ final class ArchivingHost {
 
     /** Runs the archiver once, in a process group of its own, and returns its exit status. */
     int runArchiver(Instant now, int maxMegabytes, String option) throws IOException, InterruptedException {
-        var settings = Files.writeString(
-                tools.resolve("settings"), """
+        var settings = Files.writeString(tools.resolve("settings"), """
                 archive=%s wal_directory=%2$s/data/member/wal database=%2$s/data/member/snap/db endpoint=http://127.0.0.1:%3$d
                 days=7 max_size_mb=%4$d min_free_percent=%6$d position=%5$d members=3
                 """.formatted(

@@ -94,11 +94,13 @@ public final class EncryptionConfiguration {
         for (EncryptionKey key : configuration.keys) {
             List<Integer> lengths = key.provider().equals("secretbox") ? List.of(32) : List.of(16, 24, 32);
             if (!lengths.contains(key.secret().size())) {
-                return Optional.of("the secret of the " + key + " has " + key.secret().size() + " bytes");
+                return Optional.of(
+                        "the secret of the " + key + " has " + key.secret().size() + " bytes");
             }
         }
         JsonNode tree = KubernetesYaml.readTree(text);
-        if (!Set.of("EncryptionConfiguration", "EncryptionConfig").contains(tree.path("kind").asString(""))) {
+        if (!Set.of("EncryptionConfiguration", "EncryptionConfig")
+                .contains(tree.path("kind").asString(""))) {
             return Optional.of("the kind is not EncryptionConfiguration");
         }
         for (JsonNode resource : tree.path("resources")) {

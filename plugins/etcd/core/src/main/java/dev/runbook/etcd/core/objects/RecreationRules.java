@@ -92,7 +92,8 @@ public final class RecreationRules {
             case "Service", "Ingress.networking.k8s.io" ->
                 fields.at("/status/loadBalancer/ingress").isEmpty()
                         ? List.of()
-                        : List.of("the load balancer may get a new address; check the DNS records that name the old one");
+                        : List.of(
+                                "the load balancer may get a new address; check the DNS records that name the old one");
             case "ResourceClaim.resource.k8s.io" ->
                 fields.at("/status/allocation").isEmpty()
                         ? List.of()

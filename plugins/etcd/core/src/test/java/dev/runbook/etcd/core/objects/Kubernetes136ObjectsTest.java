@@ -91,14 +91,18 @@ class Kubernetes136ObjectsTest {
     void extractsObjectInServedVersion(ObjectNode served) {
         var file = extract(toStoredForm(served));
 
-        assertThat(file.yaml()).contains("apiVersion: " + served.required("apiVersion").asString() + "\n");
+        assertThat(file.yaml())
+                .contains("apiVersion: " + served.required("apiVersion").asString() + "\n");
     }
 
     @Test
     void keepsBetaVersionIfClientsUsedNoOther() {
         var version = "admissionregistration.k8s.io/v1beta1";
         var policy = JsonMapper.shared().createObjectNode().put("apiVersion", version);
-        policy.put("kind", "MutatingAdmissionPolicy").withArray("/metadata/managedFields").addObject().put("apiVersion", version);
+        policy.put("kind", "MutatingAdmissionPolicy")
+                .withArray("/metadata/managedFields")
+                .addObject()
+                .put("apiVersion", version);
 
         var file = extract(policy);
 

@@ -43,7 +43,8 @@ record ArchiveChecks(ClusterView cluster, ShellCommandBuilder commands) {
         for (var status : archive().archivers()) {
             if (status.installed() && !healthy.contains(status.host())) {
                 notes.add("While the member on " + status.host() + " does not work, its archiver deletes nothing, even"
-                        + " on a full disk, because " + ClusterArchive.DIRECTORY + " may be the only copy of the data.");
+                        + " on a full disk, because " + ClusterArchive.DIRECTORY
+                        + " may be the only copy of the data.");
             }
         }
         for (var failure : archive().failures()) {

@@ -69,7 +69,8 @@ record ComponentChecks(ClusterView cluster, ShellCommandBuilder commands, HostFa
     }
 
     List<String> quoteLog() {
-        return componentLog().findMostRelevantMessage().map(this::quote).stream().toList();
+        return componentLog().findMostRelevantMessage().map(this::quote).stream()
+                .toList();
     }
 
     private String quote(String message) {

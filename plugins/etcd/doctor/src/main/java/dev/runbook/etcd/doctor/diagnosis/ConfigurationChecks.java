@@ -427,8 +427,8 @@ record ConfigurationChecks(ClusterView cluster, ShellCommandBuilder commands, Ho
                 .flatMap(component -> new PeerComparison(cluster, component, host, others)
                         .findDifferences(ConfigurationChecks::mustBeShared).stream())
                 .filter(Difference::isMajority)
-                .filter(difference ->
-                        !hasCause(CauseKind.SERVICE_ACCOUNT_KEYS) || !ServiceAccountKeyChecks.isKey(difference.setting()))
+                .filter(difference -> !hasCause(CauseKind.SERVICE_ACCOUNT_KEYS)
+                        || !ServiceAccountKeyChecks.isKey(difference.setting()))
                 // The other components use a client CA only for their metrics.
                 .filter(difference -> difference.component().equals(API_SERVER)
                         || !(difference.name().equals("--client-ca-file")

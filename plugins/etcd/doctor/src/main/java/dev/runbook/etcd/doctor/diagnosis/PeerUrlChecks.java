@@ -126,8 +126,8 @@ record PeerUrlChecks(ClusterView cluster, ShellCommandBuilder commands) {
 
     /** Without quorum, the member list cannot be updated. A restore builds a new list from the configuration. */
     private List<NextStep> listStepsWithoutQuorum(int mismatches) {
-        int intact = cluster.etcdHostsWithData(ClusterView.MemberDataState.INTACT)
-                .size();
+        int intact =
+                cluster.etcdHostsWithData(ClusterView.MemberDataState.INTACT).size();
         // Data that was not examined may have writes that a restore would lose. A minority does not explain
         // why there is no quorum, so the repair of the other members may bring it back.
         if (intact < cluster.listRecordedMembers().size() || 2 * mismatches < intact) {

@@ -46,7 +46,8 @@ record RestartChecks(ClusterView cluster, ShellCommandBuilder commands) {
             host.listUnmetPrerequisites().forEach(unmet -> faults.add(new Fault(host, unmet)));
         }
         // A run that holds the lock may be halfway through a change of a unit or an image.
-        faults.removeIf(fault -> isLocked(fault.host()) && fault.need().listFiles().isEmpty());
+        faults.removeIf(
+                fault -> isLocked(fault.host()) && fault.need().listFiles().isEmpty());
         faults.removeIf(fault -> fault.need() instanceof RequiredConnection connection && hasFaultyServer(connection));
         List<Cause> reviewed = new ArrayList<>();
         for (Cause cause : causes) {
@@ -95,7 +96,8 @@ record RestartChecks(ClusterView cluster, ShellCommandBuilder commands) {
         String component = fault.need().component();
         boolean works = cluster.isWorking(fault.host(), component);
         String summary = component + (works ? " is running, but would fail to restart: it needs " : " needs ")
-                + fault.need().describe() + ", but " + fault.unmet().unmetReason().orElseThrow();
+                + fault.need().describe() + ", but "
+                + fault.unmet().unmetReason().orElseThrow();
         Cause cause = Cause.onHost(CauseKind.INVALID_CONFIGURATION, fault.host(), summary, List.of(), advise(fault))
                 .withComponent(component);
         return works ? cause.asWarning() : cause;
@@ -117,9 +119,8 @@ record RestartChecks(ClusterView cluster, ShellCommandBuilder commands) {
 
     /** Replaces advice that starts a service by the repair without which that service cannot start. */
     private Cause withholdAdvice(Cause cause, List<Fault> faults) {
-        List<Fault> obstacles = faults.stream()
-                .filter(fault -> defeats(fault, cause))
-                .toList();
+        List<Fault> obstacles =
+                faults.stream().filter(fault -> defeats(fault, cause)).toList();
         if (obstacles.isEmpty()) {
             return cause;
         }

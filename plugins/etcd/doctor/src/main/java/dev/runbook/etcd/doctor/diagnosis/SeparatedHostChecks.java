@@ -144,9 +144,10 @@ record SeparatedHostChecks(ClusterView cluster, ShellCommandBuilder commands) {
 
     private List<NextStep> listChoices() {
         var steps = new ArrayList<NextStep>();
-        steps.add(NextStep.createManualStep("Stop all clients, and decide which data to keep, because clusters cannot be"
-                + " merged. Each of the following steps first saves the same snapshots, which you can compare with"
-                + " `runbook snapshot diff` before you run its last command."));
+        steps.add(
+                NextStep.createManualStep("Stop all clients, and decide which data to keep, because clusters cannot be"
+                        + " merged. Each of the following steps first saves the same snapshots, which you can compare with"
+                        + " `runbook snapshot diff` before you run its last command."));
         var byRevision = new ArrayList<>(separated());
         byRevision.sort(Comparator.comparingLong(host -> -statusOf(host).revision()));
         for (var host : byRevision) {

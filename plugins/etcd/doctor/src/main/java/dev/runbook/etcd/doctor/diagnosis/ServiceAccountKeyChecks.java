@@ -49,7 +49,8 @@ record ServiceAccountKeyChecks(ClusterView cluster, ShellCommandBuilder commands
         // A key rotation changes the public and the private key at different times, so a single different key may
         // be intended.
         boolean isPair = differences.size() > 1
-                && differences.stream().anyMatch(difference -> difference.setting().parent().equals(PUBLIC_KEY));
+                && differences.stream()
+                        .anyMatch(difference -> difference.setting().parent().equals(PUBLIC_KEY));
         var summary =
                 (isPair ? "the service account key pair" : "a service account key") + " differs from the other hosts";
         evidence.add(

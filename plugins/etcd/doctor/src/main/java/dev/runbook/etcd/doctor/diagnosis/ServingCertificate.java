@@ -63,9 +63,7 @@ record ServingCertificate(ClusterView cluster, HostFacts host, Role role) {
     }
 
     private String findPath(String flag) {
-        return findNames(flag)
-                .map(ComponentSetting::file)
-                .orElse("");
+        return findNames(flag).map(ComponentSetting::file).orElse("");
     }
 
     /** Returns the DNS names and IP addresses for which the certificate is valid. */

@@ -43,7 +43,13 @@ public sealed interface ServiceObservation {
         }
 
         public Symptom(String host, String component, String summary, List<String> evidence, boolean dependsOnApi) {
-            this(host, component, dependsOnApi ? Kind.DEPENDS_ON_API : Kind.DIRECT, summary, evidence, Optional.empty());
+            this(
+                    host,
+                    component,
+                    dependsOnApi ? Kind.DEPENDS_ON_API : Kind.DIRECT,
+                    summary,
+                    evidence,
+                    Optional.empty());
         }
 
         /** Creates a symptom that no fault of the API can produce. */

@@ -57,10 +57,12 @@ class RestartChecksTest {
         var cluster = withoutClientUsage().loseLeader().lockHosts(false, false);
         assertThat(listCommands(cluster.diagnose())).anyMatch(command -> command.startsWith("runbook rollback"));
 
-        var older = new HostConfiguration(Map.of(), List.of(), Map.of(PEER, SampleFacts.NOW.minusSeconds(60)), List.of());
+        var older =
+                new HostConfiguration(Map.of(), List.of(), Map.of(PEER, SampleFacts.NOW.minusSeconds(60)), List.of());
         MEMBERS.forEach(host -> cluster.setEvidence(host, "configuration", older));
 
         assertThat(listCommands(cluster.diagnose())).isEmpty();
-        assertThat(cluster.diagnose().causes()).anyMatch(cause -> cause.summary().contains(PEER));
+        assertThat(cluster.diagnose().causes())
+                .anyMatch(cause -> cause.summary().contains(PEER));
     }
 }

@@ -296,7 +296,8 @@ class ServiceChecksTest {
                         .observe(
                                 new BrokenExtension("mutatingwebhookconfiguration", "w", missing, true),
                                 new BrokenExtension("apiservice", "v1.a", missing, true),
-                                new BrokenExtension("apiservice", "v1.b", "The Service a/c has no ready endpoint.", false),
+                                new BrokenExtension(
+                                        "apiservice", "v1.b", "The Service a/c has no ready endpoint.", false),
                                 new BrokenExtension("crd", "gears", missing, true),
                                 new ControllerFault("job-controller", "A Job waits.", false, List.of()),
                                 new ControllerFault(
@@ -336,9 +337,7 @@ class ServiceChecksTest {
 
     @Test
     void reportsLossOfAllSchedulersBeforeLossOfRedundancy() {
-        var cluster = stacked()
-                .setDisk("cp1", "freeBytes", 500L)
-                .observe(Symptom.ofUnregisteredNode("cp3", "cp3"));
+        var cluster = stacked().setDisk("cp1", "freeBytes", 500L).observe(Symptom.ofUnregisteredNode("cp3", "cp3"));
         List.of("cp1", "cp2", "cp3").forEach(host -> cluster.observe(new Symptom(host, SCHEDULER, "fails", "Broken.")));
         assertThat(cluster.diagnose().causes())
                 .extracting(Cause::formatTitle)

@@ -142,9 +142,11 @@ public final class ChangeGroup {
             return client.equals(next.client());
         }
         var known = client + next.client();
-        var managers = ObjectState.of((client.isEmpty() ? anchor : next).lastValue()).managers();
+        var managers =
+                ObjectState.of((client.isEmpty() ? anchor : next).lastValue()).managers();
         return GENERAL_CLIENTS.contains(known)
-                || (!managers.isEmpty() && ObjectChange.toClient(managers.getFirst()).equals(known));
+                || (!managers.isEmpty()
+                        && ObjectChange.toClient(managers.getFirst()).equals(known));
     }
 
     /** Returns whether the next change replaces a result of this group, so that a user may want the state between them. */
@@ -247,7 +249,9 @@ public final class ChangeGroup {
 
     /** Describes the changes without any value that may be secret. The text may contain control characters. */
     public String describe() {
-        return operation.map(ChangeGroup::describeOperation).orElse("") + describeChanges() + (client.isEmpty() ? "" : ", by " + client);
+        return operation.map(ChangeGroup::describeOperation).orElse("")
+                + describeChanges()
+                + (client.isEmpty() ? "" : ", by " + client);
     }
 
     private static String describeOperation(HelmRecord pending) {
@@ -345,7 +349,8 @@ public final class ChangeGroup {
     }
 
     private static ObjectChange.Type findNetEffect(ObjectChange latest, Set<String> createdKeys) {
-        return latest.type() == ObjectChange.Type.CHANGED && createdKeys.contains(latest.change().key())
+        return latest.type() == ObjectChange.Type.CHANGED
+                        && createdKeys.contains(latest.change().key())
                 ? ObjectChange.Type.CREATED
                 : latest.type();
     }

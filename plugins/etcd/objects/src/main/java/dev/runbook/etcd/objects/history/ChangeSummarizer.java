@@ -193,7 +193,10 @@ public final class ChangeSummarizer implements Consumer<LoggedChange> {
             var container = containers.getOrDefault(object.toNamespaceKey(), containers.get(object.toDefinitionKey()));
             var cause = container == null ? owners.get(state.controller()) : container;
             Optional<ChangeGroup> operation = detail == Detail.ALL ? Optional.empty() : helm.follow(next);
-            if (detail == Detail.OVERVIEW && cause == null && operation.isPresent() && HelmOperations.isHookTask(next)) {
+            if (detail == Detail.OVERVIEW
+                    && cause == null
+                    && operation.isPresent()
+                    && HelmOperations.isHookTask(next)) {
                 continue;
             }
             if (detail == Detail.ALL) {

@@ -79,7 +79,8 @@ public final class FieldChanges {
      */
     public static ObjectNode revert(
             ObjectNode before, ObjectNode after, ObjectNode current, Predicate<String> onConflict) {
-        var reverted = (ObjectNode) revert("", before, after, current, onConflict).deepCopy();
+        var reverted =
+                (ObjectNode) revert("", before, after, current, onConflict).deepCopy();
         var managers = FieldManagers.revert(before, after, current, reverted);
         if (reverted.get("metadata") instanceof ObjectNode metadata) {
             metadata.remove("managedFields");

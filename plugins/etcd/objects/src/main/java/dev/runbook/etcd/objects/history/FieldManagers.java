@@ -104,7 +104,9 @@ public final class FieldManagers {
             boolean isCurrent = live.entries.containsKey(manager)
                     && (!old.entries.containsKey(manager)
                             || !live.getTime(manager).equals(next.getTime(manager)));
-            result.addObject().setAll((isCurrent ? live : old).getEntry(manager)).set("fieldsV1", set);
+            result.addObject()
+                    .setAll((isCurrent ? live : old).getEntry(manager))
+                    .set("fieldsV1", set);
         });
         return result;
     }

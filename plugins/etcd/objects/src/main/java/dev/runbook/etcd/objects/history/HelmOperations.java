@@ -86,7 +86,8 @@ final class HelmOperations {
     }
 
     private Optional<ChangeGroup> followObject(ObjectChange next) {
-        var object = open.isEmpty() ? null : ObjectChange.decode(next.lastValue()).orElse(null);
+        var object =
+                open.isEmpty() ? null : ObjectChange.decode(next.lastValue()).orElse(null);
         var group = object == null ? null : findOpenOperation(object).orElse(null);
         if (object == null || group == null) {
             return Optional.empty();
@@ -130,7 +131,8 @@ final class HelmOperations {
             open.remove(release);
             return Optional.empty();
         }
-        if (!isPending && record.map(HelmRecord::number).equals(group.operation().map(HelmRecord::number))) {
+        if (!isPending
+                && record.map(HelmRecord::number).equals(group.operation().map(HelmRecord::number))) {
             open.remove(release);
         }
         return Optional.of(group);

@@ -79,7 +79,9 @@ public record HelmRecord(Release release, long number, Status status) {
 
     /** Returns whether {@code helm uninstall} wrote this decrypted value. Helm marks the record before it deletes any object. */
     public static boolean isUninstallMark(RegistryKey key, MemorySegment value) {
-        return of(key, value).filter(found -> found.status == Status.UNINSTALLED).isPresent();
+        return of(key, value)
+                .filter(found -> found.status == Status.UNINSTALLED)
+                .isPresent();
     }
 
     /** Returns the name of the object that records the next revision. */

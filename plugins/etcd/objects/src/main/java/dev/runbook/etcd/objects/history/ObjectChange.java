@@ -81,7 +81,8 @@ public record ObjectChange(LoggedChange change, Type type, String manager, Optio
 
     private static List<JsonNode> listManualTaints(JsonNode taints) {
         return taints.valueStream()
-                .filter(taint -> !CONDITION_TAINT.matcher(taint.path("key").asString("")).matches())
+                .filter(taint ->
+                        !CONDITION_TAINT.matcher(taint.path("key").asString("")).matches())
                 .toList();
     }
 

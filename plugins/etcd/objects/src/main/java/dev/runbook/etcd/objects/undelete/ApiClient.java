@@ -212,7 +212,8 @@ public final class ApiClient implements AutoCloseable {
     /** Returns the Events of the type Warning that concern a namespaced object. */
     List<JsonNode> listWarningEvents(ApiObject object) throws ApiException {
         var path = buildCollectionPath(ApiObject.identify("v1", "Event", object.namespace(), ""));
-        return getJsonWithRetries(path + "?fieldSelector=" + urlEncode("type=Warning,involvedObject.uid=" + object.uid()))
+        return getJsonWithRetries(
+                        path + "?fieldSelector=" + urlEncode("type=Warning,involvedObject.uid=" + object.uid()))
                 .map(list -> list.path("items").valueStream().toList())
                 .orElse(List.of());
     }
@@ -412,7 +413,8 @@ public final class ApiClient implements AutoCloseable {
                 .timeout(REQUEST_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
-    private ObjectNode sendRequest(HttpRequest.Builder request, UnaryOperator<String> redactor, Consumer<String> warnings)
+    private ObjectNode sendRequest(
+            HttpRequest.Builder request, UnaryOperator<String> redactor, Consumer<String> warnings)
             throws ApiException {
         var built = request.build();
         var subject = built.method() + " " + built.uri().getHost() + built.uri().getRawPath();

@@ -306,7 +306,8 @@ final class ClusterComparison {
     }
 
     private Optional<ApiObject> findVolume(String name) {
-        return Optional.ofNullable(objects.get(new ApiObject.Id(ApiObject.VOLUME, "", name))).map(BackupObject::object);
+        return Optional.ofNullable(objects.get(new ApiObject.Id(ApiObject.VOLUME, "", name)))
+                .map(BackupObject::object);
     }
 
     private Optional<ApiObject> findLiveClaim(ApiObject volume) {

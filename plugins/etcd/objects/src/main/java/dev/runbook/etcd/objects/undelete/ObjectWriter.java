@@ -83,7 +83,8 @@ final class ObjectWriter {
                 .map(entry -> entry.path("manager").asString(""))
                 .filter(name -> !name.isEmpty() && planned.action() == Action.CREATE)
                 .findFirst();
-        this.options = new ApiClient.WriteOptions(manager.orElse("runbook"), dropUnknownFields, false, serverWarnings::add);
+        this.options =
+                new ApiClient.WriteOptions(manager.orElse("runbook"), dropUnknownFields, false, serverWarnings::add);
         if (planned.action() == Action.CREATE
                 && desired.isType("Service")
                 && desired.fields().get("spec") instanceof ObjectNode spec) {

@@ -83,7 +83,8 @@ final class PlanReview {
                 || planned.action() == Action.DELETE) {
             return planned;
         }
-        // An unfinished upgrade goes back to the revision before it. In the other cases, the objects are this revision's.
+        // An unfinished upgrade goes back to the revision before it. In the other cases, the objects are this
+        // revision's.
         boolean hasPredecessor = record.status() == HelmRecord.Status.PENDING_UPGRADE;
         var command = List.of(
                 "helm",

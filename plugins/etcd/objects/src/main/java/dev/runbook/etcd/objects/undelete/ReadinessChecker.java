@@ -74,7 +74,8 @@ final class ReadinessChecker {
         }
         try {
             return client.listWarningEvents(live).stream()
-                    .max(Comparator.comparing(event -> event.path("lastTimestamp").asString("")))
+                    .max(Comparator.comparing(
+                            event -> event.path("lastTimestamp").asString("")))
                     .map(event -> "last warning: " + event.path("message").asString(""));
         } catch (ApiException e) {
             return Optional.of("its Events cannot be read: " + e.describe());

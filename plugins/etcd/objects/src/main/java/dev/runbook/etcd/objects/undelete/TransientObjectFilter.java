@@ -92,10 +92,7 @@ public final class TransientObjectFilter {
                         : Optional.empty();
             case "discovery.k8s.io EndpointSlice" ->
                 manager.endsWith(".k8s.io") ? Optional.of(SkipReason.RECREATED) : Optional.empty();
-            case " ConfigMap" ->
-                name.equals("kube-root-ca.crt")
-                        ? Optional.of(SkipReason.ROOT_CA)
-                        : Optional.empty();
+            case " ConfigMap" -> name.equals("kube-root-ca.crt") ? Optional.of(SkipReason.ROOT_CA) : Optional.empty();
             case " Pod" -> findPodSkipReason(tree);
             case "batch Job" -> tree.isFinishedJob() ? Optional.of(SkipReason.FINISHED) : Optional.empty();
             default -> Optional.empty();
@@ -124,6 +121,8 @@ public final class TransientObjectFilter {
             return Optional.of(SkipReason.MIRROR_POD);
         }
         String phase = tree.fields().path("status").path("phase").asString("");
-        return phase.equals("Succeeded") || phase.equals("Failed") ? Optional.of(SkipReason.FINISHED) : Optional.empty();
+        return phase.equals("Succeeded") || phase.equals("Failed")
+                ? Optional.of(SkipReason.FINISHED)
+                : Optional.empty();
     }
 }

@@ -149,8 +149,8 @@ public final class UndeleteExecutor {
                         .filter(workload -> workload.stage() == RestoreStage.WORKLOADS
                                 && service.namespace().equals(workload.namespace()))
                         .findFirst()
-                        .ifPresent(workload ->
-                                writer.fail("this object would make the API server send webhook or API requests to Service "
+                        .ifPresent(workload -> writer.fail(
+                                "this object would make the API server send webhook or API requests to Service "
                                         + service.namespace() + "/" + service.name() + ", but " + workload
                                         + " is not ready; run the command again when the workload is ready"));
             }

@@ -187,7 +187,9 @@ class RecordedHistoryTest {
         var record = "sh.helm.release.v1.app.v";
         var status = "'namespace': 'shop', 'labels': {'status': '%s'}";
         writeConfigMap(record + 1, status.formatted("superseded"));
-        writeConfigMap("dropped", "'annotations': {'meta.helm.sh/release-name': 'app', 'meta.helm.sh/release-namespace': 'shop'}");
+        writeConfigMap(
+                "dropped",
+                "'annotations': {'meta.helm.sh/release-name': 'app', 'meta.helm.sh/release-namespace': 'shop'}");
         writeConfigMap("unrelated", "'uid': 'a'");
 
         deleteConfigMapAt(100, "unrelated");

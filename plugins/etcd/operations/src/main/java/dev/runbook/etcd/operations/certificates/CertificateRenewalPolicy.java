@@ -59,7 +59,9 @@ record CertificateRenewalPolicy(CertificateRenewalRequest request, ClusterFacts 
 
     List<String> findMissingSans(CertificateFile certificate) {
         if (!certificate.isApiServerCertificate()) {
-            return findRepair(certificate).map(StartupRequirement.Renewal::names).orElse(List.of());
+            return findRepair(certificate)
+                    .map(StartupRequirement.Renewal::names)
+                    .orElse(List.of());
         }
         var present = certificate.names().stream()
                 .map(CertificateRenewalPolicy::canonicalizeSan)

@@ -82,7 +82,8 @@ final class CertificateRenewer {
             return Optional.empty();
         }
         // A copy of a kubeconfig gets the same certificate as its original, so that the files stay identical.
-        var request = new SigningRequest(old.certificate(), policy.findMissingSans(file), policy.findMissingUsages(file));
+        var request =
+                new SigningRequest(old.certificate(), policy.findMissingSans(file), policy.findMissingUsages(file));
         var certificate = signed.get(request);
         if (certificate == null) {
             certificate = signer.get()

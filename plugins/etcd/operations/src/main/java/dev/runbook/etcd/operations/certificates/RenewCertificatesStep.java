@@ -149,8 +149,8 @@ public final class RenewCertificatesStep extends ControlPlaneStep<RenewCertifica
         var hostCertificates =
                 all.stream().filter(file -> file.host().equals(context.host())).toList();
         var problems = new ArrayList<Problem>();
-        hostCertificates.forEach(file -> checkCertificate(file, hostCertificates, policy, now)
-                .ifPresent(problems::add));
+        hostCertificates.forEach(
+                file -> checkCertificate(file, hostCertificates, policy, now).ifPresent(problems::add));
         if (!parameters.sans().isEmpty()
                 && ApiServerFacts.of(context.facts()).isPresent()
                 && hostCertificates.stream().noneMatch(CertificateFile::isApiServerCertificate)) {
@@ -185,8 +185,7 @@ public final class RenewCertificatesStep extends ControlPlaneStep<RenewCertifica
                         : "the step renews " + renewed.size() + " of "
                                 + CountFormatter.format(hostCertificates.size(), "certificate")
                                 + "; the new certificates are valid until "
-                                + now.plus(parameters.request().validity())
-                                        .truncatedTo(ChronoUnit.SECONDS));
+                                + now.plus(parameters.request().validity()).truncatedTo(ChronoUnit.SECONDS));
         for (var file : renewed) {
             var added = new ArrayList<>(policy.findMissingSans(file));
             policy.findMissingUsages(file).forEach(usage -> added.add(PemCertificates.describeUsage(usage)));

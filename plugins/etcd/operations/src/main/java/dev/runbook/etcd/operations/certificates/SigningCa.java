@@ -105,7 +105,8 @@ final class SigningCa {
 
     /** A certificate that lacks a usage always has the extension, because one without it permits every usage. */
     private static ExtendedKeyUsage withUsages(JcaX509CertificateHolder template, List<String> added) {
-        var usages = new ArrayList<>(List.of(ExtendedKeyUsage.fromExtensions(template.getExtensions()).getUsages()));
+        var usages = new ArrayList<>(List.of(
+                ExtendedKeyUsage.fromExtensions(template.getExtensions()).getUsages()));
         added.forEach(oid -> usages.add(KeyPurposeId.getInstance(new ASN1ObjectIdentifier(oid))));
         return new ExtendedKeyUsage(usages.toArray(KeyPurposeId[]::new));
     }

@@ -115,7 +115,7 @@ public final class CompactStep extends ControlPlaneStep<CompactStep.Parameters> 
                                 "in_use",
                                 skipReason.isEmpty() ? estimateBytesInUse(parameters, context) : 0L))
                         .notes(planned.notes())
-                .routineNote(planned.routineNote())
+                        .routineNote(planned.routineNote())
                         .warnings(planned.warnings())
                         .build()
                 : plan;

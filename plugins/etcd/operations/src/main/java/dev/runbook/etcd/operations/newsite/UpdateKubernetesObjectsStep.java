@@ -46,7 +46,8 @@ public final class UpdateKubernetesObjectsStep extends ControlPlaneStep<UpdateKu
             return PlannedActions.noOp("no Kubernetes objects need to be changed");
         }
         if (!context.isFirstHost()) {
-            return PlannedActions.routineNoOp("runs once, on " + context.stepHosts().getFirst());
+            return PlannedActions.routineNoOp(
+                    "runs once, on " + context.stepHosts().getFirst());
         }
         var member = context.facts().member().orElseThrow();
         var etcdctl = EtcdctlLocator.find(context.facts(), member);

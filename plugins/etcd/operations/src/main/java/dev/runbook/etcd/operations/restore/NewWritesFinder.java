@@ -46,7 +46,10 @@ public record NewWritesFinder(ServiceHolds.Inspection inspection, NodeSet fleet)
                 .forEach((host, isUsed) -> {
                     if (isUsed) {
                         restored.add(host);
-                    } else if (!inspection.findings().getOrDefault(host, List.of()).isEmpty()) {
+                    } else if (!inspection
+                            .findings()
+                            .getOrDefault(host, List.of())
+                            .isEmpty()) {
                         others.add(host);
                     }
                 });
@@ -59,7 +62,8 @@ public record NewWritesFinder(ServiceHolds.Inspection inspection, NodeSet fleet)
                             : "Those writes stay in the cluster if the run succeeds. Otherwise, its rollback retains")
                     + " that data, and prints the location.");
         }
-        var replaced = ReplacedDataFinder.findReplacedData(inspection.state().plan().orElseThrow());
+        var replaced =
+                ReplacedDataFinder.findReplacedData(inspection.state().plan().orElseThrow());
         replaced.keySet().retainAll(others);
         if (!inspection.rollsBack() && !replaced.isEmpty()) {
             lines.add("warning: the old data may have accepted writes since the run stopped etcd. The restore takes"
@@ -82,7 +86,8 @@ public record NewWritesFinder(ServiceHolds.Inspection inspection, NodeSet fleet)
         try {
             return !queries.isEmpty()
                     && fleet.node(host).query(queries, TIMEOUT).stream()
-                            .anyMatch(result -> result instanceof HostQueryResult.TextResult(var text) && !text.isBlank());
+                            .anyMatch(result ->
+                                    result instanceof HostQueryResult.TextResult(var text) && !text.isBlank());
         } catch (NodeUnreachableException e) {
             // The run reports the host, and its rollback retains used data in any case.
             return false;

@@ -253,7 +253,8 @@ public final class RecoverMemberDataStep extends ControlPlaneStep<RecoverMemberD
         }
 
         private Optional<String> describeUnusedData() {
-            return survivors.ranked().stream().anyMatch(survivor -> survivor.host().equals(context.host()))
+            return survivors.ranked().stream()
+                            .anyMatch(survivor -> survivor.host().equals(context.host()))
                     ? Optional.of("the etcd data on this host is not used, because the data on " + best.host()
                             + " was selected; the plan for that host compares the raft logs of all members")
                     : Optional.empty();

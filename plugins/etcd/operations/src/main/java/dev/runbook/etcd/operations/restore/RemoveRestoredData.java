@@ -67,7 +67,8 @@ public record RemoveRestoredData(String dataDir, Optional<String> walDir) implem
         if (!hasTakenWrites(host, dataDir)) {
             return tree.removeAll(trees);
         }
-        var retained = dataDir + ".retained-" + tree.findEntry(dataDir).orElseThrow().inode();
+        var retained =
+                dataDir + ".retained-" + tree.findEntry(dataDir).orElseThrow().inode();
         var _ = tree.move(dataDir, retained);
         walDir.ifPresent(wal -> tree.move(wal, retained + "-wal"));
         var _ = tree.removeAll(trees);

@@ -170,7 +170,8 @@ public final class RestoreDrillStep extends ControlPlaneStep<RestoreDrillStep.Pa
             if (host.facts().host().equals(context.host())) {
                 addDrillActions(host, bump, prediction);
             } else {
-                routineNote = Optional.of("the restore drill runs on " + host.facts().host());
+                routineNote =
+                        Optional.of("the restore drill runs on " + host.facts().host());
             }
             return StepPlan.PlannedActions.builder()
                     .actions(actions)

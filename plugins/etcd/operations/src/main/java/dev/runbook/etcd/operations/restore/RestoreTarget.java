@@ -41,7 +41,8 @@ record RestoreTarget(DataDirectoryFacts directory, boolean isEmpty) {
         var workPrefix = RunDirectories.getFileName(directory.path()) + WORK_DIRECTORY;
         boolean isEmpty = !directory.present();
         if (host.getResult(listing) instanceof HostQueryResult.NameList(var names)) {
-            // An earlier restore has left other people's files in the former data directory, to which its revert returns.
+            // An earlier restore has left other people's files in the former data directory, to which its revert
+            // returns.
             boolean isFormerDirectory = directory.mountPoint()
                     ? names.stream().anyMatch(name -> name.startsWith(WORK_DIRECTORY))
                     : host.listNames(siblings).stream().anyMatch(name -> name.startsWith(workPrefix));

@@ -96,7 +96,8 @@ public final class SwitchDataDirectoryStep extends ControlPlaneStep<SwitchDataDi
                     : planMoves(context, actions, layout);
         }
         try {
-            if (parameters.strategy() == SwitchStrategy.RENAME && layout.findBlockingMount().isEmpty()) {
+            if (parameters.strategy() == SwitchStrategy.RENAME
+                    && layout.findBlockingMount().isEmpty()) {
                 layout.switchToRestoredData(actions);
                 return planMoves(context, actions, layout);
             }

@@ -131,7 +131,8 @@ class MemberDataShellTest {
 
     @Test
     void leavesFilesNextToMemberWhereTheyAre() throws Exception {
-        var output = run("echo mine >$data/monday.db; mkdir $data/lost+found; ln -s monday.db $data/link; switch; clean");
+        var output =
+                run("echo mine >$data/monday.db; mkdir $data/lost+found; ln -s monday.db $data/link; switch; clean");
 
         assertThat(output).doesNotContain("has failed", "not a file of etcd");
         assertThat(directory.resolve("etcd").toFile().list())

@@ -39,7 +39,13 @@ class RemoveRestoredDataTest {
         var init = ShellLibrary.buildInitScript(ShellSettings.forDirectory(directory.toString()));
         var script = Files.writeString(
                 directory.resolve("script"),
-                String.join("\n", "rb_nonce=N; exec 4>&1", init, MemberDataScript.SCRIPT.readText(), RestoreScript.SCRIPT.readText(), """
+                String.join(
+                        "\n",
+                        "rb_nonce=N; exec 4>&1",
+                        init,
+                        MemberDataScript.SCRIPT.readText(),
+                        RestoreScript.SCRIPT.readText(),
+                        """
                     cd "$rb_root"
                     rb_run=$PWD/runs/one rb_run_id=one rb_no_copy= data=$PWD/etcd.runbook-one/new
                     set -eu

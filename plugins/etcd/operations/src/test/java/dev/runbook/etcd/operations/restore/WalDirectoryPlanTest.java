@@ -69,8 +69,8 @@ class WalDirectoryPlanTest {
                         .warnings())
                 .filteredOn(warning -> warning.code().equals("foreign-files"))
                 .isNotEmpty()
-                .allMatch(warning ->
-                        warning.summary().endsWith(DATA + "/member/snap/db.bak to " + WORK + "/old/member/snap/db.bak"));
+                .allMatch(warning -> warning.summary()
+                        .endsWith(DATA + "/member/snap/db.bak to " + WORK + "/old/member/snap/db.bak"));
     }
 
     @Test

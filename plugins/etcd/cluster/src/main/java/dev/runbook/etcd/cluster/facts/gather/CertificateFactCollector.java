@@ -67,11 +67,11 @@ public record CertificateFactCollector(CachingHostQueryClient host, List<Problem
                             PemCertificates.findNames(certificate)));
         } catch (CertificateException e) {
             problems.add(Problem.onHost(
-                    host.node().name(),
-                    "bad-certificate",
-                    path + " is not a valid certificate: " + e.getMessage(),
-                    "restore the file from a backup or from another host; do not let kubeadm generate a new"
-                            + " CA, because the other hosts would not trust it")
+                            host.node().name(),
+                            "bad-certificate",
+                            path + " is not a valid certificate: " + e.getMessage(),
+                            "restore the file from a backup or from another host; do not let kubeadm generate a new"
+                                    + " CA, because the other hosts would not trust it")
                     .withSubject(new HostFileSubject(path)));
             return Stream.of();
         }

@@ -82,7 +82,9 @@ public record DataDirectoryFactCollector(CachingHostQueryClient host) {
     private Optional<List<String>> findForeignPaths(ForeignPathsQuery query, String prefix) {
         var paths = new ArrayList<String>();
         if (host.getResult(query) instanceof HostQueryResult.TextResult(var text)) {
-            text.lines().filter(line -> line.startsWith(prefix)).forEach(line -> paths.add(line.substring(prefix.length())));
+            text.lines()
+                    .filter(line -> line.startsWith(prefix))
+                    .forEach(line -> paths.add(line.substring(prefix.length())));
         }
         return paths.isEmpty() ? Optional.empty() : Optional.of(paths);
     }

@@ -99,7 +99,8 @@ final class RestartFactCollector {
             }
         }
         var connections = new ConnectionCheck(endpoints, memberHosts);
-        for (HostFacts host : NodeSet.runInParallel(known, each -> check(each, known, connections)).values()) {
+        for (HostFacts host : NodeSet.runInParallel(known, each -> check(each, known, connections))
+                .values()) {
             hosts.put(host.host(), host);
         }
     }
@@ -110,7 +111,8 @@ final class RestartFactCollector {
 
     private HostFacts check(HostFacts host, List<HostFacts> all, ConnectionCheck connections) {
         try {
-            HostFacts tested = host.withMorePrerequisites(connections.testHost(getExamined(host).node()));
+            HostFacts tested = host.withMorePrerequisites(
+                    connections.testHost(getExamined(host).node()));
             return tested.withMorePrerequisites(findInvalidSettings(tested, all));
         } catch (NodeUnreachableException e) {
             var problems = new ArrayList<>(host.problems());

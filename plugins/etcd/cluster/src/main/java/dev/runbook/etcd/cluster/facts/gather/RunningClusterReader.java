@@ -123,8 +123,7 @@ public record RunningClusterReader(NodeSet fleet, ClusterFacts facts) {
                                                             copy.data().fingerprint())))
                             .collect(Collectors.toList());
         } catch (NodeUnreachableException e) {
-            return List.of(
-                    new MemberDataOnDisk.UnreadData(member.data().path(), String.valueOf(e.getMessage())));
+            return List.of(new MemberDataOnDisk.UnreadData(member.data().path(), String.valueOf(e.getMessage())));
         }
     }
 

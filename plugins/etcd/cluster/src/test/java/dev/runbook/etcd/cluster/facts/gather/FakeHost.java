@@ -155,8 +155,7 @@ public record FakeHost(
             case HostQuery.FileChecksumQuery _,
                     HostQuery.LinkTargetQuery _,
                     ForeignPathsQuery _,
-                    StartupRequirementQuery _ ->
-                new HostQueryResult.NotFoundResult();
+                    StartupRequirementQuery _ -> new HostQueryResult.NotFoundResult();
             case PluginQuery _ -> throw new AssertionError("unexpected query: " + query);
         };
     }

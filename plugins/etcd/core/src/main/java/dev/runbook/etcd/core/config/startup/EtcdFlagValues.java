@@ -17,8 +17,7 @@ public final class EtcdFlagValues {
     private static final String CIPHER_SUITE = "TLS_((ECDHE_(RSA|ECDSA)|RSA)_WITH_(RC4_128_SHA|3DES_EDE_CBC_SHA"
             + "|AES_128_(CBC_SHA(256)?|GCM_SHA256)|AES_256_(CBC_SHA|GCM_SHA384)|CHACHA20_POLY1305(_SHA256)?)"
             + "|AES_128_GCM_SHA256|AES_256_GCM_SHA384|CHACHA20_POLY1305_SHA256)";
-    private static final String LISTEN_URL =
-            "(https?://(localhost|[\\d.]+|\\[[^\\]]+\\]):\\d{1,5}|unixs?:[^,]+)";
+    private static final String LISTEN_URL = "(https?://(localhost|[\\d.]+|\\[[^\\]]+\\]):\\d{1,5}|unixs?:[^,]+)";
 
     /** The flags, without the prefix {@code experimental-}, that share a syntax. */
     private record Syntax(Pattern pattern, String description, Set<String> flags) {
@@ -74,7 +73,9 @@ public final class EtcdFlagValues {
         this.isFromFile = isFromFile;
         flags.putAll(all);
         // etcd's sample configuration file lists settings without a value.
-        flags.values().removeIf(value -> value.isEmpty() || (isFromFile && Set.of("null", "~").contains(value)));
+        flags.values()
+                .removeIf(value ->
+                        value.isEmpty() || (isFromFile && Set.of("null", "~").contains(value)));
     }
 
     private static String listOf(String item) {
@@ -103,7 +104,8 @@ public final class EtcdFlagValues {
         }
         String name = flag.startsWith("experimental-") ? MutuallyExclusiveFlags.toggleExperimentalPrefix(flag) : flag;
         for (Syntax syntax : syntaxes) {
-            if (syntax.flags().contains(name) && !syntax.pattern().matcher(value).matches()) {
+            if (syntax.flags().contains(name)
+                    && !syntax.pattern().matcher(value).matches()) {
                 objections.add(new Objection(flag, "etcd expects " + syntax.description()));
             }
         }
