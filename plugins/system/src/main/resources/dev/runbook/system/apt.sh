@@ -79,6 +79,12 @@ system_apt_refuse() {
 
 system_apt_resolve() {
     system_output=$(system_apt_request command --simulate -o Dir::Log::Planner= 2>&1) || system_apt_refuse
+    # After a failed installation, apt would only configure the package. That must not look like "nothing to do".
+    if ! printf '%s\n' "$system_output" | grep -qE '^(Inst|Remv|Purg) '; then
+        for system_name in $system_pending; do
+            if printf '%s\n' "$system_output" | grep -qF "Conf ${system_name%%=*} "; then system_apt_check; fi
+        done
+    fi
     printf '%s\n' "$system_output" | awk '
         $1 != "Inst" && $1 != "Remv" && $1 != "Purg" { next }
         { old = $3 ~ /^\[.+\]$/ ? substr($3, 2, length($3) - 2) : "-" }

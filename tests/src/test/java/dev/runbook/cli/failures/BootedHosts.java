@@ -90,6 +90,12 @@ final class BootedHosts implements AutoCloseable {
         return Path.of("/proc/" + Objects.requireNonNull(initPids.get(host)) + "/root/." + path);
     }
 
+    /** Completes a failed installation, as the operator would. */
+    void configurePackages(String host) throws IOException, InterruptedException {
+        var script = "umask 022; PATH=/usr/sbin:/usr/bin nsenter --mount --pid --target $0 dpkg --configure -a";
+        LocalBinaries.run(RESOURCES, "sh", "-c", script, Objects.requireNonNull(initPids.get(host)));
+    }
+
     /** Returns the type, permissions and content of every path of every host, by keys such as {@code a:/etc}. */
     SortedMap<String, String> readFiles() throws IOException {
         var files = new TreeMap<String, String>();

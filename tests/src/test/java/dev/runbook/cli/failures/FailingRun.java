@@ -88,8 +88,15 @@ final class FailingRun implements AutoCloseable {
     }
 
     /** Resumes the run, which must end like Ansible's run without a fault. */
-    void resume(AnsibleRun reference) throws IOException {
-        checkStatus(run("resume", runId), List.of(ExitCode.DONE));
+    void resume(AnsibleRun reference) throws IOException, InterruptedException {
+        var result = run("resume", runId);
+        if (result.exitCode() != ExitCode.DONE.number() && result.toString().contains("`dpkg --configure -a`")) {
+            for (var host : failure.fault().hosts()) {
+                hosts.configurePackages(host);
+            }
+            result = run("resume", runId);
+        }
+        checkStatus(result, List.of(ExitCode.DONE));
         checkHostsAfterSuccess(reference);
     }
 

@@ -60,12 +60,12 @@ class NeverWorseThanAnsibleTest {
 
     /**
      * The seeds cover rollbacks after {@code always} (3), to a checkpoint (4) and of a package (6), and stops in a
-     * restart (10), in a block (16) and in a loop with {@code serial} (44).
+     * restart (10), in a block (16), in a loop with {@code serial} (44) and in a package (439).
      */
     @TestFactory
     @Tag("ansible")
     Stream<DynamicTest> rollsBackOrStopsAndResumes() {
-        return createTests(LongStream.of(3, 4, 6, 10, 16, 44), seed -> checkCase(seed, this::replayAnsible));
+        return createTests(LongStream.of(3, 4, 6, 10, 16, 44, 439), seed -> checkCase(seed, this::replayAnsible));
     }
 
     /** The property {@code cases} sets the number of playbooks, and {@code seed} the seed of the first. */
