@@ -90,7 +90,7 @@ class ArchiverTest {
         var deletion = new ArchiveLoss.Deletion(now, ArchiveLoss.Reason.DISK_FULL, first, second);
         assertThat(readStatus().losses()).containsExactly(deletion);
 
-        // History also expires during a pause, but the last snapshot waits for its successor.
+        // History also expires while archiving is paused, but the newest snapshot stays until a newer one exists.
         now = now.plus(Duration.ofDays(20));
         assertPauses(2000, FailureKind.BELOW_FLOOR);
         assertWindow(third, third);

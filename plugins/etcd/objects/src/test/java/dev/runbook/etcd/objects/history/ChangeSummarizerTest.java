@@ -127,7 +127,7 @@ class ChangeSummarizerTest {
         add(LoggedChange.Kind.WRITE, key, ("{'apiVersion': 'v1', 'kind': 'Any', " + fields + "}").replace('\'', '"'));
     }
 
-    /** The clock of this test knows no times, so only the changes of one revision form a row. */
+    /** The revisions of this test have no timestamps, so only the changes of one revision form a row. */
     private void deleteInSameRevision(String key) {
         revision--;
         delete(key);
