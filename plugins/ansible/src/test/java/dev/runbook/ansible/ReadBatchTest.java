@@ -106,6 +106,15 @@ class ReadBatchTest extends LocalShellsTestBase {
     }
 
     @Test
+    void judgesItemOnControllerBeforeNextItemChangesFile() throws Exception {
+        var result = apply(play("{shell: 'echo {{ item }} >DIR/last', loop: [one, two], run_once: true,"
+                + " failed_when: \"lookup('file', 'DIR/last') != item\"}"));
+
+        assertThat(result.outcome()).isInstanceOf(RunOutcome.SuccessOutcome.class);
+        assertThat(directory.resolve("last")).hasContent("two");
+    }
+
+    @Test
     void resumesAfterSharedReadsAndSharedStage() throws Exception {
         Files.writeString(directory.resolve("a-1"), "");
         var result = apply(

@@ -284,6 +284,10 @@ final class ItemRun {
                 || findTypedStep().isPresent()) {
             return false;
         }
+        // A condition can read a file on the controller, which the next item might change.
+        if (ItemWriter.isLocal(getTarget()) && (hasExpression("changed_when") || hasExpression("failed_when"))) {
+            return false;
+        }
         if (evaluated.call() instanceof ModuleCall.Command command) {
             return command.skipCheck().isEmpty() && command.fact().isEmpty();
         }
@@ -291,6 +295,10 @@ final class ItemRun {
                 && call.destination().isPresent()
                 && !call.report().readsHost()
                 && !call.report().needsEarlierState();
+    }
+
+    private boolean hasExpression(String keyword) {
+        return task.find(keyword).isPresent() && task.findConstantCondition(keyword).isEmpty();
     }
 
     /** The plan of a step assumes that the earlier steps succeed, which must not matter after a step that may fail. */
