@@ -38,7 +38,7 @@ import java.util.Set;
 final class InterpreterTranscript {
     private static final Catalog CATALOG = Catalog.of(List.of(new SystemPlugin(), new AnsiblePlugin()));
     private static final StepResult UNCHANGED =
-            new StepResult(StepResult.Status.UNCHANGED, "", Optional.empty(), Map.of());
+            new StepResult(StepResult.Status.UNCHANGED, Optional.empty(), Optional.empty(), Map.of());
 
     private final RunIdentity run;
     private final List<String> lines = new ArrayList<>();

@@ -4,6 +4,7 @@ import dev.runbook.api.action.Effect;
 import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.CommandResult;
+import dev.runbook.api.model.OperationFailure;
 import dev.runbook.engine.interpreter.stage.StepResult;
 import dev.runbook.engine.runtime.execute.StageResults;
 import dev.runbook.engine.runtime.journal.RunPlan;
@@ -52,7 +53,7 @@ record StageOutcome(Kind kind, List<Entry> entries, Map<String, List<String>> du
             return Optional.empty();
         }
         if (placement.failure().isPresent()) {
-            return Optional.of(createFailure(placement.failure().get(), Optional.empty()));
+            return Optional.of(createFailure(OperationFailure.of(placement.failure().get()), Optional.empty()));
         }
         var actions = step.actionsOn(host);
         var ended = results.resultsOf(placement.step(), host);
@@ -80,7 +81,7 @@ record StageOutcome(Kind kind, List<Entry> entries, Map<String, List<String>> du
                 }
                 case ActionResult.FailedResult _, ActionResult.PreconditionFailedResult _ -> {
                     return Optional.of(
-                            createFailure(result.findFailure().orElseThrow().summary(), output));
+                            createFailure(result.findFailure().orElseThrow(), output));
                 }
                 case ActionResult.NotStartedResult _,
                         ActionResult.UndeliveredResult _,
@@ -90,11 +91,11 @@ record StageOutcome(Kind kind, List<Entry> entries, Map<String, List<String>> du
                 }
             }
         }
-        return Optional.of(new StepResult(status, "", output, placement.outputs()));
+        return Optional.of(new StepResult(status, Optional.empty(), output, placement.outputs()));
     }
 
-    static StepResult createFailure(String message, Optional<CommandResult> output) {
-        return new StepResult(StepResult.Status.FAILED, message, output, Map.of());
+    static StepResult createFailure(OperationFailure failure, Optional<CommandResult> output) {
+        return new StepResult(StepResult.Status.FAILED, Optional.of(failure), output, Map.of());
     }
 
     /** Returns whether a command has exited, and the interpreter needs its output, but the results lack that output. */
@@ -129,6 +130,6 @@ record StageOutcome(Kind kind, List<Entry> entries, Map<String, List<String>> du
         return result.status() == StepResult.Status.FAILED
                 ? result
                 : new StepResult(
-                        result.status(), "", Optional.of(new CommandResult(code, "", "", false)), result.outputs());
+                        result.status(), Optional.empty(), Optional.of(new CommandResult(code, "", "", false)), result.outputs());
     }
 }

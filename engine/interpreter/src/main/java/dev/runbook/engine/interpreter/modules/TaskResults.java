@@ -136,10 +136,10 @@ public final class TaskResults {
                 "changed",
                 command.purpose() == ModuleCall.Purpose.PROGRAM && step.status() != StepResult.Status.FAILED);
         step.command().map(command.fields()).ifPresent(fields::putAll);
-        // The status is then an error number, which a command could also exit with.
-        if (step.message().contains("could not be executed")) {
+        // A missing program has an error number as its status. A missing directory fails before there is any result.
+        if (step.hasFailedToStart() && step.command().isPresent()) {
             fields.putAll(Map.of("changed", false, "msg", "Error executing command."));
-        } else if (step.message().startsWith("cannot enter the working directory")) {
+        } else if (step.hasFailedToStart()) {
             fields.put("msg", "Unable to change directory before execution: " + step.message());
         }
     }

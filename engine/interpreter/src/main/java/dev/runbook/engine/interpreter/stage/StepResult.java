@@ -1,17 +1,18 @@
 package dev.runbook.engine.interpreter.stage;
 
 import dev.runbook.api.model.CommandResult;
+import dev.runbook.api.model.OperationFailure;
 import java.util.Map;
 import java.util.Optional;
 
 /**
  * What one step has done for one host.
  *
- * @param message the cause of a failure, and otherwise empty
+ * @param failure present if the step has failed
  * @param command the complete result of the step's command, also if its exit status has failed the step
  * @param outputs the step's planned outputs
  */
-public record StepResult(Status status, String message, Optional<CommandResult> command, Map<String, Object> outputs) {
+public record StepResult(Status status, Optional<OperationFailure> failure, Optional<CommandResult> command, Map<String, Object> outputs) {
 
     /** The outcome of the step's actions, before any keyword of the task is applied. */
     public enum Status {
@@ -31,10 +32,19 @@ public record StepResult(Status status, String message, Optional<CommandResult> 
      */
     public record Key(int step, String host) {}
 
-    static final StepResult NOT_RUN = new StepResult(Status.SKIPPED, "", Optional.empty(), Map.of());
+    static final StepResult NOT_RUN = new StepResult(Status.SKIPPED, Optional.empty(), Optional.empty(), Map.of());
 
     public StepResult {
         outputs = Map.copyOf(outputs);
+    }
+
+    /** Returns the cause of a failure, and otherwise an empty string. */
+    public String message() {
+        return failure.map(OperationFailure::summary).orElse("");
+    }
+
+    public boolean hasFailedToStart() {
+        return failure.isPresent() && failure.get().hasKind(OperationFailure.Kind.NOT_STARTED);
     }
 
     /** Returns whether a secret has been replaced in the output of the command. */
@@ -43,6 +53,6 @@ public record StepResult(Status status, String message, Optional<CommandResult> 
     }
 
     public static StepResult ofRead(CommandResult output) {
-        return new StepResult(Status.UNCHANGED, "", Optional.of(output), Map.of());
+        return new StepResult(Status.UNCHANGED, Optional.empty(), Optional.of(output), Map.of());
     }
 }
