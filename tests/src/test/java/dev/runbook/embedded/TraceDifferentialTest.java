@@ -29,9 +29,6 @@ import tools.jackson.core.type.TypeReference;
 @Tag("slow")
 @Tag("ansible")
 class TraceDifferentialTest extends LocalShellsTestBase {
-    /** Ansible takes longer to start than to run a playbook, so one process gets this many. */
-    private static final int BATCH_SIZE = 20;
-
     private static final Pattern SHARED_FAILURE = Pattern.compile("also fail (\\w),");
     private static final Pattern FAILED_HOST = Pattern.compile("(?m)^(\\w) +: ok=.* failed=[1-9]");
 
@@ -81,27 +78,11 @@ class TraceDifferentialTest extends LocalShellsTestBase {
 
     private List<Trace> runAnsible(List<Path> playbooks) throws IOException, InterruptedException {
         var traces = new ArrayList<Trace>();
-        while (traces.size() < playbooks.size()) {
-            traces.addAll(runBatch(selectBatch(playbooks.subList(traces.size(), playbooks.size()))));
+        for (var playbook : playbooks) {
+            traces.add(recordTrace(playbook));
             System.out.printf("Ansible has run %d of %d playbooks%n", traces.size(), playbooks.size());
         }
         return traces;
-    }
-
-    /**
-     * After a rescued failure with run_once, the other hosts see the ansible_failed_task of an earlier playbook, or are
-     * left out of the next playbook. A playbook in which that can happen therefore runs alone.
-     */
-    private static List<Path> selectBatch(List<Path> remaining) throws IOException {
-        var batch = new ArrayList<Path>();
-        for (var playbook : remaining.subList(0, Math.min(BATCH_SIZE, remaining.size()))) {
-            var text = Files.readString(playbook.resolve("site.yml"));
-            if (text.contains("rescue:") && (text.contains("run_once") || text.contains("include_tasks"))) {
-                return batch.isEmpty() ? List.of(playbook) : batch;
-            }
-            batch.add(playbook);
-        }
-        return batch;
     }
 
     private void compare(Path playbook, Trace expected) throws Exception {
@@ -201,24 +182,18 @@ class TraceDifferentialTest extends LocalShellsTestBase {
         return logs;
     }
 
-    /** Returns a trace for each playbook up to the first that fails, after which Ansible stops. */
-    private List<Trace> runBatch(List<Path> playbooks) throws IOException, InterruptedException {
-        var command = new ArrayList<>(List.of(AnsibleBinary.find(), "-i", directory + "/inventory.yml"));
-        playbooks.forEach(playbook -> command.add(playbook + "/site.yml"));
-        var builder = new ProcessBuilder(command).redirectErrorStream(true);
+    /** Each playbook has its own process, because the recap and some variables carry over to the next playbook. */
+    private Trace recordTrace(Path playbook) throws IOException, InterruptedException {
+        var builder = new ProcessBuilder(
+                        AnsibleBinary.find(), "-i", directory + "/inventory.yml", playbook + "/site.yml")
+                .redirectErrorStream(true);
         builder.environment()
                 .putAll(Map.of("LC_ALL", "C.UTF-8", "ANSIBLE_HOME", directory + "/ansible", "ANSIBLE_PIPELINING", "1"));
         var process = builder.start();
         var output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor()).as("%s", output).isIn(0, 2);
-        var recaps = output.split("PLAY RECAP", -1);
-        var traces = new ArrayList<Trace>();
-        for (int number = 1; number < recaps.length; number++) {
-            var failed = FAILED_HOST.matcher(recaps[number]).results().map(match -> match.group(1));
-            traces.add(new Trace(
-                    takeLogs(playbooks.get(number - 1)), failed.toList(), AnsibleBinary.listRecapRows(recaps[number])));
-        }
-        assertThat(traces).as("%s", output).isNotEmpty();
-        return traces;
+        assertThat(output).contains("PLAY RECAP");
+        var failed = FAILED_HOST.matcher(output).results().map(match -> match.group(1));
+        return new Trace(takeLogs(playbook), failed.toList(), AnsibleBinary.listRecapRows(output));
     }
 }
