@@ -60,8 +60,10 @@ system_apt_is_installed() { # package[=version] or package>=version
 system_apt_refresh() {
     eval "$(apt-config shell system_directory Dir::State::lists/d)"
     [ -n "${system_opt_update_cache-}" ] || [ -z "$(find "$system_directory" -maxdepth 1 -name '*_Packages*' 2>/dev/null)" ] || return 0
+    # A package file may need no repository, so a host that reaches no mirror can still install it.
+    case ${system_opt_update_cache-}:$system_opt_name in :/*) set -- persistent ;; *) set -- any ;; esac
     if [ -n "$system_record" ]; then
-        system_apt_get system_run -o APT::Update::Error-Mode=any update
+        system_apt_get system_run -o "APT::Update::Error-Mode=$1" update
         return
     fi
     system_lists=$(mktemp -d)
@@ -70,7 +72,7 @@ system_apt_refresh() {
     mkdir -m 755 "$system_lists/lists"
     [ ! -d "$system_directory" ] || find "$system_directory" -maxdepth 1 -type f ! -name lock -exec cp -p -t "$system_lists/lists" {} +
     printf '#clear APT::Update::%s;\n' Pre-Invoke Post-Invoke Post-Invoke-Success >"$system_lists/no-hooks"
-    system_output=$(umask 022 && system_apt_get command -c "$system_lists/no-hooks" -o APT::Update::Error-Mode=any update 2>&1) ||
+    system_output=$(umask 022 && system_apt_get command -c "$system_lists/no-hooks" -o "APT::Update::Error-Mode=$1" update 2>&1) ||
         system_apt_refuse
 }
 

@@ -123,6 +123,7 @@ class SystemStepsTest {
         assertThat(run("cat /usr/bin/demo")).isEqualTo("2");
     }
 
+    /** The host has no package lists, and reaches no mirror. */
     @Test
     void installsAndRollsBackPackageWhoseScriptsEnableAndDisableItsUnitAtOnce() throws Exception {
         run("""
@@ -132,9 +133,18 @@ class SystemStepsTest {
                 printf '#!/bin/sh\\nsystemctl enable --now agent\\n' >DEBIAN/postinst
                 printf '#!/bin/sh\\nsystemctl disable --now agent\\n' >DEBIAN/prerm
                 chmod 755 DEBIAN/p*; dpkg-deb -Znone -b . /root/agent.deb
+                mkdir -p /root/offline/lists; cd /root/offline; echo 'deb http://127.0.0.1:9/debian stable main' >sources.list
+                echo 'Dir::State::lists "/root/offline/lists"; Dir::Etc::sourcelist "/root/offline/sources.list";' >apt.conf
+                echo 'Dir::Etc::sourceparts "/root/offline/lists"; Acquire::Retries "0";' >>apt.conf
                 """);
 
-        assertRollbackRestoresHost(":", "- package: {name: /root/agent.deb, start_services: true}\n");
+        try {
+            assertRollbackRestoresHost(
+                    "cp /root/offline/apt.conf /etc/apt/apt.conf.d/99offline",
+                    "- package: {name: /root/agent.deb, start_services: true}\n");
+        } finally {
+            run("rm -f /etc/apt/apt.conf.d/99offline");
+        }
     }
 
     @Test
