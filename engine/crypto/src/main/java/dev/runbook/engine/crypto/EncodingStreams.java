@@ -1,6 +1,7 @@
 package dev.runbook.engine.crypto;
 
 import com.exceptionfactory.jagged.framework.stream.StandardEncryptingChannelFactory;
+import io.airlift.compress.v3.zstd.ZstdNativeOutputStream;
 import io.airlift.compress.v3.zstd.ZstdOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -20,7 +21,17 @@ public final class EncodingStreams {
      * incomplete, and the caller must not publish it.
      */
     public static OutputStream open(OutputStream target, AgeRecipients recipients) throws IOException {
-        return new ThreadedOutputStream("sealing", ZstdOutputStream.create(encrypt(target, recipients), LEVEL));
+        return new ThreadedOutputStream("sealing", compress(encrypt(target, recipients), LEVEL));
+    }
+
+    /**
+     * Returns a stream that compresses its data with zstd. The level applies only to the native library, which cannot be
+     * loaded with an old C library or from a temporary directory that forbids execution. The Java code has one level.
+     */
+    public static OutputStream compress(OutputStream target, int level) throws IOException {
+        return ZstdNativeOutputStream.isEnabled()
+                ? ZstdOutputStream.create(target, level)
+                : ZstdOutputStream.create(target);
     }
 
     private static OutputStream encrypt(OutputStream target, AgeRecipients recipients) throws IOException {

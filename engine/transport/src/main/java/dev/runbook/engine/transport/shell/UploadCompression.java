@@ -1,6 +1,6 @@
 package dev.runbook.engine.transport.shell;
 
-import io.airlift.compress.v3.zstd.ZstdOutputStream;
+import dev.runbook.engine.crypto.EncodingStreams;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -16,8 +16,8 @@ enum UploadCompression {
     GZIP,
     NONE;
 
-    /** The zstd compression level. For database files, level 3 is slower and does not compress better. */
-    private static final int ZSTD_LEVEL = 2;
+    /** The zstd compression level. For a database file, level 2 takes 40% longer and saves less than 1%. */
+    private static final int ZSTD_LEVEL = 1;
 
     /**
      * The gzip compression level. Compared with level 4, level 1 is about 12% faster but produces 7% more data, and
@@ -57,7 +57,7 @@ enum UploadCompression {
     /** Wraps the target in a compressing stream. Closing the returned stream closes the target. */
     OutputStream compressTo(OutputStream target) throws IOException {
         return switch (this) {
-            case ZSTD -> ZstdOutputStream.create(new BufferedOutputStream(target, BUFFER_SIZE), ZSTD_LEVEL);
+            case ZSTD -> EncodingStreams.compress(new BufferedOutputStream(target, BUFFER_SIZE), ZSTD_LEVEL);
             case GZIP -> {
                 var quick = new GzipParameters();
                 quick.setCompressionLevel(GZIP_LEVEL);
