@@ -82,7 +82,7 @@ record FileUpload(SendFile send, RemoteShellSession shell, Duration grace, Durat
             return TaskWatchdog.runUntilStalled(stallLimit, watchdog -> {
                 shell.writeAndCloseInput(out -> {
                     input.writeTo(new ProgressOutputStream(out, _ -> watchdog.recordProgress()));
-                    // The host now syncs the file, which can take long and shows no progress.
+                    // The host now writes the data that it has buffered, which can take long and shows no progress.
                     var _ = watchdog.suspend();
                 });
                 return shell.awaitResult(index, deadline);

@@ -10,10 +10,13 @@ import dev.runbook.api.action.Probe;
 import dev.runbook.api.action.ProbeResult;
 import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.action.SystemdUnitAction;
+import dev.runbook.api.action.TransferAction;
 import dev.runbook.api.action.WaitForProbeAction;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.PathAttributes;
+import dev.runbook.engine.transport.Hashes;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -115,6 +118,32 @@ class SystemCommandsTest extends FakeCommandsTestBase {
                 .isInstanceOfSatisfying(
                         ActionResult.FailedResult.class,
                         failed -> assertThat(failed.failure().stderr()).contains("Failed to connect to bus"));
+    }
+
+    /** The sync ends only after the hash has begun, so the two must overlap, and the upload must wait for both. */
+    @Test
+    void hashesUploadDuringSyncAndFailsIfSyncFails() throws Exception {
+        node.close();
+        installFakeCommand("openssl", "touch " + directory + "/hashing; exec sha256sum");
+        installFakeCommand("sync", """
+                case $* in *sent.part) ;; *) exec /bin/sync "$@" ;; esac
+                for _ in $(seq 600); do
+                    [ ! -e %s/hashing ] || { sleep 0.3; echo 'disk error during the hash' >&2; exit 1; }
+                    sleep 0.1
+                done
+                """.formatted(directory));
+        open();
+        var bytes = new byte[2_000_000];
+        var source = Files.write(directory.resolve("source"), bytes);
+
+        var result = execute(new TransferAction.SendFile(
+                source, directory + "/sent", bytes.length, Hashes.sha256(bytes), new PathAttributes("0600", 0, 0)));
+
+        assertThat(result)
+                .isInstanceOfSatisfying(
+                        ActionResult.FailedResult.class,
+                        failed -> assertThat(failed.failure().toString()).contains("disk error during the hash"));
+        assertThat(directory.resolve("sent")).doesNotExist();
     }
 
     /**

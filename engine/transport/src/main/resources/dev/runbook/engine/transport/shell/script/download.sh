@@ -91,7 +91,6 @@ rb_download_from_peer() { # path seconds address compression name size key
     rb_reject_oversized "$1" "$6"
     # Check the size, because the server sends an error message instead of the content if it cannot read the file.
     [ "$(stat -c %s -- "$1.part")" = "$6" ] || rb_fail "the download from $3 is incomplete"
-    sync "$1.part"
 }
 
 # Downloads a zstd-compressed file from a store into the .part file. Anyone who knows the URL can read the file, so the
@@ -107,7 +106,6 @@ rb_download_from_store() { # path seconds size url ca-certificate
     rb_await_download "$1" $! 30
     rb_reject_oversized "$1" "$3"
     [ "$(stat -c %s -- "$1.part")" = "$3" ] || rb_fail "this host cannot reach the store, or the download was interrupted"
-    sync "$1.part"
 }
 
 # Stops just after the expected size, because the file is written to a disk that services use. Unlike a pipe through head,

@@ -88,7 +88,6 @@ rb_receive() { # path zstd|gzip|none received-mib shared
         dd bs=1048576 seek="$3" count=0 status=none </dev/null
         rb_decompress "$2"
     } 1<>"$1.part"
-    sync "$1.part"
     rm -f -- "$1.part.$2"
 }
 
@@ -100,10 +99,18 @@ rb_decompress() { # zstd|gzip|none
     esac
 }
 
+# Syncs a received file, and sets rb_sum to its SHA-256. The sync waits for the disk and the hash needs a CPU, so they
+# run at the same time.
+rb_sync_and_hash() { # file
+    sync "$1" 3<&- 4>&- 9>&- &
+    rb_compute_large_sha256 "$1"
+    wait $!
+}
+
 rb_finish_upload() { # path sha256 mode owner
     rb_enter_upload_directory "$1"
-    rb_report_progress_now "verifying the SHA-256 of the received file"
-    rb_compute_large_sha256 "$rb_leaf.part"
+    rb_report_progress_now "syncing the received file and verifying its SHA-256"
+    rb_sync_and_hash "$rb_leaf.part"
     [ "$rb_sum" = "$2" ] || rb_fail "$rb_upload was corrupted in transit: its SHA-256 is $rb_sum, expected $2"
     # A file in the run's directory stays private to the user of this shell, who may not be root.
     if [ "$rb_upload" = "$1" ]; then
@@ -285,7 +292,7 @@ rb_find_excluding_retained() { # path condition...
 # Completes the transfer of a file from another host. The message has no checksum, because the file is a secret.
 rb_finish_relay() { # path sha256
     rb_locate_upload "$1"
-    rb_compute_large_sha256 "$rb_upload.part"
+    rb_sync_and_hash "$rb_upload.part"
     [ "$rb_sum" = "$2" ] || rb_fail "the source file changed during the transfer"
     rb_rename "$rb_upload.part" "$rb_upload"
     sync "$rb_run"
