@@ -81,7 +81,10 @@ public interface StepType<P extends Record> {
                         : StepConditions.StepCategory.CHANGES);
     }
 
-    /** Returns the problems with the local files that the step needs. Called before any host is contacted. */
+    /**
+     * Returns the problems with the local files that the step needs. Called before any host is contacted, unless the
+     * engine examines the hosts while it reads a large input file.
+     */
     default List<Problem> checkLocalFiles(P parameters, ControllerFileAccess files) {
         return List.of();
     }

@@ -23,7 +23,7 @@ public interface PlanListener {
         return false;
     }
 
-    /** Called on a background thread when the engine starts to read a large input file. */
+    /** Called when the engine starts to wait until it has read an input file. */
     default ProgressTracker onFileRead(Path file) {
         return ProgressTracker.NONE;
     }

@@ -47,7 +47,6 @@ import dev.runbook.engine.runtime.planfile.StalePlanCheck;
 import dev.runbook.engine.transport.LocalFileReader;
 import dev.runbook.engine.transport.Node;
 import dev.runbook.engine.transport.NodeSet;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -58,7 +57,6 @@ import java.util.Optional;
 
 /** Loads a runbook, connects to the hosts, gathers facts, and builds the plan. Changes nothing. */
 public final class PlanPreparer {
-
     private final EngineContext engine;
     private final RunbookLoadRequest request;
     private final boolean strict;
@@ -68,6 +66,7 @@ public final class PlanPreparer {
     private final ControllerFileAccess files;
     private final List<FactProvider> providers;
 
+    private final FilePrefetch prefetch = new FilePrefetch();
     private final HostFactGatherer hostFacts = new HostFactGatherer();
     private ExcludedHosts excluded = ExcludedHosts.NONE;
 
@@ -94,7 +93,7 @@ public final class PlanPreparer {
         if (request.inventories().isEmpty()) {
             throw new UsageException("no inventory specified; pass -i FILE or -i [USER@]HOST");
         }
-        providers.forEach(provider -> provider.listPrefetchTasks(request, files).forEach(this::prefetch));
+        providers.forEach(provider -> provider.listPrefetchTasks(request, files).forEach(prefetch::start));
         return switch (new RunbookLoader(engine.catalog()).load(request)) {
             case RunbookLoadResult.LoadFailure failed -> {
                 var source = PrerequisiteRunbook.findRunbookThatCreatesMissingInput(request, failed);
@@ -218,7 +217,9 @@ public final class PlanPreparer {
     private PlanResult checkAndPlan(
             RunbookLoadResult.LoadedRunbook loaded, Optional<Stages> stages, Linter.LintResult lint, RunIdentity run)
             throws UsageException {
-        var files = checkInputFiles(loaded);
+        // Reading a large file takes seconds, which the examination of the hosts can use.
+        boolean checksFilesLater = prefetch.hasLargeFile() && !lint.hasErrors();
+        List<Problem> files = checksFilesLater ? List.of() : checkInputFiles(loaded);
         if (lint.hasErrors()) {
             listener.onNotice("Run "
                     + SuggestedCommand.of("validate", "--explain", "RULE").inBackticks()
@@ -260,23 +261,6 @@ public final class PlanPreparer {
         }
     }
 
-    /** Reads a file in the background while the runbook loads, because reading gigabytes takes seconds. */
-    private void prefetch(Path file, Runnable read) {
-        if (!Files.isRegularFile(file)) {
-            return;
-        }
-        Thread.ofPlatform()
-                .daemon()
-                .name("file-prefetch")
-                // Ignore the error here, because the step that reads the file later reports the same error.
-                .uncaughtExceptionHandler((_, _) -> {})
-                .start(() -> {
-                    try (var _ = listener.onFileRead(file)) {
-                        read.run();
-                    }
-                });
-    }
-
     private PlanResult handleMissingInput(
             PrerequisiteRunbook source, RunbookLoadResult.LoadFailure failed, RunIdentity run) throws UsageException {
         var readable = failed.partialResult().orElseThrow();
@@ -291,11 +275,9 @@ public final class PlanPreparer {
         return new PlanResult.MissingInput(source, file, failed.problems());
     }
 
-    /**
-     * Checks the input files before connecting to any host, because a missing or invalid file is a usage error
-     * rather than a host problem.
-     */
+    /** Checks the input files. A missing or invalid file is a usage error, and is reported instead of host problems. */
     private List<Problem> checkInputFiles(RunbookLoadResult.LoadedRunbook loaded) {
+        prefetch.await(listener);
         var problems = StepRequirementCollector.findFileProblems(loaded, files);
         return problems.isEmpty()
                 ? engine.catalog().extensions(PlanRule.class).stream()
@@ -316,6 +298,12 @@ public final class PlanPreparer {
         FactCollector.Result gathered;
         try (var progress = listener.onFactGathering(fleet)) {
             gathered = StagePlanner.gatherFacts(engine.catalog(), engine.clock(), fleet, all, progress::onHostFinished);
+        }
+        if (prefetch.hasLargeFile()) {
+            var fileProblems = checkInputFiles(loaded);
+            if (!fileProblems.isEmpty()) {
+                return new PlanResult.InvalidInput(fileProblems);
+            }
         }
         if (!appliesPlan) {
             excluded.awaitFirstAttempts(listener::onFactGathering);

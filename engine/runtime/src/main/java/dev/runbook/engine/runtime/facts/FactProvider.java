@@ -28,7 +28,7 @@ public interface FactProvider {
         return step.call().requiredFacts(loaded.inputs()).contains(type());
     }
 
-    /** Returns tasks that read large input files into a cache. They run in the background while the runbook loads. */
+    /** Returns tasks that read large input files into a cache. They run while the engine gathers the facts. */
     default Map<Path, Runnable> listPrefetchTasks(RunbookLoadRequest request, ControllerFileAccess files) {
         return Map.of();
     }

@@ -25,7 +25,7 @@ import java.util.function.UnaryOperator;
  * <p>This interface is internal, and may change in any release.
  */
 public interface PlanRule {
-    /** Returns the problems with a runbook's inputs. Called before any host is contacted, if its files are valid. */
+    /** Returns the problems with a runbook's inputs. Called before any step is planned, if its files are valid. */
     default List<Problem> checkInputs(RunbookLoadResult.LoadedRunbook loaded, ControllerFileAccess files) {
         return List.of();
     }

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** Checks the snapshot files that a step reads or writes, before any host is contacted. */
+/** Checks the snapshot files that a step reads or writes, before any step is planned. */
 public final class SnapshotFileChecks {
     private SnapshotFileChecks() {}
 
