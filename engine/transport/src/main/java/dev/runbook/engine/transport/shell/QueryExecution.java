@@ -21,8 +21,8 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
- * Executes a list of queries in one round trip. Queries of the same kind about several paths share one process on the
- * host. A path for which the shared call has no answer is queried again on its own, which also yields the error message.
+ * Executes a list of queries in one round trip. Queries of the same kind about several paths or units share one process
+ * on the host. If the shared call has no answer for a query, the query is repeated on its own, which also yields the error message.
  *
  * <p>The timeout starts again with each answer, so a slow host is not taken for one that hangs.
  */
@@ -97,7 +97,7 @@ final class QueryExecution {
     private List<String> render(List<Integer> call) {
         if (call.size() > 1) {
             var words = new ArrayList<>(getSharedCall(call.getFirst()).words());
-            call.forEach(index -> words.add(getSharedCall(index).path()));
+            call.forEach(index -> words.add(getSharedCall(index).subject()));
             return words;
         }
         var query = queries.get(call.getFirst());
@@ -122,7 +122,7 @@ final class QueryExecution {
             answers.put(fields.get(at), fields.get(at + 1));
         }
         for (int index : call) {
-            var answer = answers.get(getSharedCall(index).path());
+            var answer = answers.get(getSharedCall(index).subject());
             if (answer != null) {
                 results.put(index, QueryResultParser.parseSharedAnswer(queries.get(index), answer));
             }

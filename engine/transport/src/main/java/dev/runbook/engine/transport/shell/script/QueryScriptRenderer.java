@@ -59,12 +59,12 @@ public final class QueryScriptRenderer {
     }
 
     /**
-     * A call that answers a query for many paths at once.
+     * A call that answers a query for many paths or units at once.
      *
-     * @param words the function and the arguments that precede the paths
-     * @param path the path of one query
+     * @param words the function and the arguments that precede the subjects
+     * @param subject the path or the unit of one query
      */
-    public record SharedCall(List<String> words, String path) {
+    public record SharedCall(List<String> words, String subject) {
         private static Optional<SharedCall> of(String path, String... words) {
             return Optional.of(new SharedCall(List.of(words), normalizePath(path)));
         }
@@ -77,6 +77,8 @@ public final class QueryScriptRenderer {
             case HostQuery.FileChecksumQuery(var path) -> SharedCall.of(path, "rb_hash_each", formatSeconds(deadline));
             case HostQuery.TextFileQuery(var path, var maximum)
             when maximum <= MAX_SHARED_TEXT_BYTES -> SharedCall.of(path, "rb_read_texts", formatReadLimit(maximum));
+            case HostQuery.SystemdUnitPropertiesQuery(var unit, var names) ->
+                Optional.of(new SharedCall(List.of("rb_show_each", String.join(",", names)), unit));
             case HostQuery _ -> Optional.empty();
         };
     }

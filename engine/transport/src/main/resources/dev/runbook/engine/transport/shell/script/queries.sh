@@ -312,6 +312,31 @@ rb_print_unit_properties() { # unit names
     timeout 10 systemctl show --no-pager --property="$2" -- "$1"
 }
 
+# systemctl separates the units with an empty line. If a value has such a line too, the count is wrong and no unit gets
+# an answer. The same holds for a pattern, which may match any number of units.
+rb_show_each() { # names unit...
+    rb_names=$1
+    shift
+    if ! rb_has_systemd; then
+        for rb_item; do rb_print_answer "$rb_item" ''; done
+        return 0
+    fi
+    case $* in *[*?[]*) return 0 ;; esac
+    rb_output=$(exec timeout 10 systemctl show --no-pager --property="$rb_names" -- "$@") || return 1
+    rb_separator='
+
+'
+    rb_output=$rb_output$rb_separator
+    for rb_item; do
+        shift
+        rb_line=${rb_output%%"$rb_separator"*}
+        case $rb_line in [A-Z]*=*) ;; *) return 0 ;; esac
+        set -- "$@" "$rb_item" "$rb_line"
+        rb_output=${rb_output#"$rb_line$rb_separator"}
+    done
+    [ -n "$rb_output" ] || rb_print_answer "$@"
+}
+
 rb_find_tool() { # binary version-argument...
     rb_locate "$1" || rb_exit_not_found
     shift
