@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.CliResult;
 import dev.runbook.cli.testing.CliRunner;
+import dev.runbook.cli.testing.KilledController;
 import dev.runbook.engine.runtime.journal.HostPlanFile;
 import dev.runbook.engine.runtime.journal.JournalFile;
 import dev.runbook.engine.runtime.journal.RunEvent;
@@ -28,11 +29,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 class TamperedTakeoverTest {
     private static final String KILL_CONTROLLER = """
-        {hosts: a, command: {argv: [sh, -c, 'cd DIR; test -e killed || { touch killed; kill -9 $(cat pid); }'], read_only: true}}\
+        {hosts: a, command: {argv: [sh, -c, 'touch DIR/killed'], read_only: true}}\
         """;
 
     private static final String KILL_CONTROLLER_AND_FAIL_ON_B = """
-        {hosts: b, command: {argv: [sh, -c, 'kill -9 $(cat DIR/pid); exit 1'], undo: [touch, DIR/undone]}}\
+        {hosts: b, command: {argv: [sh, -c, 'touch DIR/killed; exit 1'], undo: [touch, DIR/undone]}}\
         """;
 
     private static final String UNDOABLE_STEP_ON_B = """
@@ -49,7 +50,7 @@ class TamperedTakeoverTest {
     private String run = "";
 
     @Test
-    void omitsCommandOnControllerOnlyAfterOperatorAgrees() throws IOException {
+    void omitsCommandOnControllerOnlyAfterOperatorAgrees() throws Exception {
         applyAndKill("{hosts: a, delegate_to: localhost, command: {argv: [touch, DIR/planned], irreversible: true}}");
 
         assertThat(takeOver("resume").expect(ExitCode.PREFLIGHT).stderr())
@@ -63,7 +64,7 @@ class TamperedTakeoverTest {
     }
 
     @Test
-    void refusesDownloadToFileOnController() throws IOException {
+    void refusesDownloadToFileOnController() throws Exception {
         applyAndKill("{hosts: a, fetch: {src: /etc/hostname, dest: DIR/planned}}");
         changePlanOnA(plan -> plan.replace("/planned", "/forged"));
 
@@ -74,7 +75,7 @@ class TamperedTakeoverTest {
     }
 
     @Test
-    void refusesActionOnHostThatWasNotPartOfRun() throws IOException {
+    void refusesActionOnHostThatWasNotPartOfRun() throws Exception {
         applyAndKill("{hosts: a, command: {argv: [touch, DIR/planned], irreversible: true}}");
         changePlanOnA(plan -> plan.replace("\"hosts\":[\"a\"]", "\"hosts\":[\"a\",\"b\"]")
                 .replace("\"a\":[", "\"b\":[")
@@ -88,7 +89,7 @@ class TamperedTakeoverTest {
     }
 
     @Test
-    void comparesPlanOfHostThatWasDownDuringTakeover() throws IOException {
+    void comparesPlanOfHostThatWasDownDuringTakeover() throws Exception {
         applyAndKill(UNDOABLE_STEP_ON_B, STEP_ON_A);
         changePlanOnA(plan -> plan.replace("/planned", "/forged").replace("/undone", "/forged"));
         claimOnAThatThirdStepStarted();
@@ -104,7 +105,7 @@ class TamperedTakeoverTest {
     }
 
     @Test
-    void doesNotUndoStepThatOnlyAnotherHostClaimsToHaveFinished() throws IOException {
+    void doesNotUndoStepThatOnlyAnotherHostClaimsToHaveFinished() throws Exception {
         applyAndKill(UNDOABLE_STEP_ON_B, STEP_ON_A);
         claimOnAThatThirdStepStarted();
 
@@ -115,7 +116,7 @@ class TamperedTakeoverTest {
     }
 
     @Test
-    void doesNotSkipStepBeforeCheckpointThatOnlyAnotherHostClaims() throws IOException {
+    void doesNotSkipStepBeforeCheckpointThatOnlyAnotherHostClaims() throws Exception {
         applyAndKill(UNDOABLE_STEP_ON_B, CHECKPOINT, STEP_ON_A);
         appendToJournalOnA("2 note step 3 attempt 2");
 
@@ -124,7 +125,7 @@ class TamperedTakeoverTest {
     }
 
     @Test
-    void doesNotSkipStepThatHostHasUndoneAcrossCheckpoint() throws IOException {
+    void doesNotSkipStepThatHostHasUndoneAcrossCheckpoint() throws Exception {
         applyUntilKilled(CHECKPOINT, UNDOABLE_STEP_ON_B, CHECKPOINT, KILL_CONTROLLER);
         // This record claims that the undo of the second step has started.
         appendToJournalOnA("1 refused 1000000100000");
@@ -138,7 +139,7 @@ class TamperedTakeoverTest {
 
     @ParameterizedTest
     @ValueSource(strings = {UNDOABLE_STEP_ON_B + ", " + KILL_CONTROLLER, KILL_CONTROLLER_AND_FAIL_ON_B})
-    void doesNotForgetChangesBecauseAnotherHostClaimsRetry(String steps) throws IOException {
+    void doesNotForgetChangesBecauseAnotherHostClaimsRetry(String steps) throws Exception {
         applyUntilKilled(STEP_ON_A, CHECKPOINT, steps);
         appendToJournalOnA("2 note step 1 attempt 2");
 
@@ -149,7 +150,7 @@ class TamperedTakeoverTest {
     /** The last record claims that the undo of the first step has started. */
     @ParameterizedTest
     @ValueSource(strings = {"1 note paused", "1 note partly applied", "1 refused 1000000000000"})
-    void undoesChangesAlthoughAnotherHostClaimsRollback(String record) throws IOException {
+    void undoesChangesAlthoughAnotherHostClaimsRollback(String record) throws Exception {
         applyUntilKilled(STEP_ON_A, CHECKPOINT, UNDOABLE_STEP_ON_B, KILL_CONTROLLER);
         appendToJournalOnA(record);
 
@@ -159,7 +160,7 @@ class TamperedTakeoverTest {
     }
 
     @Test
-    void runsRemainingStepsAlthoughAnotherHostClaimsEndOfRun() throws IOException {
+    void runsRemainingStepsAlthoughAnotherHostClaimsEndOfRun() throws Exception {
         applyAndKill(UNDOABLE_STEP_ON_B);
         appendToJournalOnA("1 note partly applied");
 
@@ -169,7 +170,7 @@ class TamperedTakeoverTest {
     }
 
     @Test
-    void doesNotEndRunBecauseTheOnlyReachableHostClaimsSo() throws IOException {
+    void doesNotEndRunBecauseTheOnlyReachableHostClaimsSo() throws Exception {
         applyUntilKilled(UNDOABLE_STEP_ON_B, STEP_ON_A, KILL_CONTROLLER);
         appendToJournalOnA("1 note partly applied");
         Files.createFile(directory.resolve("b.down"));
@@ -178,7 +179,7 @@ class TamperedTakeoverTest {
     }
 
     @Test
-    void doesNotSkipFailedStepThatAnotherHostClaimsToHaveFinished() throws IOException {
+    void doesNotSkipFailedStepThatAnotherHostClaimsToHaveFinished() throws Exception {
         applyUntilKilled(KILL_CONTROLLER_AND_FAIL_ON_B, STEP_ON_A);
         appendToJournalOnA("1 note step 1 attempt 1");
 
@@ -186,7 +187,7 @@ class TamperedTakeoverTest {
     }
 
     @Test
-    void doesNotRevertWithRunbookAndInputsThatOnlyHostRecorded() throws IOException {
+    void doesNotRevertWithRunbookAndInputsThatOnlyHostRecorded() throws Exception {
         applyAndKill("{commit: }");
         Files.copy(directory.resolve("runbook.yml"), directory.resolve("forged.yml"));
         changePlanOnA(plan -> plan.replace("/runbook.yml", "/forged.yml")
@@ -201,12 +202,12 @@ class TamperedTakeoverTest {
     }
 
     /** Starts a run whose first step kills the controller. */
-    private void applyAndKill(String... laterSteps) throws IOException {
+    private void applyAndKill(String... laterSteps) throws Exception {
         applyUntilKilled(KILL_CONTROLLER, String.join(", ", laterSteps));
     }
 
     /** Each host has its own {@code /var/lib}. */
-    private void applyUntilKilled(String... steps) throws IOException {
+    private void applyUntilKilled(String... steps) throws Exception {
         var inventory = new StringBuilder();
         for (var host : List.of("a", "b")) {
             var disk = Files.createDirectory(directory.resolve(host));
@@ -225,12 +226,16 @@ class TamperedTakeoverTest {
                 directory.resolve("runbook.yml"),
                 "name: Test\nhosts: a\nsteps: [" + String.join(", ", steps).replace("DIR", directory.toString())
                         + "]\n");
-        var killed = new CliRunner(directory.resolve("first"))
-                .runUnder(
-                        List.of("sh", "-c", "echo $$ >\"$0/pid\" && exec \"$@\"", directory.toString()),
-                        List.of("apply", runbook.toString(), "-i", directory + "/hosts.ini", "-y"));
-        assertThat(killed.exitCode()).as(killed.toString()).isEqualTo(128 + 9);
-        run = killed.runId();
+        // The controller dies at the end of the command that creates the file "killed".
+        run = new KilledController(
+                        directory.resolve("first"),
+                        runbook,
+                        directory.resolve("hosts.ini"),
+                        List.of(),
+                        events -> Files.exists(directory.resolve("killed"))
+                                && events.getLast() instanceof RunEvent.ActionEnded)
+                .apply();
+        assertThat(directory.resolve("killed")).exists();
     }
 
     /** Replaces the plan with a consistent forgery that has the actions of all hosts. */
