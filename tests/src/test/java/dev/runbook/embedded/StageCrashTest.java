@@ -39,13 +39,14 @@ import org.junit.jupiter.api.TestFactory;
  * Kills the controller of a playbook with several stages, and then resumes, rolls back or takes over the run. Commands
  * append to a log on their host, and a "service" has loaded the configuration that is in its file {@code loaded}.
  *
- * <p>By default, every recovery is tried before and after each stage boundary, and one of them at the other events that {@link Sweep}
+ * <p>By default, every recovery is tried at each stage boundary, and one of them at the other events that {@link Sweep}
  * selects. With {@code -Dcrash.points=every}, every recovery is tried at every event.
  */
 @Tag("slow")
 @Tag("sweep")
 class StageCrashTest extends LocalShellsTestBase implements RecoveryListener {
     private static final List<String> HOSTS = List.of("a", "b");
+    private static final boolean TRIES_EVERY_EVENT = "every".equals(System.getProperty("crash.points"));
 
     private static final String PLAY = """
             - hosts: all
@@ -298,7 +299,7 @@ class StageCrashTest extends LocalShellsTestBase implements RecoveryListener {
                 number < events.size();
                 number++) {
             var event = events.get(number - 1);
-            boolean triesAll = isBoundary(event) || "every".equals(System.getProperty("crash.points"));
+            boolean triesAll = isBoundary(event) || TRIES_EVERY_EVENT;
             if (!triesAll && !Sweep.includes(number)) {
                 continue;
             }
@@ -307,6 +308,9 @@ class StageCrashTest extends LocalShellsTestBase implements RecoveryListener {
                 var crash = new Crash(number, isBefore);
                 for (var recovery :
                         triesAll ? List.of(Recovery.values()) : List.of(Recovery.values()[number / Sweep.STRIDE % 3])) {
+                    if (isBoundary(event) && !isSampledAtBoundary(crash, recovery)) {
+                        continue;
+                    }
                     var name = recovery + (isBefore ? "-before-" : "-after-") + number + "-"
                             + event.getClass().getSimpleName();
                     tests.add(DynamicTest.dynamicTest(name, () -> {
@@ -319,6 +323,14 @@ class StageCrashTest extends LocalShellsTestBase implements RecoveryListener {
             }
         }
         return tests;
+    }
+
+    /** Returns whether a case runs. A sample tries each recovery on one side of a boundary, and alternates the sides. */
+    @SuppressWarnings("EnumOrdinal") // any numbering selects both sides
+    private static boolean isSampledAtBoundary(Crash crash, Recovery recovery) {
+        return Sweep.IS_COMPLETE
+                || TRIES_EVERY_EVENT
+                || crash.isBefore() == ((crash.number() + recovery.ordinal()) % 2 == 0);
     }
 
     private static boolean isBoundary(RunEvent event) {
