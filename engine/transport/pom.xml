@@ -15,8 +15,8 @@
 
   <properties>
     <test.jar.skip>false</test.jar.skip>
-    <!-- Many tests wait for processes, timeouts or the disk. -->
-    <test.classesPerCore>2</test.classesPerCore>
+    <!-- The tests wait for processes, timeouts or the disk three quarters of the time. -->
+    <test.classesPerCore>3</test.classesPerCore>
   </properties>
 
   <dependencies>

@@ -19,6 +19,8 @@
       as the tests, so it starts late, as in the product, and inlines less.
     -->
     <test.jvm>@../../../src/dist/java.options -Xms512m -Xmn384m -XX:MaxInlineLevel=6 -XX:FreqInlineSize=150 -XX:InlineSmallCode=1000</test.jvm>
+    <!-- Some tests wait for real members, and the later modules wait for this one. -->
+    <test.classesPerCore>2</test.classesPerCore>
   </properties>
 
   <dependencies>

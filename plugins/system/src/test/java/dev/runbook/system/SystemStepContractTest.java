@@ -9,11 +9,14 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the test kit on the system steps. The steps that need systemd run it in the system tests. */
 @Tag("slow")
+@Execution(ExecutionMode.CONCURRENT) // otherwise, the later modules would wait for this class alone
 class SystemStepContractTest {
     @ParameterizedTest
     @ValueSource(
