@@ -6,10 +6,12 @@ import dev.runbook.cli.services.SystemdHost.Ending;
 import dev.runbook.cli.services.SystemdHost.Recovery;
 import dev.runbook.cli.testing.ClusterShell;
 import dev.runbook.fleet.DebianSuite;
+import dev.runbook.fleet.LoginAccount;
 import dev.runbook.fleet.TestCluster;
 import dev.runbook.fleet.TestClusterImages;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -42,6 +44,11 @@ class SystemStepsTest {
     @BeforeAll
     void startHost(@TempDir Path directory) throws IOException {
         var fleet = TestCluster.startBareHosts(1);
+        // As a member of the group "etcd", the host would be searched for a control plane in full before every run.
+        for (var login : List.of(LoginAccount.ROOT, LoginAccount.OPS)) {
+            var inventory = fleet.inventory(login);
+            Files.writeString(inventory, Files.readString(inventory).replace(" etcd:\n", " servers:\n"));
+        }
         host = new SystemdHost(fleet, fleet.nodes().getFirst(), directory);
         for (var name : List.of("system-fixture.sh", "settings-fixture.sh")) {
             try (var fixture = Objects.requireNonNull(getClass().getResourceAsStream(name))) {
