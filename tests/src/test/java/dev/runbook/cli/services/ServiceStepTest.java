@@ -11,11 +11,14 @@ import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.FleetGuard;
 import dev.runbook.fleet.DebianSuite;
 import dev.runbook.fleet.LoginAccount;
+import dev.runbook.fleet.TestCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -48,13 +51,24 @@ class ServiceStepTest {
             + "ExecStart=/bin/sleep 7654\\n"
             + "\"}\n";
 
-    private ControlPlane cluster;
+    /** Every run gathers the facts of all members, so only the tests about the quorum use a cluster of three. */
+    private static TestCluster singleMember;
+
     private SystemdHost host;
+
+    @BeforeAll
+    static void startHost() {
+        singleMember = ControlPlanes.leaseExternal(DebianSuite.TRIXIE, 1);
+    }
+
+    @AfterAll
+    static void returnHost() {
+        singleMember.close();
+    }
 
     @BeforeEach
     void startApplication(@TempDir Path directory) {
-        cluster = ControlPlanes.external(DebianSuite.TRIXIE);
-        host = new SystemdHost(cluster.fleet(), cluster.fleet().nodes().getFirst(), directory);
+        host = new SystemdHost(singleMember, singleMember.nodes().getFirst(), directory);
         host.installUnit("app.service", APP);
         host.exec("echo old >/etc/app.conf; systemctl start app");
     }
@@ -526,7 +540,8 @@ class ServiceStepTest {
     /** Debian installs etcd2.service as an alias of etcd.service. */
     @Test
     void refusesToStopEveryMemberThroughAnAlias() throws Exception {
-        var result = host.apply("etcd", "- service: {name: etcd2, state: stopped}\n" + FAIL);
+        var member = selectFirstMember(ControlPlanes.external(DebianSuite.TRIXIE));
+        var result = member.apply("etcd", "- service: {name: etcd2, state: stopped}\n" + FAIL);
 
         assertThat(result.ending()).as(result.details()).isEqualTo(Ending.REFUSED);
         assertThat(result.details()).contains("quorum requires 2");
@@ -535,6 +550,7 @@ class ServiceStepTest {
     @Test
     @Tag("thorough")
     void simulationRefusesTheAliasToo(@TempDir Path directory) throws Exception {
+        var cluster = ControlPlanes.external(DebianSuite.TRIXIE);
         var cli = new CliRunner(directory.resolve("state"));
         var facts = directory.resolve("facts.json").toString();
         var arguments = new ArrayList<>(List.of("facts", "-o", facts));
@@ -553,6 +569,8 @@ class ServiceStepTest {
     @Tag("thorough")
     @ValueSource(strings = {"Requires", "BindsTo", "PartOf"})
     void checksAvailabilityOfMemberThatDependsOnTheUnit(String relation) throws Exception {
+        var cluster = ControlPlanes.external(DebianSuite.TRIXIE);
+        var member = selectFirstMember(cluster);
         var dropIn = "/etc/systemd/system/etcd.service.d/app.conf";
         var invocation = "systemctl show --property=InvocationID etcd";
         cluster.mapNodes(node -> node.exec("""
@@ -565,16 +583,16 @@ class ServiceStepTest {
             systemctl daemon-reload
             """.formatted(relation, dropIn)).requireSuccess("add the dependency"));
         try {
-            var before = host.exec(invocation);
+            var before = member.exec(invocation);
 
-            var stop = host.apply("etcd", "- service: {name: app.target, state: stopped}\n" + FAIL);
-            var restart = host.apply("etcd", "- service: {name: app.target, state: restarted}\n" + FAIL);
+            var stop = member.apply("etcd", "- service: {name: app.target, state: stopped}\n" + FAIL);
+            var restart = member.apply("etcd", "- service: {name: app.target, state: restarted}\n" + FAIL);
 
             assertThat(stop.ending()).as(stop.details()).isEqualTo(Ending.REFUSED);
             assertThat(stop.details()).contains("quorum requires 2");
             assertThat(restart.ending()).as(restart.details()).isEqualTo(Ending.ROLLED_BACK);
             assertThat(restart.details()).as("one step for each member").contains("step=3, stepName=command");
-            assertThat(host.exec(invocation)).isNotEqualTo(before);
+            assertThat(member.exec(invocation)).isNotEqualTo(before);
         } finally {
             cluster.mapNodes(node -> node.exec("""
                 cd /etc/systemd/system
@@ -589,9 +607,10 @@ class ServiceStepTest {
     @Test
     @Tag("thorough")
     void hostRefusesToInterruptMemberThroughUnitThatThePlanCouldNotSee() throws Exception {
-        var before = host.exec("systemctl show --property=InvocationID etcd");
+        var member = selectFirstMember(ControlPlanes.external(DebianSuite.TRIXIE));
+        var before = member.exec("systemctl show --property=InvocationID etcd");
 
-        var result = host.apply("""
+        var result = member.apply("""
             - copy:
                 dest: /etc/systemd/system/app-new.service
                 content: "[Unit]\\nConflicts=etcd2.service\\n[Service]\\nExecStart=/bin/sleep 7654\\n"
@@ -600,7 +619,11 @@ class ServiceStepTest {
 
         assertThat(result.ending()).as(result.details()).isEqualTo(Ending.ROLLED_BACK);
         assertThat(result.details()).contains("would interrupt etcd.service");
-        assertThat(host.exec("systemctl show --property=InvocationID etcd")).isEqualTo(before);
+        assertThat(member.exec("systemctl show --property=InvocationID etcd")).isEqualTo(before);
+    }
+
+    private SystemdHost selectFirstMember(ControlPlane cluster) {
+        return new SystemdHost(cluster.fleet(), cluster.fleet().nodes().getFirst(), host.directory());
     }
 
     private void assertOldConfigurationIsLiveAfterRollback(String steps) throws Exception {
