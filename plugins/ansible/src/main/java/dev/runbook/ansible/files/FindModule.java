@@ -12,6 +12,7 @@ import dev.runbook.api.module.ModuleReference;
 import dev.runbook.engine.jinja.Values;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -71,7 +72,7 @@ public final class FindModule implements AnsibleModule<FindModule.Search> {
         var depth = levels.equals("0") ? "999" : levels;
         return new Search(
                 Conversions.takeList(arguments, "paths").stream()
-                        .map(context.host()::resolvePath)
+                        .map(path -> SearchRoot.of(path, context.host()))
                         .toList(),
                 Conversions.takeList(arguments, "patterns"),
                 Conversions.takeList(arguments, "excludes"),
@@ -96,7 +97,7 @@ public final class FindModule implements AnsibleModule<FindModule.Search> {
     public ModuleCall call(Search search, ModuleContext context) {
         var read = SCRIPT.toRead(
                 context.host(),
-                "list the files in " + String.join(", ", search.paths()),
+                "list the files in " + String.join(", ", search.listPaths()),
                 search.listFindArguments().toArray(String[]::new));
         return ModuleCall.read(read, search::selectFiles)
                 .returningOnly("files", "matched", "examined", "skipped_paths")
@@ -183,7 +184,7 @@ public final class FindModule implements AnsibleModule<FindModule.Search> {
                         "contains encoding",
                         "the host's grep matches the content with PCRE. A file that cannot be decoded does not end the "
                                 + "search, and is reported only if `encoding` is set")
-                .differs("limit", "the files are found in another order, and `examined` counts all paths")
+                .differs("limit", "`examined` counts all paths")
                 .returns("files matched examined skipped_paths msg", ModuleReference.ALWAYS);
     }
 
@@ -195,7 +196,7 @@ public final class FindModule implements AnsibleModule<FindModule.Search> {
      * @param algorithm the algorithm of the checksums, or the empty string for none
      */
     public record Search(
-            List<String> paths,
+            List<SearchRoot> roots,
             List<String> patterns,
             List<String> excludes,
             boolean usesRegex,
@@ -215,8 +216,8 @@ public final class FindModule implements AnsibleModule<FindModule.Search> {
             int maxMatches) {
         public Search {
             if (!type.matches("file|directory|link|any")
-                    || paths.isEmpty()
-                    || !paths.stream().allMatch(path -> path.startsWith("/"))) {
+                    || roots.isEmpty()
+                    || !roots.stream().allMatch(root -> root.path().startsWith("/"))) {
                 throw new IllegalArgumentException(
                         "find needs `paths`, and file, directory, link or any as `file_type`");
             }
@@ -248,12 +249,32 @@ public final class FindModule implements AnsibleModule<FindModule.Search> {
                     + pattern.replace("\n", "\\n").replace("{}", "{\\}") + ")";
         }
 
+        List<String> listPaths() {
+            return roots.stream().map(SearchRoot::path).toList();
+        }
+
+        private SearchRoot findRoot(String found) {
+            return roots.stream()
+                    .filter(root -> root.contains(found))
+                    .findFirst()
+                    .orElseGet(() -> new SearchRoot("/", "/"));
+        }
+
+        /** Returns the text with which the task names a searched directory. Any other path stays as it is. */
+        private String toWrittenPath(String path) {
+            return roots.stream()
+                    .filter(root -> root.path().equals(path))
+                    .map(SearchRoot::written)
+                    .findFirst()
+                    .orElse(path);
+        }
+
         List<String> listFindArguments() {
             // Ansible also counts the first level that is too deep.
             var examinedDepth = Integer.toString(recurses ? Integer.parseInt(depth) + 1 : 1);
             var words = new ArrayList<>(
                     List.of(examinedDepth, algorithm, toGrepPattern(), encoding, Boolean.toString(readsWholeFile)));
-            words.addAll(paths);
+            words.addAll(listPaths());
             words.addAll(List.of("-mindepth", "1", "-maxdepth", depth));
             if (recurses) {
                 words.addAll(List.of("-type", "d", "!", "-readable", "-printf", "unreadable:\"%p\\0", ","));
@@ -280,22 +301,22 @@ public final class FindModule implements AnsibleModule<FindModule.Search> {
         /** Returns the fields of the result, given the output of find.sh. */
         Map<String, Object> selectFiles(String output) {
             var lines = output.lines().toList();
-            var files = new ArrayList<Object>();
+            var selected = new LinkedHashMap<SearchRoot, List<Map<String, Object>>>();
             var skipped = new TreeMap<String, Object>();
             var checksum = new HashMap<String, Object>();
             var message = "All paths examined";
             boolean isDecodable = true;
-            for (int index = 2; index < lines.size() && files.size() < maxMatches; index++) {
+            for (int index = 2; index < lines.size(); index++) {
                 var parts = lines.get(index).split(":", 2);
                 switch (parts[0]) {
                     case "checksum" -> checksum.put("checksum", Values.parseJson(parts[1]));
                     case "undecodable" -> isDecodable = false;
                     case "unreadable" -> {
-                        var path = Values.parseJson(parts[1]).toString();
+                        var path = toWrittenPath(Values.parseJson(parts[1]).toString());
                         skipped.put(path, "[Errno 13] Permission denied: '" + path + "'");
                     }
                     case "missing" -> {
-                        var path = Values.parseJson(parts[1]).toString();
+                        var path = toWrittenPath(Values.parseJson(parts[1]).toString());
                         skipped.put(path, "'" + path + "' is not a directory");
                         message = INCOMPLETE;
                     }
@@ -305,14 +326,12 @@ public final class FindModule implements AnsibleModule<FindModule.Search> {
                         checksum.clear();
                         boolean isCandidate = isSelected(file, Double.parseDouble(lines.getFirst()));
                         if (isCandidate && isDecodable) {
-                            files.add(file);
+                            selected.computeIfAbsent(findRoot(SearchRoot.getPath(file)), _ -> new ArrayList<>())
+                                    .add(file);
                         } else if (isCandidate) {
-                            var path = String.valueOf(file.get("path"));
+                            var path = SearchRoot.getPath(file);
                             skipped.put(
-                                    paths.stream()
-                                            .filter(path::startsWith)
-                                            .findFirst()
-                                            .orElse(path),
+                                    findRoot(path).written(),
                                     "Failed to read the file " + path + " due to an encoding error. current encoding: "
                                             + encoding);
                             message = INCOMPLETE;
@@ -321,6 +340,9 @@ public final class FindModule implements AnsibleModule<FindModule.Search> {
                     }
                 }
             }
+            var all = new ArrayList<Object>();
+            selected.forEach((root, found) -> all.addAll(root.arrange(found)));
+            var files = List.copyOf(all.subList(0, Math.min(all.size(), maxMatches)));
             // A simulated host prints nothing.
             long examined = lines.size() < 2 ? 0 : Long.parseLong(lines.get(1).strip());
             return Map.of(
@@ -337,7 +359,7 @@ public final class FindModule implements AnsibleModule<FindModule.Search> {
         }
 
         private boolean isSelected(Map<String, Object> file, double now) {
-            var name = String.valueOf(file.get("path")).replaceFirst("(?s).*/", "");
+            var name = SearchRoot.getPath(file).replaceFirst("(?s).*/", "");
             if (usesRegex && (matchesAny(excludes, name) || !(patterns.isEmpty() || matchesAny(patterns, name)))) {
                 return false;
             }
