@@ -154,8 +154,12 @@ public sealed interface ModuleCall {
             Map<String, Object> fields)
             implements ModuleCall {}
 
-    /** Gathers the facts of the host again. */
-    record GatherFacts() implements ModuleCall {}
+    /**
+     * Gathers the facts of the host again.
+     *
+     * @param renews tests the name of a fact, without its prefix. Any other fact keeps its earlier value.
+     */
+    record GatherFacts(Predicate<String> renews) implements ModuleCall {}
 
     /** A wait on the controller. */
     record Pause(Duration duration, Optional<String> prompt, Map<String, Object> fields) implements ModuleCall {}

@@ -1,5 +1,6 @@
 package dev.runbook.ansible.system;
 
+import dev.runbook.ansible.support.Conversions;
 import dev.runbook.api.module.AnsibleModule;
 import dev.runbook.api.module.ModuleCall;
 import dev.runbook.api.module.ModuleContext;
@@ -7,10 +8,16 @@ import dev.runbook.api.module.ModuleReference;
 import dev.runbook.api.module.ModuleTrait;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** The module {@code setup}, which a task can also call as {@code gather_facts}. */
 public final class SetupModule implements AnsibleModule<SetupModule.Arguments> {
-    public record Arguments() {}
+    /** A set of characters, or one character that cannot be a part of a name. */
+    private static final Pattern WILDCARD = Pattern.compile("\\[!?(?:\\w-\\w|\\w)++]|\\W");
+
+    /** The arguments. {@code filters} has shell patterns for the names of facts, and is empty for all facts. */
+    public record Arguments(List<String> filters, List<String> subsets) {}
 
     @Override
     public List<String> names() {
@@ -24,13 +31,36 @@ public final class SetupModule implements AnsibleModule<SetupModule.Arguments> {
 
     @Override
     public Arguments read(ModuleContext context) {
-        context.arguments().ignore("gather_subset", "gather_timeout", "filter");
-        return new Arguments();
+        var arguments = context.arguments().ignore("gather_timeout");
+        return new Arguments(
+                Conversions.takeList(arguments, "filter"), Conversions.takeList(arguments, "gather_subset"));
     }
 
     @Override
     public ModuleCall call(Arguments arguments, ModuleContext context) {
-        return new ModuleCall.GatherFacts();
+        var filters = arguments.filters().stream().map(SetupModule::toPattern).toList();
+        var subsets = arguments.subsets();
+        // A playbook may name a backup after the time, and use that name again after this task.
+        boolean keepsTime = subsets.contains("!date_time")
+                || (subsets.contains("!min") && subsets.contains("!all") && !subsets.contains("date_time"));
+        return new ModuleCall.GatherFacts(name -> !(keepsTime && name.equals("date_time"))
+                && (filters.isEmpty()
+                        || filters.stream()
+                                .anyMatch(filter ->
+                                        filter.matcher("ansible_" + name).matches())));
+    }
+
+    /** As in Ansible, a filter may omit the prefix of a fact, and an empty filter matches every fact. */
+    private static Pattern toPattern(String filter) {
+        var expression = WILDCARD.matcher(filter)
+                .replaceAll(part -> Matcher.quoteReplacement(
+                        switch (part.group()) {
+                            case "*" -> ".*";
+                            case "?" -> ".";
+                            case String set when set.length() > 1 -> set.replace("[!", "[^");
+                            case String other -> Pattern.quote(other);
+                        }));
+        return Pattern.compile(filter.isEmpty() ? ".*" : "(ansible_)?" + expression);
     }
 
     @Override
@@ -38,6 +68,12 @@ public final class SetupModule implements AnsibleModule<SetupModule.Arguments> {
         return ModuleReference.EMPTY
                 .refuses("fact_path", "one fixed query gathers all facts. Read other files with `slurp`")
                 .refuses("parallel", "one fixed query gathers all facts")
-                .differs("gather_subset gather_timeout filter", "has no effect, because one query gathers all facts");
+                .differs("gather_timeout", "has no effect")
+                .differs(
+                        "gather_subset",
+                        "one query gathers all facts, so a subset can only keep the earlier `date_time`")
+                .differs(
+                        "filter",
+                        "a fact that does not match keeps its earlier value, but is gathered too if it has none");
     }
 }

@@ -9,19 +9,35 @@ import dev.runbook.engine.interpreter.variables.TaskUser;
 import dev.runbook.engine.language.inventory.InventoryHost;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Predicate;
 
 /** Gives the hosts of a play their facts, at its start and after the tasks that renew them. */
 record FactGathering(PlayScopes scopes, HostSelector selector) {
     /** The facts that a new host name changes. */
     private static final List<String> NAME_FACTS = List.of("hostname", "nodename", "fqdn", "domain");
 
+    /** Returns the hosts for which a play gathers facts. With {@code gathering = smart}, only one play does so for a host. */
+    List<HostState> selectHosts(Optional<Boolean> keyword, List<HostState> hosts) {
+        var setting = scopes.sources().files().findSetting("gathering").orElse("implicit");
+        if (!keyword.orElse(!setting.equals("explicit"))) {
+            return List.of();
+        }
+        return hosts.stream()
+                .filter(host -> !(setting.equals("smart") && host.hasFactsOfPlay))
+                .toList();
+    }
+
     /** Requests the facts at the start of a play. They are gathered only if something needs them. */
     void request(Task play, List<HostState> hosts) {
         var targets = new LinkedHashMap<HostState, InventoryHost>();
         for (var state : hosts) {
+            state.hasFactsOfPlay = true;
             targets.put(
                     state,
                     play.find("connection").isPresent()
@@ -57,30 +73,33 @@ record FactGathering(PlayScopes scopes, HostSelector selector) {
     void update(Task task, List<TaskRun> runs, boolean runsOnce) {
         var targets = new LinkedHashMap<HostState, InventoryHost>();
         var renamed = new LinkedHashMap<HostState, InventoryHost>();
+        var selections = new HashMap<HostState, Predicate<String>>();
         boolean renames = scopes.sources().modules().has(task, ModuleTrait.CHANGES_HOST_NAME);
         for (var run : runs) {
             for (var item : run.items) {
                 if (renames && item.findCall().isPresent()) {
                     renamed.put(getFactOwner(item, run.state), item.getTarget());
                 }
-                if (item.findCall().orElse(null) instanceof ModuleCall.GatherFacts) {
+                if (item.findCall().orElse(null) instanceof ModuleCall.GatherFacts(var renews)) {
                     for (var host : runsOnce ? scopes.hosts().batch : List.of(run.state)) {
                         targets.put(getFactOwner(item, host), item.getTarget());
+                        selections.merge(getFactOwner(item, host), renews, Predicate::or);
                     }
                 }
             }
         }
         if (!renamed.isEmpty()) {
             var gathering = requestFrom(renamed, Progress.Boundary.of(task, "changes the host name"));
-            renamed.forEach(
-                    (state, target) -> state.data.replaceGatheredFacts(NAME_FACTS, () -> gathering.getFacts(target)));
+            renamed.forEach((state, target) ->
+                    state.data.renewGatheredFacts(NAME_FACTS::contains, () -> gathering.getFacts(target)));
         }
         if (!targets.isEmpty()) {
-            gatherNow(task, targets);
+            gatherNow(task, targets, selections);
         }
     }
 
-    private void gatherNow(Task task, Map<HostState, InventoryHost> targets) {
+    private void gatherNow(
+            Task task, Map<HostState, InventoryHost> targets, Map<HostState, Predicate<String>> selections) {
         var stages = scopes.sources().stages();
         var boundary = Progress.Boundary.of(task, "gathers facts");
         var gathering = requestFrom(targets, boundary);
@@ -89,7 +108,12 @@ record FactGathering(PlayScopes scopes, HostSelector selector) {
         }
         targets.forEach((host, target) -> {
             var facts = gathering.getFacts(target);
-            host.data.setGatheredFacts(() -> facts);
+            var renews = Objects.requireNonNull(selections.get(host));
+            if (host.data.hasGatheredFacts() && !facts.keySet().stream().allMatch(renews)) {
+                host.data.renewGatheredFacts(renews, () -> facts);
+            } else {
+                host.data.setGatheredFacts(() -> facts);
+            }
         });
         setUsers(task, targets.keySet());
     }

@@ -40,6 +40,9 @@ final class HostState {
 
     boolean hasLeftPlay;
 
+    /** Whether this play or an earlier play has begun by gathering the facts of the host. */
+    boolean hasFactsOfPlay;
+
     /** In a forecast, the unknown value that decides whether the host reaches the current task. */
     Optional<String> doubt = Optional.empty();
 

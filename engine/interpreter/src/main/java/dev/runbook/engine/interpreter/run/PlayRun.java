@@ -164,15 +164,14 @@ final class PlayRun {
                 List.of(),
                 Map.of(),
                 Optional.empty());
-        boolean gathers = scope.findFlag("gather_facts")
-                .orElse(!sources.files().findSetting("gathering").equals(Optional.of("explicit")));
+        var gathering = facts.selectHosts(scope.findFlag("gather_facts"), hosts);
 
         var roles = reader.readRoles(root.find("roles"), parent, play.roleHandlers());
         // The listed roles precede those that they import.
         var listed = sources.files().hasPrivateRoleVariables() ? play.privateRoles() : play.roles();
         listed.addAll(0, roles.stream().map(PlayNode.RoleRun::role).toList());
-        if (gathers) {
-            facts.request(root, hosts);
+        if (!gathering.isEmpty()) {
+            facts.request(root, gathering);
         }
         hosts.forEach(this::loadPlayVariables);
         // Ansible reads the sections in this order, which decides the precedence among imported roles.
@@ -193,9 +192,10 @@ final class PlayRun {
             var batch = hosts.subList(from, Math.min(hosts.size(), from + size));
             from += size;
             members.batch = batch;
-            if (gathers) {
-                facts.setUsers(root, batch);
-                stages.tasks().begin(TaskSummary.ofFactGathering(root, batch));
+            var gathered = intersect(batch, gathering);
+            if (!gathered.isEmpty()) {
+                facts.setUsers(root, gathered);
+                stages.tasks().begin(TaskSummary.ofFactGathering(root, gathered));
                 stages.tasks().end(/* isFinished= */ true);
             }
             writer.beginBatch(

@@ -3,11 +3,11 @@ package dev.runbook.engine.interpreter.variables;
 import dev.runbook.engine.language.inventory.InventoryHost;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** The variables and facts that a playbook has given one host so far. A value is YAML, evaluated, or a {@link Variable}. */
@@ -82,15 +82,19 @@ public final class HostData {
         facts = Optional.of(source);
     }
 
-    /** Replaces the gathered facts that have the given names. The other facts, such as the time, stay. */
-    public void replaceGatheredFacts(List<String> names, Supplier<Map<String, Object>> source) {
+    /** Renews the gathered facts with the selected names. The other facts, such as the time, keep their earlier values. */
+    public void renewGatheredFacts(Predicate<String> names, Supplier<Map<String, Object>> source) {
         var earlier = facts;
         facts = Optional.of(() -> {
             var merged = new HashMap<>(source.get());
-            merged.keySet().retainAll(names);
+            merged.keySet().removeIf(names.negate());
             earlier.ifPresent(others -> others.get().forEach(merged::putIfAbsent));
             return merged;
         });
+    }
+
+    public boolean hasGatheredFacts() {
+        return facts.isPresent();
     }
 
     public void setFactUser(Optional<String> user) {

@@ -1,0 +1,35 @@
+package dev.runbook.ansible;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.runbook.engine.controller.testing.LocalShellsTestBase;
+import dev.runbook.engine.runtime.execute.RunOutcome;
+import java.nio.file.Files;
+import org.junit.jupiter.api.Test;
+
+/** Tests when facts get new values. A playbook that names a backup after the time relies on that. */
+class FactRenewalTest extends LocalShellsTestBase {
+    @Test
+    void keepsTimeUntilAnsibleWouldGatherItAgain() throws Exception {
+        Files.writeString(directory.resolve("ansible.cfg"), "[defaults]\ngathering = smart");
+
+        var result = apply("""
+            - hosts: a
+              tasks:
+                - set_fact: {first: "{{ ansible_date_time.iso8601_micro }}"}
+                - {command: "true", register: started, failed_when: started.rc != 0}
+            - hosts: a
+              tasks:
+                - debug: {msg: "play {{ ansible_date_time.iso8601_micro == first }}"}
+                - setup: {filter: "ansible_distribution*"}
+                - setup: {gather_subset: "!all,!min,network"}
+                - debug: {msg: "others {{ ansible_date_time.iso8601_micro == first }}"}
+                - setup: {filter: "date_t[a-z]?e"}
+                - debug: {msg: "time {{ ansible_date_time.iso8601_micro == first }} {{ ansible_system }}"}
+            """);
+
+        assertThat(result.outcome()).isInstanceOf(RunOutcome.SuccessOutcome.class);
+        assertThat(messages).contains("a: play True", "a: others True", "a: time False Linux");
+        assertThat(listRecapRows(result)).singleElement().asString().startsWith("a: ok=9 ");
+    }
+}
