@@ -37,6 +37,37 @@ class PlaybookExpansionTest {
 
     private final List<Problem> problems = new ArrayList<>();
     private String inventory = "all: {hosts: {a: {}, b: {}}, vars: {ansible_connection: local}}";
+    private String inventoryFile = "inventory.yml";
+    private Optional<String> limit = Optional.empty();
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            a           | no-hosts
+            !b          | no-hosts
+            a,localhost | assertion-failed
+            """)
+    void runsPlayOnLocalhostOnlyIfLimitNamesIt(String pattern, String code) throws Exception {
+        limit = Optional.of(pattern);
+
+        expand(PLAY + "    - command: echo\n- {hosts: localhost, gather_facts: false, tasks: [fail: {}]}");
+
+        assertThat(problems).extracting(Problem::code).containsExactly(code);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"inventory.yml, 0", "other/inventory.yml, 1"})
+    void warnsIfAnsibleWouldNotGiveGroupVariablesToImportedPlay(String file, int warnings) throws Exception {
+        inventoryFile = file;
+        Files.createDirectory(directory.resolve("group_vars"));
+        Files.createDirectory(directory.resolve("other"));
+        write("other/play.yml", PLAY + "    - command: echo");
+
+        expand("- import_playbook: other/play.yml");
+
+        assertThat(problems)
+                .hasSize(warnings)
+                .allMatch(problem -> problem.code().equals("ansible-difference"));
+    }
 
     @ParameterizedTest
     @CsvSource({"{}, true", "{ansible_connection: ssh}, false"})
@@ -297,9 +328,9 @@ class PlaybookExpansionTest {
     private Forecast expand(String playbook) throws IOException {
         var request = new RunbookLoadRequest(
                 write("runbook.yml", playbook.replace("DIR", directory.toString())),
-                List.of(write("inventory.yml", inventory)),
+                List.of(write(inventoryFile, inventory)),
                 List.of(),
-                Optional.empty(),
+                limit,
                 Set.of(),
                 new InvocationEnvironment(directory, directory, "root"));
         var loaded = (RunbookLoadResult.LoadedRunbook) new RunbookLoader(CATALOG).load(request);

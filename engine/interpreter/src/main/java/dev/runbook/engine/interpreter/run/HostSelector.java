@@ -86,7 +86,13 @@ final class HostSelector {
         }
         var selected = new ArrayList<HostState>();
         for (var host : candidates.values()) {
-            if (loaded.unreachable().contains(host.name())) {
+            if (isLocalhostOutsideLimit(host)) {
+                problems.add(Problem.onCommandLine(
+                                "no-hosts",
+                                "as in Ansible, --limit skips the plays on localhost",
+                                "to run them, add localhost to --limit")
+                        .asWarning());
+            } else if (loaded.unreachable().contains(host.name())) {
                 // No batch of a serial play has the host, so only this warning shows that the run leaves it out.
                 problems.add(Problem.onHost(
                                 host.name(),
@@ -99,6 +105,15 @@ final class HostSelector {
             }
         }
         return selected;
+    }
+
+    /** The steps of a runbook run on the implicit localhost whatever the limit is, but a play does not. */
+    private boolean isLocalhostOutsideLimit(InventoryHost host) {
+        return host.isImplicitLocalhost()
+                && loaded.limit()
+                        .filter(limit -> limit.select(dynamicInventory.current()).hosts().stream()
+                                .noneMatch(InventoryHost::isImplicitLocalhost))
+                        .isPresent();
     }
 
     /** Returns the hosts of a step whose pattern has been checked. */

@@ -143,8 +143,9 @@ final class PlayRun {
             }
         }
         problems.warnAboutKeywordsWithoutEffect(root);
-        imported.forEach(keys -> play.variables().putAll(Task.readVariables(Task.find(keys, "vars"))));
         play.variables().putAll(Task.readVariables(Task.find(play.keys(), "vars")));
+        // As in Ansible, an import overrides the variables of its plays and of the imports within them.
+        imported.reversed().forEach(keys -> play.variables().putAll(Task.readVariables(Task.find(keys, "vars"))));
         var scope = scopes.createStatic(root);
         var pattern = selector.parsePattern(
                 root.find("hosts").orElseThrow(() -> Refusals.create("no-hosts", "the play has no `hosts`", "")),
@@ -179,7 +180,8 @@ final class PlayRun {
         var after = reader.readTasks(root.find("post_tasks"), parent);
         var tasks = new ArrayList<PlayNode>(roles);
         tasks.addAll(reader.readTasks(root.find("tasks"), parent));
-        PlayReader.addHandlers(reader.readTasks(root.find("handlers"), parent), play.ownHandlers());
+        // The condition of an import does not apply to the handlers of a play.
+        PlayReader.addHandlers(reader.readTasks(root.find("handlers"), root), play.ownHandlers());
         var sizes = stages.evaluate(root, () -> scope.findKeyword("serial"))
                 .map(Values::splitList)
                 .orElse(List.of());

@@ -184,6 +184,7 @@ public final class PlaybookRun {
                         .filter(entry -> entry.name().endsWith(AnsibleContent.PLAYBOOK))
                         .findFirst();
                 if (other.isEmpty()) {
+                    warnOfVariablesThatAnsibleOmits(keys, directory);
                     createPlayRun(keys, directory).runPlay(imported);
                     return;
                 }
@@ -192,10 +193,7 @@ public final class PlaybookRun {
                                 sources.createStaticScope(new Play(keys, directory), new PlayHosts(), Task.ofPlay(keys))
                                         .evaluateText(other.get().value()))
                         .normalize();
-                if (!path.resolveSibling("").equals(directory)
-                        && Stream.of("group_vars", "host_vars")
-                                .map(path::resolveSibling)
-                                .anyMatch(Files::isDirectory)) {
+                if (!path.resolveSibling("").equals(directory) && hasVariablesDirectory(path.resolveSibling(""))) {
                     throw Refusals.unsupported(
                             "group_vars or host_vars next to an imported playbook",
                             "move them next to the main playbook");
@@ -208,6 +206,31 @@ public final class PlaybookRun {
                                 .toList());
             });
         }
+    }
+
+    /** Ansible reads the variables next to the main playbook only for the plays in that directory, or with an inventory there. */
+    private void warnOfVariablesThatAnsibleOmits(Mapping play, Path directory) {
+        var base = source.request().environment().workingDirectory();
+        var main = base.resolve(source.request().runbook()).normalize().resolveSibling("");
+        if (directory.equals(main) || !hasVariablesDirectory(main)) {
+            return;
+        }
+        for (var inventory : source.request().inventories()) {
+            var path = base.resolve(inventory).normalize();
+            if (main.equals(Files.isRegularFile(path) ? path.getParent() : path)) {
+                return;
+            }
+        }
+        problems.report(Problem.at(
+                        play.position(),
+                        "ansible-difference",
+                        "this play sees the group_vars and host_vars next to the main playbook, but in Ansible it does not",
+                        "check the values in the plan. To get the same values in both tools, move the variables next to the inventory")
+                .asWarning());
+    }
+
+    private static boolean hasVariablesDirectory(Path directory) {
+        return Stream.of("group_vars", "host_vars").map(directory::resolve).anyMatch(Files::isDirectory);
     }
 
     private final class Participants implements Stages.Participants {
