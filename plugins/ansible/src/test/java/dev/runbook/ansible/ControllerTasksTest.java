@@ -75,6 +75,59 @@ class ControllerTasksTest extends LocalShellsTestBase {
     }
 
     @Test
+    void readsFileThatEarlierItemHasWritten() throws Exception {
+        Files.writeString(directory.resolve("first"), "new");
+        Files.writeString(directory.resolve("second"), "old");
+        Files.writeString(directory.resolve("third"), "old");
+
+        var result = apply(PLAY + """
+                - copy: {src: "DIR/{{ item[0] }}", dest: "DIR/{{ item[1] }}"}
+                  loop: [[first, second], [second, third]]
+                  delegate_to: localhost
+            """);
+
+        assertThat(result.outcome()).isInstanceOf(RunOutcome.SuccessOutcome.class);
+        assertThat(directory.resolve("third")).hasContent("new");
+    }
+
+    @Test
+    void runsNoLookupOfTaskThatAnUnchangedResultSkips() throws Exception {
+        var result = apply(PLAY + """
+                - {file: {path: DIR/missing, state: absent}, register: unchanged, notify: skipped}
+                - {debug: {msg: "{{ lookup('pipe', 'touch skipped') }}"}, when: unchanged is changed}
+                - {copy: {content: x, dest: DIR/new}, register: written}
+                - {debug: {msg: "{{ lookup('pipe', 'echo once >>ran') }}"}, when: written is changed}
+                - {file: {path: DIR/missing, state: absent}, notify: skipped}
+              handlers:
+                - {name: skipped, debug: {msg: "{{ lookup('password', 'skipped') }}"}}
+            """);
+
+        assertThat(result.outcome()).isInstanceOf(RunOutcome.SuccessOutcome.class);
+        assertThat(directory.resolve("skipped")).doesNotExist();
+        assertThat(directory.resolve("ran")).hasContent("once");
+    }
+
+    @Test
+    void suppliesFieldThatOnlyALaterIncludeReads() throws Exception {
+        var file = Files.writeString(directory.resolve("settings"), "good");
+        Files.writeString(directory.resolve("recover.yml"), "- ansible.builtin.import_tasks: {file: restore.yml}");
+        Files.writeString(
+                directory.resolve("restore.yml"),
+                "- copy: {src: '{{ written.backup_file }}', dest: '{{ written.dest }}', remote_src: true}");
+
+        var result = apply(PLAY + """
+                - block:
+                    - {copy: {content: broken, dest: DIR/settings, backup: true}, register: written}
+                    - command: "false"
+                  rescue:
+                    - include_tasks: recover.yml
+            """);
+
+        assertThat(result.outcome()).isInstanceOf(RunOutcome.SuccessOutcome.class);
+        assertThat(file).hasContent("good");
+    }
+
+    @Test
     void letsTwoRunsChangeLocalhostAtOnce() throws Exception {
         var playbook = "- {hosts: localhost, gather_facts: false, tasks: [copy: {content: x, dest: DIR/NAME}]}";
         var outcomes = new ArrayList<RunOutcome>();

@@ -36,7 +36,7 @@ record TaskFiles(ModuleContext context, TaskScope scope, PlaybookFiles files, Pr
 
     @Override
     public Path locate(String subdirectory, String name) {
-        return files.locate(subdirectory, name, scope.task(), scope.play());
+        return scope.locateFile(subdirectory, name);
     }
 
     @Override

@@ -40,6 +40,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -184,26 +185,48 @@ public final class PlaybookFiles {
 
     public YamlValue read(Path path) {
         sources.add(path.normalize());
-        var origin = inventory.hosts().stream()
-                .findFirst()
-                .orElse(InventoryHost.IMPLICIT_LOCALHOST)
-                .origin();
         var document = documents.computeIfAbsent(
                 path.normalize(),
-                file -> origin.readFile(file, formatPath(file), problems)
-                        .orElseThrow(() -> Refusals.create(Refusals.FOLLOW_ON, "", "")));
+                file -> parse(file, problems).orElseThrow(() -> Refusals.create(Refusals.FOLLOW_ON, "", "")));
         firstVersions.putIfAbsent(path.normalize(), document);
         return document;
     }
 
-    /** Returns whether the task, or a YAML file that has been read so far, may select a field of a registered result. */
+    private Optional<YamlValue> parse(Path file, Consumer<Problem> report) {
+        return inventory.hosts().stream()
+                .findFirst()
+                .orElse(InventoryHost.IMPLICIT_LOCALHOST)
+                .origin()
+                .readFile(file, formatPath(file), report);
+    }
+
+    /**
+     * Returns whether a field of a registered result may be selected by the task, by a YAML file that has been read so
+     * far, or by a file of tasks that such a file includes under a fixed name.
+     */
     public boolean mentionsField(Task task, String variable, String field) {
         var all = new ArrayList<>(List.of(listFieldAccesses(task.own())));
-        firstVersions.forEach(
-                (path, document) -> all.add(fieldAccesses.computeIfAbsent(path, _ -> listFieldAccesses(document))));
+        firstVersions.forEach((path, document) ->
+                all.add(fieldAccesses.computeIfAbsent(path, _ -> listFieldAccessesWithIncludes(path, document))));
         return all.stream()
                 .anyMatch(found -> found.contains(variable + "." + field)
                         || (found.contains(variable + ".results") && found.contains(field)));
+    }
+
+    /** The task that registers a result runs before a later include is read, such as that of a {@code rescue} section. */
+    private Set<String> listFieldAccessesWithIncludes(Path path, YamlValue document) {
+        var found = new HashSet<>(listFieldAccesses(document));
+        if (!IncludedFiles.list(path, document).isEmpty()) {
+            found.addAll(readOnce("fields in the includes of " + path, () -> {
+                var included = new TreeSet<String>();
+                // An include reports the problems of its file when it runs.
+                for (var each : IncludedFiles.readAll(path, document, file -> parse(file, _ -> {}))) {
+                    included.addAll(listFieldAccesses(each));
+                }
+                return List.copyOf(included);
+            }));
+        }
+        return found;
     }
 
     private static Set<String> listFieldAccesses(YamlValue document) {
@@ -377,7 +400,7 @@ public final class PlaybookFiles {
 
     /** Throws a {@link MissingValueException} unless every earlier step that writes on the controller has run. */
     public void requireCurrentFiles(String host) {
-        if (stages.writer().hasPendingControllerWrites(host)) {
+        if (!stages.writer().listPendingControllerPaths(host).isEmpty()) {
             throw MissingValueException.pending(WRITTEN_FILE);
         }
         if (stages.isForecast() && !writtenPaths.isEmpty()) {
@@ -385,14 +408,18 @@ public final class PlaybookFiles {
         }
     }
 
-    /** Finds a file or directory for a task, first in the given subdirectory of each place. */
-    public Optional<Path> find(String subdirectory, String name, Task task, Play play) {
+    /**
+     * Finds a file or directory for a task, first in the given subdirectory of each place.
+     *
+     * @param host the host whose earlier items of the task may write the file, or the empty string outside an item
+     */
+    public Optional<Path> find(String subdirectory, String name, Task task, Play play, String host) {
         if (name.isEmpty() || name.chars().anyMatch(Character::isISOControl)) {
             return Optional.empty();
         }
         var searchPath = listSearchPath(task, play);
         var candidates = listCandidates(searchPath, subdirectory, name);
-        if (isAffected(candidates, stages.writer().listPendingControllerPaths())) {
+        if (isAffected(candidates, stages.writer().listPendingControllerPaths(host))) {
             throw MissingValueException.pending(WRITTEN_FILE);
         }
         var found = readOnce(
@@ -427,8 +454,8 @@ public final class PlaybookFiles {
         return List.copyOf(candidates);
     }
 
-    public Path locate(String subdirectory, String name, Task task, Play play) {
-        return find(subdirectory, name, task, play)
+    public Path locate(String subdirectory, String name, Task task, Play play, String host) {
+        return find(subdirectory, name, task, play, host)
                 .orElseThrow(() -> Refusals.create(
                         "file-missing",
                         "cannot find the file \"" + name + "\"",
@@ -441,7 +468,7 @@ public final class PlaybookFiles {
     Path locateTasks(String name, Task task, Play play) {
         return Optional.of(getDirectoryOf(task.own()).resolve(name))
                 .filter(Files::isRegularFile)
-                .orElseGet(() -> locate("tasks", name, task, play));
+                .orElseGet(() -> locate("tasks", name, task, play, ""));
     }
 
     Path locateRole(String name, Optional<Role> parent, Play play) {

@@ -35,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Runs one item of a task on one host: evaluates it, writes its step, and has its result judged. The order is that
@@ -253,9 +254,26 @@ final class ItemRun {
         return condition.check(createScope(), secrecy);
     }
 
-    private Value<Evaluation> evaluate() {
+    private Value<Evaluation> evaluate(Supplier<TaskScope> scope) {
         return sources.privacy()
-                .resolve(task, () -> new TaskEvaluator(sources, createScope(), owner.state.rescueDepth > 0).evaluate());
+                .resolve(task, () -> new TaskEvaluator(sources, scope.get(), owner.state.rescueDepth > 0).evaluate());
+    }
+
+    /**
+     * Evaluates an item of which the engine may still decide that it is skipped. A lookup that runs a command or writes a
+     * file must wait for that decision. Returns empty if the item is skipped.
+     */
+    private Optional<Value<Evaluation>> evaluateUnlessSkipped() {
+        if (!condition.trigger().isCertain()) {
+            var value = evaluate(() -> createScope().withoutRunTimeLookups());
+            if (!(value instanceof Value.Unknown<Evaluation>)) {
+                return Optional.of(value);
+            }
+            if (sources.stages().isUpToDate() && !condition.decide()) {
+                return Optional.empty();
+            }
+        }
+        return Optional.of(evaluate(this::createScope));
     }
 
     private boolean isTriggered(Evaluation evaluated) {
@@ -267,7 +285,7 @@ final class ItemRun {
         if (!checkCondition()) {
             return false;
         }
-        evaluation = Optional.of(secrecy.use(evaluate()));
+        evaluation = Optional.of(secrecy.use(evaluate(this::createScope)));
         return isTriggered(evaluation.get());
     }
 
@@ -311,11 +329,11 @@ final class ItemRun {
     }
 
     private void start() {
-        if (!checkCondition()) {
+        var value = checkCondition() ? evaluateUnlessSkipped().orElse(null) : null;
+        if (value == null) {
             isSkipped = true;
             return;
         }
-        var value = evaluate();
         Evaluation evaluated;
         try {
             evaluated = secrecy.use(value);

@@ -367,10 +367,11 @@ final class PlayRun {
         var names = Task.listItems(Optional.of(entry)).stream()
                 .map(scopes.create(root, host)::evaluateText)
                 .toList();
+        var lastName = names.getLast();
         var path = names.stream()
-                .flatMap(name -> files.find("vars", name, root, play).stream())
+                .flatMap(name -> files.find("vars", name, root, play, host.name()).stream())
                 .findFirst()
-                .orElseGet(() -> files.locate("vars", names.getLast(), root, play));
+                .orElseGet(() -> files.locate("vars", lastName, root, play, host.name()));
         return files.readVariables(List.of(path));
     }
 

@@ -240,14 +240,16 @@ public final class StepWriter {
                         .anyMatch(entry -> entry.effects().affectsReads());
     }
 
-    /** Returns whether an earlier task, or an earlier item of the host's current task, may write on the controller. */
-    public boolean hasPendingControllerWrites(String host) {
-        return !listPendingControllerPaths().isEmpty()
-                || entries.getOrDefault(host, List.of()).stream()
-                        .anyMatch(entry -> entry.effects().controllerPath().isPresent());
+    /** Returns where the earlier tasks, and the earlier items of the host's current task, may write on the controller. */
+    public List<Path> listPendingControllerPaths(String host) {
+        var paths = new ArrayList<>(listPendingControllerPaths());
+        for (var entry : entries.getOrDefault(host, List.of())) {
+            entry.effects().controllerPath().ifPresent(paths::add);
+        }
+        return paths;
     }
 
-    public List<Path> listPendingControllerPaths() {
+    List<Path> listPendingControllerPaths() {
         return pendingEffects.stream()
                 .flatMap(effects -> effects.controllerPath().stream())
                 .toList();

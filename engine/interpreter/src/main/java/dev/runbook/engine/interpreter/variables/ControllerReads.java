@@ -93,10 +93,9 @@ public record ControllerReads(TaskScope scope, Optional<Path> template) implemen
         if (("/" + name + "/").contains("/../")) {
             return Optional.empty();
         }
-        var files = scope.sources.files();
-        return files.find("templates", "./" + name, scope.task(), scope.play())
-                .or(() -> files.find("templates", including.getParent() + "/" + name, scope.task(), scope.play()))
-                .map(path -> files.readTemplate(path, syntax));
+        return scope.findFile("templates", "./" + name)
+                .or(() -> scope.findFile("templates", including.getParent() + "/" + name))
+                .map(path -> scope.sources.files().readTemplate(path, syntax));
     }
 
     private Path locate(String name) {

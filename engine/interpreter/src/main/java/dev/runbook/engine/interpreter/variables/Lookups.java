@@ -29,7 +29,11 @@ record Lookups(TaskScope scope) {
             var options = new ModuleArguments(new HashMap<>(named), Set.of());
             boolean isList = options.takeFlag("wantlist", wantsList);
             var terms = Values.toList(Values.requireComplete(positional));
-            var found = run(Values.toText(terms.removeFirst()), terms, options);
+            var result = tryRun(Values.toText(terms.removeFirst()), terms, options);
+            if (result.isEmpty()) {
+                return isList ? List.of() : JinjaValue.None.NONE;
+            }
+            var found = result.get();
             if (isList || (found.size() > 1 && !found.stream().allMatch(String.class::isInstance))) {
                 return found;
             }
@@ -42,8 +46,24 @@ record Lookups(TaskScope scope) {
     }
 
     List<Object> run(String plugin, List<Object> terms, ModuleArguments options) {
-        var files = scope.sources.files();
+        return tryRun(plugin, terms, options).orElse(List.of());
+    }
+
+    /** Returns empty if the lookup has failed and the option {@code errors} permits that. */
+    private Optional<List<Object>> tryRun(String plugin, List<Object> terms, ModuleArguments options) {
         boolean ignoresErrors = options.takeText("errors", "strict").matches("ignore|warn");
+        try {
+            return Optional.of(runPlugin(plugin, terms, options));
+        } catch (JinjaException e) {
+            if (ignoresErrors && Refusals.isTaskFailure(e) && e.kind() != JinjaException.Kind.UNDEFINED) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    private List<Object> runPlugin(String plugin, List<Object> terms, ModuleArguments options) {
+        var files = scope.sources.files();
         var fallback = options.take("default");
         var name = plugin.replaceFirst("^(ansible\\.builtin|community\\.general)\\.", "");
         if (name.equals("first_found") && terms.isEmpty()) {
@@ -82,7 +102,8 @@ record Lookups(TaskScope scope) {
                                 0, lists.stream().mapToInt(List::size).max().orElse(0))
                         .mapToObj(index -> lists.stream()
                                 .map(list -> index < list.size() ? list.get(index) : JinjaValue.None.NONE)
-                                .toList());
+                                .toList())
+                        .map(row -> flatten(row, 1));
             }
             case "subelements" -> listSubelements(terms).stream();
             case "env" -> streamNames(terms).map(variable -> readEnvironment(variable, fallback.orElse("")));
@@ -101,10 +122,7 @@ record Lookups(TaskScope scope) {
                                         .asPredicate()));
             case "file" ->
                 streamNames(terms)
-                        .filter(file -> !ignoresErrors
-                                || files.find("files", file, scope.task(), scope.play())
-                                        .isPresent())
-                        .map(file -> files.readText(files.locate("files", file, scope.task(), scope.play())))
+                        .map(file -> files.readText(scope.locateFile("files", file)))
                         .map(text -> strips ? text.stripTrailing() : text);
             case "fileglob" ->
                 streamNames(terms)
@@ -114,8 +132,8 @@ record Lookups(TaskScope scope) {
                                         () -> glob(pattern).toList())
                                 .stream());
             case "pipe" ->
-                new RunTimeLookups(scope).runCommands(streamNames(terms).toList(), ignoresErrors).stream();
-            case "first_found" -> findFirst(terms, skips || ignoresErrors).stream();
+                new RunTimeLookups(scope).runCommands(streamNames(terms).toList()).stream();
+            case "first_found" -> findFirst(terms, skips).stream();
             default ->
                 throw Refusals.unsupported(
                         "the lookup " + plugin, "pass the value with -e, or register the result of a task");
@@ -143,7 +161,7 @@ record Lookups(TaskScope scope) {
         var files = scope.sources.files();
         var results = new ArrayList<Object>();
         for (var name : streamNames(terms).toList()) {
-            var path = files.locate("templates", name, scope.task(), scope.play());
+            var path = scope.locateFile("templates", name);
             var variables = ControllerReads.enterTemplate(scope, name, path, JinjaValue.None.NONE)
                     .with(added);
             results.add(files.readTemplate(path, syntax).evaluate(variables::lookUp));
@@ -198,7 +216,13 @@ record Lookups(TaskScope scope) {
         boolean skipsMissing =
                 terms.size() > 2 && Boolean.TRUE.equals(asMap(terms.get(2)).get("skip_missing"));
         var pairs = new ArrayList<Object>();
+        if (isSkippedResult(terms.getFirst())) {
+            return pairs;
+        }
         for (var parent : terms.getFirst() instanceof Map<?, ?> map ? map.values() : Values.toList(terms.getFirst())) {
+            if (isSkippedResult(parent)) {
+                continue;
+            }
             var rest = new LinkedHashMap<Object, Object>(asMap(parent));
             var key = Values.toText(terms.get(1));
             if (key.contains(".")) {
@@ -212,6 +236,12 @@ record Lookups(TaskScope scope) {
             Values.toList(children == null ? List.of() : children).forEach(child -> pairs.add(List.of(rest, child)));
         }
         return pairs;
+    }
+
+    private static boolean isSkippedResult(Object value) {
+        return value instanceof Map<?, ?> fields
+                && fields.containsKey("skipped")
+                && !Boolean.FALSE.equals(fields.get("skipped"));
     }
 
     /** Returns the matching files of the first directory that has any. Ansible's order is that of the file system. */
@@ -236,6 +266,12 @@ record Lookups(TaskScope scope) {
                 .flatMap(List::stream);
     }
 
+    private static List<String> splitNames(Object names, String separator) {
+        return streamNames(List.of(names))
+                .flatMap(text -> Stream.of(text.split(separator, -1)))
+                .toList();
+    }
+
     private Optional<String> findFirst(List<Object> terms, boolean mayBeMissing) {
         var candidates = new ArrayList<String>();
         boolean skips = mayBeMissing;
@@ -245,10 +281,11 @@ record Lookups(TaskScope scope) {
                     : Map.<Object, Object>of("files", term);
             skips |= ModuleArguments.parseBoolean(options.getOrDefault("skip", false))
                     .orElse(false);
-            for (var directory : flatten(List.of(options.getOrDefault("paths", "")), 1)) {
-                streamNames(List.of(options.getOrDefault("files", List.of())))
-                        .forEach(file -> candidates.add(
-                                Path.of(Values.toText(directory)).resolve(file).toString()));
+            var directories = splitNames(options.getOrDefault("paths", List.of()), "[,:;]");
+            for (var directory : directories.isEmpty() ? List.of("") : directories) {
+                for (var file : splitNames(options.getOrDefault("files", List.of()), "[,;]")) {
+                    candidates.add(Path.of(directory).resolve(file).toString());
+                }
             }
         }
         var module = scope.task().own().keys().contains("with_first_found")
@@ -256,12 +293,7 @@ record Lookups(TaskScope scope) {
                 : "";
         var subdirectory = module.contains("template") ? "templates" : module.contains("var") ? "vars" : "files";
         var found = candidates.stream()
-                .flatMap(file -> scope
-                        .sources
-                        .files()
-                        .find(subdirectory, file, scope.task(), scope.play())
-                        .or(() -> scope.sources.files().find("tasks", file, scope.task(), scope.play()))
-                        .stream())
+                .flatMap(file -> scope.findFile(subdirectory, file).or(() -> scope.findFile("tasks", file)).stream())
                 .map(Path::toString)
                 .findFirst();
         if (found.isEmpty() && !skips) {

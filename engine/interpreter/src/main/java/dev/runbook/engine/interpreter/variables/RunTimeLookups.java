@@ -25,7 +25,7 @@ record RunTimeLookups(TaskScope scope) {
     private static final String PASSWORD = "the value of the lookup `password`";
 
     /** Runs the lookup {@code pipe}. A simulated command has no output. */
-    List<Object> runCommands(List<String> commands, boolean ignoresErrors) {
+    List<Object> runCommands(List<String> commands) {
         var outputs = new ArrayList<Object>();
         for (var command : commands) {
             scope.sources
@@ -35,9 +35,6 @@ record RunTimeLookups(TaskScope scope) {
                             scope.members().selectActiveHost(scope.host().name()),
                             new StepWriter.Effects(true, Optional.of(PlaybookFiles.ANYWHERE)));
             var output = run(PIPE_OUTPUT, command).orElse(new HostReader.ScriptOutput(0, ""));
-            if (output.status() != 0 && ignoresErrors) {
-                return List.of();
-            }
             requireSuccess(
                     output,
                     "the command of the lookup pipe",

@@ -25,6 +25,7 @@ import dev.runbook.engine.language.expression.MissingValueException;
 import dev.runbook.engine.language.expression.ParameterBindingResult;
 import dev.runbook.engine.language.inventory.HostVariables;
 import dev.runbook.engine.language.inventory.InventoryHost;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -171,6 +172,16 @@ public final class TaskScope {
         return state;
     }
 
+    /** Finds a file of the controller as the earlier tasks and items leave it. */
+    Optional<Path> findFile(String subdirectory, String name) {
+        return sources.files().find(subdirectory, name, task, play, state.name());
+    }
+
+    /** Like {@link #findFile}, but a missing file fails the task. */
+    public Path locateFile(String subdirectory, String name) {
+        return sources.files().locate(subdirectory, name, task, play, state.name());
+    }
+
     public EvaluatedKeywords keywords() {
         if (keywords == null) {
             keywords = new EvaluatedKeywords(this);
@@ -195,7 +206,7 @@ public final class TaskScope {
     }
 
     /** Returns a scope in which the lookups {@code pipe} and {@code password} do not run, and have unknown values. */
-    TaskScope withoutRunTimeLookups() {
+    public TaskScope withoutRunTimeLookups() {
         var scope = with(Map.of());
         scope.origin = Optional.empty();
         return scope;
