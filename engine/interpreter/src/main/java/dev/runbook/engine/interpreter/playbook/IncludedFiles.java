@@ -62,7 +62,9 @@ final class IncludedFiles {
     }
 
     private static Optional<String> findName(YamlValue arguments) {
-        var name = arguments instanceof Mapping mapping ? Task.find(mapping, "file") : Optional.of(arguments);
+        var name = arguments instanceof Mapping mapping
+                ? Task.find(mapping, PlayReader.TASK_FILE)
+                : Optional.of(arguments);
         return name.orElse(null) instanceof Scalar text && text.text().matches("[\\w./-]+")
                 ? Optional.of(text.text())
                 : Optional.empty();

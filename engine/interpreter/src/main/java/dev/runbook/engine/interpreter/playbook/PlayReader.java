@@ -31,6 +31,9 @@ public record PlayReader(PlaybookFiles files, Stages stages, Play play, StaticEv
     /** The key of the task that checks the variables of a role. It is not Ansible's {@code validate_argument_spec}. */
     public static final String ARGUMENT_SPECS = "argument specs";
 
+    /** The argument with which an include or an import names its tasks. */
+    static final String TASK_FILE = "file";
+
     private static final int MAX_DEPTH = 60;
 
     /** Evaluates a part of a static import, with the variables that are known before any host is selected. */
@@ -133,7 +136,7 @@ public record PlayReader(PlaybookFiles files, Stages stages, Play play, StaticEv
 
     /** Reads the file that {@code include} names, as the children of {@code parent}. */
     public List<PlayNode> readTaskFile(ModuleArguments arguments, Task include, Task parent) {
-        var name = arguments.alias("file", ModuleSyntax.FREE_FORM).takeText("file");
+        var name = arguments.alias(TASK_FILE, ModuleSyntax.FREE_FORM).takeText(TASK_FILE);
         Refusals.requireNoneLeft(arguments);
         var path = stages.evaluate(include, () -> files.locateTasks(name, include, play));
         return readTasks(Optional.of(files.read(path)), parent);
