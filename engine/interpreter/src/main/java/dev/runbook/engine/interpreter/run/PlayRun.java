@@ -143,8 +143,9 @@ final class PlayRun {
             }
         }
         problems.warnAboutKeywordsWithoutEffect(root);
-        imported.forEach(keys -> play.variables().putAll(Task.readVariables(Task.find(keys, "vars"))));
         play.variables().putAll(Task.readVariables(Task.find(play.keys(), "vars")));
+        // As in Ansible, an import overrides the variables of its plays and of the imports within them.
+        imported.reversed().forEach(keys -> play.variables().putAll(Task.readVariables(Task.find(keys, "vars"))));
         var scope = scopes.createStatic(root);
         var pattern = selector.parsePattern(
                 root.find("hosts").orElseThrow(() -> Refusals.create("no-hosts", "the play has no `hosts`", "")),
@@ -164,15 +165,14 @@ final class PlayRun {
                 List.of(),
                 Map.of(),
                 Optional.empty());
-        boolean gathers = scope.findFlag("gather_facts")
-                .orElse(!sources.files().findSetting("gathering").equals(Optional.of("explicit")));
+        var gathering = facts.selectHosts(scope.findFlag("gather_facts"), hosts);
 
         var roles = reader.readRoles(root.find("roles"), parent, play.roleHandlers());
         // The listed roles precede those that they import.
         var listed = sources.files().hasPrivateRoleVariables() ? play.privateRoles() : play.roles();
         listed.addAll(0, roles.stream().map(PlayNode.RoleRun::role).toList());
-        if (gathers) {
-            facts.request(root, hosts);
+        if (!gathering.isEmpty()) {
+            facts.request(root, gathering);
         }
         hosts.forEach(this::loadPlayVariables);
         // Ansible reads the sections in this order, which decides the precedence among imported roles.
@@ -180,7 +180,8 @@ final class PlayRun {
         var after = reader.readTasks(root.find("post_tasks"), parent);
         var tasks = new ArrayList<PlayNode>(roles);
         tasks.addAll(reader.readTasks(root.find("tasks"), parent));
-        PlayReader.addHandlers(reader.readTasks(root.find("handlers"), parent), play.ownHandlers());
+        // The condition of an import does not apply to the handlers of a play.
+        PlayReader.addHandlers(reader.readTasks(root.find("handlers"), root), play.ownHandlers());
         var sizes = stages.evaluate(root, () -> scope.findKeyword("serial"))
                 .map(Values::splitList)
                 .orElse(List.of());
@@ -193,9 +194,10 @@ final class PlayRun {
             var batch = hosts.subList(from, Math.min(hosts.size(), from + size));
             from += size;
             members.batch = batch;
-            if (gathers) {
-                facts.setUsers(root, batch);
-                stages.tasks().begin(TaskSummary.ofFactGathering(root, batch));
+            var gathered = intersect(batch, gathering);
+            if (!gathered.isEmpty()) {
+                facts.setUsers(root, gathered);
+                stages.tasks().begin(TaskSummary.ofFactGathering(root, gathered));
                 stages.tasks().end(/* isFinished= */ true);
             }
             writer.beginBatch(
@@ -365,10 +367,11 @@ final class PlayRun {
         var names = Task.listItems(Optional.of(entry)).stream()
                 .map(scopes.create(root, host)::evaluateText)
                 .toList();
+        var lastName = names.getLast();
         var path = names.stream()
-                .flatMap(name -> files.find("vars", name, root, play).stream())
+                .flatMap(name -> files.find("vars", name, root, play, host.name()).stream())
                 .findFirst()
-                .orElseGet(() -> files.locate("vars", names.getLast(), root, play));
+                .orElseGet(() -> files.locate("vars", lastName, root, play, host.name()));
         return files.readVariables(List.of(path));
     }
 
