@@ -61,6 +61,7 @@ public final class SetFactModule implements AnsibleModule<SetFactModule.Argument
 
     @Override
     public ModuleReference reference() {
-        return ModuleReference.EMPTY.differs("cacheable", "has no effect, because facts are not kept between runs");
+        return ModuleReference.EMPTY.differs(
+                "cacheable", "has no effect. The variable is not kept between runs, and is not in `ansible_facts`");
     }
 }
