@@ -348,7 +348,8 @@ public final class StageDriver implements StageSource, AutoCloseable {
                                 stage.findDelegateHost(step).orElse(host).name())) {
                     entries.add(new StageOutcome.Entry(
                             new StepResult.Key(step.index(), host.name()),
-                            StageOutcome.createFailure(OperationFailure.of("the host is unreachable"), Optional.empty())));
+                            StageOutcome.createFailure(
+                                    OperationFailure.of("the host is unreachable"), Optional.empty())));
                 }
             }
         }

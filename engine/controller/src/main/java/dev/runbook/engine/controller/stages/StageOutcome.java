@@ -53,7 +53,8 @@ record StageOutcome(Kind kind, List<Entry> entries, Map<String, List<String>> du
             return Optional.empty();
         }
         if (placement.failure().isPresent()) {
-            return Optional.of(createFailure(OperationFailure.of(placement.failure().get()), Optional.empty()));
+            return Optional.of(
+                    createFailure(OperationFailure.of(placement.failure().get()), Optional.empty()));
         }
         var actions = step.actionsOn(host);
         var ended = results.resultsOf(placement.step(), host);
@@ -80,8 +81,7 @@ record StageOutcome(Kind kind, List<Entry> entries, Map<String, List<String>> du
                     }
                 }
                 case ActionResult.FailedResult _, ActionResult.PreconditionFailedResult _ -> {
-                    return Optional.of(
-                            createFailure(result.findFailure().orElseThrow(), output));
+                    return Optional.of(createFailure(result.findFailure().orElseThrow(), output));
                 }
                 case ActionResult.NotStartedResult _,
                         ActionResult.UndeliveredResult _,
@@ -130,6 +130,9 @@ record StageOutcome(Kind kind, List<Entry> entries, Map<String, List<String>> du
         return result.status() == StepResult.Status.FAILED
                 ? result
                 : new StepResult(
-                        result.status(), Optional.empty(), Optional.of(new CommandResult(code, "", "", false)), result.outputs());
+                        result.status(),
+                        Optional.empty(),
+                        Optional.of(new CommandResult(code, "", "", false)),
+                        result.outputs());
     }
 }

@@ -316,7 +316,8 @@ final class ItemRun {
     }
 
     private boolean hasExpression(String keyword) {
-        return task.find(keyword).isPresent() && task.findConstantCondition(keyword).isEmpty();
+        return task.find(keyword).isPresent()
+                && task.findConstantCondition(keyword).isEmpty();
     }
 
     /** The plan of a step assumes that the earlier steps succeed, which must not matter after a step that may fail. */

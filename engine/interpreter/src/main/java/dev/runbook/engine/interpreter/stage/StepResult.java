@@ -12,7 +12,11 @@ import java.util.Optional;
  * @param command the complete result of the step's command, also if its exit status has failed the step
  * @param outputs the step's planned outputs
  */
-public record StepResult(Status status, Optional<OperationFailure> failure, Optional<CommandResult> command, Map<String, Object> outputs) {
+public record StepResult(
+        Status status,
+        Optional<OperationFailure> failure,
+        Optional<CommandResult> command,
+        Map<String, Object> outputs) {
 
     /** The outcome of the step's actions, before any keyword of the task is applied. */
     public enum Status {
