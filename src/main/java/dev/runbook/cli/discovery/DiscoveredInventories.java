@@ -14,6 +14,7 @@ import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.controller.reports.json.CliJsonOutput;
 import dev.runbook.engine.formats.io.TemporaryDirectory;
 import dev.runbook.engine.runtime.facts.FactCollector;
+import dev.runbook.etcd.cluster.discovery.ClusterDiscoverer;
 import dev.runbook.etcd.cluster.discovery.ClusterDiscoverer.DiscoveryResult;
 import dev.runbook.etcd.cluster.discovery.MemberHostMatcher;
 import dev.runbook.etcd.cluster.discovery.MembershipConflict;
@@ -37,8 +38,8 @@ public final class DiscoveredInventories {
 
     private DiscoveredInventories() {}
 
-    /** A command that can begin its work while the discovery waits for hosts that do not respond. */
-    public interface EarlyStart {
+    /** A command that can begin its work during the discovery. */
+    public interface EarlyStart extends ClusterDiscoverer.MemberVisitor {
         /**
          * Works with a preliminary inventory, and reports no result. The command must discard that work if its final
          * inventory differs.
@@ -84,6 +85,9 @@ public final class DiscoveredInventories {
                     .filter(problem -> problem.isError() || !CONNECTION_CODES.contains(problem.code()))
                     .toList());
             var discoverer = login.createDiscoverer(terminal, report);
+            if (command.commandLine().getCommand() instanceof EarlyStart early) {
+                discoverer.setMemberVisitor(early);
+            }
             var result = inventories.size() == 1 && command.commandLine().getCommand() instanceof EarlyStart early
                     ? discoverer.discover(
                             first.address(),

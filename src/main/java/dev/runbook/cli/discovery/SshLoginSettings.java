@@ -136,7 +136,9 @@ record SshLoginSettings(List<ConnectionVariable> variables, Map<String, String> 
     private record DisplayedHostReader(Terminal terminal, Clock clock) implements ClusterDiscoverer.HostReader {
         @Override
         public ClusterFactCollector.CollectionResult gatherFacts(NodeSet hosts) {
-            return FactGatheringProgress.gatherFacts(terminal, hosts, Map.of(), clock);
+            try (var progress = FactGatheringProgress.start(terminal, hosts, clock)) {
+                return ClusterFactCollector.identifyHosts(hosts, clock, progress::onHostFinished);
+            }
         }
 
         @Override

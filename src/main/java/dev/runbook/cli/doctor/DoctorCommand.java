@@ -17,10 +17,13 @@ import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.formats.text.Durations;
 import dev.runbook.engine.formats.text.OutputStyle;
+import dev.runbook.engine.transport.Node;
 import dev.runbook.engine.transport.NodeSet;
 import dev.runbook.etcd.backup.catalog.BackupLocation;
 import dev.runbook.etcd.cluster.client.MemberComparison;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
+import dev.runbook.etcd.cluster.facts.MemberFacts;
+import dev.runbook.etcd.cluster.health.EarlySamples;
 import dev.runbook.etcd.cluster.health.HealthHistory;
 import dev.runbook.etcd.cluster.health.MemberHealth;
 import dev.runbook.etcd.cluster.probes.BestEffortConsistencyProbe;
@@ -113,6 +116,7 @@ public final class DoctorCommand implements Callable<Integer>, DiscoveredInvento
     OutputOptions output = new OutputOptions();
 
     private final CommandEnvironment environment;
+    private final EarlySamples earlySamples;
     private @Nullable Settings settings;
     private @Nullable EarlyResult early;
 
@@ -124,6 +128,7 @@ public final class DoctorCommand implements Callable<Integer>, DiscoveredInvento
 
     public DoctorCommand(CommandEnvironment environment) {
         this.environment = environment;
+        earlySamples = new EarlySamples(environment.clock());
         inventory = new InventoryOptions(environment);
         connections = new ConnectionOptions(environment);
     }
@@ -147,6 +152,13 @@ public final class DoctorCommand implements Callable<Integer>, DiscoveredInvento
         var terminal = Terminal.of(environment, output);
         settings = new Settings(terminal, intervals, expiryWarning, findLatestBackups(terminal));
         return settings;
+    }
+
+    @Override
+    public void visit(Node node, MemberFacts member) {
+        if (!watch && Durations.parse(duration).filter(Duration::isPositive).isPresent()) {
+            earlySamples.sample(node, member);
+        }
     }
 
     @Override
@@ -221,7 +233,10 @@ public final class DoctorCommand implements Callable<Integer>, DiscoveredInvento
         try {
             var first = session.collectEvidence(List.of(), facts -> {
                 if (intervals > 0 && !watch) {
-                    running.add(NodeSet.startAsync(() -> measure.apply(facts)));
+                    var start = earlySamples.combine(facts, session.collector().addresses());
+                    running.add(NodeSet.startAsync(() -> start.isPresent()
+                            ? history.continueMeasurement(start.get(), session.nodes(), facts, intervals, cancelled)
+                            : measure.apply(facts)));
                 }
             });
             var evidence =

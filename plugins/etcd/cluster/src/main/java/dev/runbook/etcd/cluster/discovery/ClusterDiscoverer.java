@@ -4,10 +4,15 @@ import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.Problem;
 import dev.runbook.engine.runtime.facts.FactCollector;
 import dev.runbook.engine.transport.ConnectionAttempts;
+import dev.runbook.engine.transport.Node;
 import dev.runbook.engine.transport.NodeSet;
 import dev.runbook.etcd.cluster.discovery.MembershipReader.MembershipResult.MembershipReadFailure;
 import dev.runbook.etcd.cluster.discovery.MembershipReader.MembershipResult.MembershipReadSuccess;
+import dev.runbook.etcd.cluster.facts.HostFacts;
+import dev.runbook.etcd.cluster.facts.MemberFacts;
 import dev.runbook.etcd.cluster.facts.gather.ClusterFactCollector;
+import dev.runbook.etcd.core.client.MemberClientWarmUp;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -17,9 +22,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Finds the hosts of one cluster, starting from one host or from a member list. Each address is examined only once.
@@ -30,12 +38,15 @@ public final class ClusterDiscoverer<E extends Exception> {
     /** Limits the connections that an untrusted source can cause. Further addresses are reported as unchecked. */
     private static final int MAX_UNLISTED_HOSTS = 32;
 
+    private static final Duration VISIT_HEAD_START = Duration.ofMillis(500);
+
     private final Connector<E> connector;
     private final HostReader reader;
     private final Predicate<String> hasSshConfig;
     private final Consumer<List<Problem>> report;
     private final Map<String, HostObservation> observations = new LinkedHashMap<>();
     private final Map<String, Problem> failures = new LinkedHashMap<>();
+    private MemberVisitor visitor = (_, _) -> {};
 
     /**
      * Creates a discoverer that has not examined any host.
@@ -82,6 +93,20 @@ public final class ClusterDiscoverer<E extends Exception> {
         void onWaiting(MemberHostMatcher hosts, Set<String> pending) throws E;
     }
 
+    /** Uses the connection to a host while the discovery examines that host. Hosts are visited in parallel. */
+    public interface MemberVisitor {
+        /**
+         * Is called only for a cluster with a leader, and at most twice for each host.
+         *
+         * @param member the member of the host, or, directly after the login, that of the first host
+         */
+        void visit(Node node, MemberFacts member);
+    }
+
+    public void setMemberVisitor(MemberVisitor visitor) {
+        this.visitor = visitor;
+    }
+
     public sealed interface DiscoveryResult {
         /** The hosts of one member list, which {@link ClusterDiscoverer#findConflicts} has yet to confirm. */
         record DiscoverySuccess(MemberHostMatcher hosts) implements DiscoveryResult {}
@@ -100,6 +125,7 @@ public final class ClusterDiscoverer<E extends Exception> {
 
     /** Like {@link #discover(String)}, for a caller that has work to do while hosts do not respond. */
     public DiscoveryResult discover(String address, WaitListener<E> listener) throws E {
+        MemberClientWarmUp.start();
         if (!examine(List.of(address), HostKeyPolicy.AS_REQUESTED, _ -> {})) {
             return DiscoveryResult.DiscoveryFailure.INVALID_LOGIN;
         }
@@ -240,14 +266,17 @@ public final class ClusterDiscoverer<E extends Exception> {
             return;
         }
 
+        var visits = startVisits(connected);
         var gathered = reader.gatherFacts(connected);
+        var _ = visits.get();
         recordFailures(gathered.unreachable());
         var lost = new ConcurrentLinkedQueue<Problem>();
         var observed = NodeSet.runInParallel(gathered.facts().hosts().keySet(), address -> {
+            var node = connected.node(address);
+            var facts = gathered.facts().of(address);
+            findMemberWithLeader(facts).ifPresent(member -> visitor.visit(node, member));
             try {
-                return Optional.of(new HostObserver(
-                                connected.node(address), gathered.facts().of(address))
-                        .observe());
+                return Optional.of(new HostObserver(node, facts).observe());
             } catch (NodeUnreachableException e) {
                 lost.add(Problem.onHost(address, "unreachable", e.formatMessageWithoutHost(address), e.advice()));
                 return Optional.<HostObservation>empty();
@@ -255,6 +284,27 @@ public final class ClusterDiscoverer<E extends Exception> {
         });
         observed.forEach((address, found) -> found.ifPresent(host -> observations.put(address, host)));
         recordFailures(lost);
+    }
+
+    /** Visits the hosts with the settings of the first member, which usually work on every host. */
+    private Supplier<?> startVisits(NodeSet connected) {
+        var member = observations.values().stream().findFirst().flatMap(first -> findMemberWithLeader(first.facts()));
+        var finished = new CompletableFuture<Boolean>();
+        var visits = NodeSet.startAsync(() -> {
+            member.ifPresent(known -> NodeSet.runInParallel(connected.nodes().values(), node -> {
+                visitor.visit(node, known);
+                return node;
+            }));
+            return finished.complete(true);
+        });
+        // A host answers one query at a time, so the visits go first, unless a member keeps them waiting.
+        var _ = finished.completeOnTimeout(false, VISIT_HEAD_START.toMillis(), TimeUnit.MILLISECONDS)
+                .join();
+        return visits;
+    }
+
+    private static Optional<MemberFacts> findMemberWithLeader(HostFacts host) {
+        return host.findMemberStatusIfLeaderKnown().flatMap(_ -> host.member());
     }
 
     private void recordFailures(Collection<Problem> problems) {

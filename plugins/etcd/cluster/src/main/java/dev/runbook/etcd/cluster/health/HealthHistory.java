@@ -40,14 +40,30 @@ public final class HealthHistory {
      * @return the health of each member during the window
      */
     public List<MemberHealth> measure(NodeSet nodes, ClusterFacts facts, long count, CountDownLatch cancelled) {
-        long next = System.nanoTime();
+        long start = System.nanoTime();
+        addSample(HealthSample.collect(nodes, facts, clock));
+        return measureFrom(start, nodes, facts, count, cancelled);
+    }
+
+    /** Like {@link #measure}, for a measurement whose first sample has already been taken. */
+    public List<MemberHealth> continueMeasurement(
+            EarlySamples.FirstSample first, NodeSet nodes, ClusterFacts facts, long count, CountDownLatch cancelled) {
+        addSample(first.sample());
+        lastSampled = lastSampled.minus(first.age());
+        // If the second sample is overdue, the third still follows it after half an interval.
+        long elapsed = Math.min(first.age().toNanos(), SAMPLE_INTERVAL.toNanos() * 3 / 2);
+        return measureFrom(System.nanoTime() - elapsed, nodes, facts, count, cancelled);
+    }
+
+    private List<MemberHealth> measureFrom(
+            long startNanos, NodeSet nodes, ClusterFacts facts, long count, CountDownLatch cancelled) {
         try {
-            for (long taken = 0; taken <= count; taken++) {
-                addSample(nodes, facts);
-                next += SAMPLE_INTERVAL.toNanos();
-                if (taken < count && cancelled.await(next - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+            for (long interval = 1; interval <= count; interval++) {
+                long due = startNanos + interval * SAMPLE_INTERVAL.toNanos();
+                if (cancelled.await(due - System.nanoTime(), TimeUnit.NANOSECONDS)) {
                     break;
                 }
+                addSample(HealthSample.collect(nodes, facts, clock));
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -55,8 +71,7 @@ public final class HealthHistory {
         return window.getLast().computeHealthSince(window.getFirst());
     }
 
-    private void addSample(NodeSet nodes, ClusterFacts facts) {
-        var sample = HealthSample.collect(nodes, facts, clock);
+    private void addSample(HealthSample sample) {
         if (!window.isEmpty()) {
             intervals.add(new Interval(lastSampled, sample.computeHealthSince(window.getLast())));
         }

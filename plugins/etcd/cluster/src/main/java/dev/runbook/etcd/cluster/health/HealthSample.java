@@ -28,7 +28,7 @@ public record HealthSample(Map<String, MemberSample> members) {
     private static final Duration DEADLINE = Duration.ofSeconds(10);
     private static final double P99 = 0.99;
 
-    private sealed interface MemberSample {}
+    sealed interface MemberSample {}
 
     private record UnreachableMemberSample(String reason) implements MemberSample {}
 
@@ -37,8 +37,9 @@ public record HealthSample(Map<String, MemberSample> members) {
      *
      * @param cpuWaitNanos the time spent waiting for a CPU, in nanoseconds
      */
-    private record ReachableMemberSample(
+    record ReachableMemberSample(
             Instant at,
+            String memberId,
             PrometheusMetrics page,
             int peers,
             Optional<Long> alarms,
@@ -58,7 +59,7 @@ public record HealthSample(Map<String, MemberSample> members) {
                         .orElse(new UnreachableMemberSample("the host is unreachable"))));
     }
 
-    private static MemberSample sampleMember(Node node, MemberFacts member, Clock clock) {
+    static MemberSample sampleMember(Node node, MemberFacts member, Clock clock) {
         try (var reader = EtcdMemberClient.open(node, member.access());
                 var metrics = EtcdMemberClient.open(
                         node, member.findMetricsConnectionConfig().orElse(member.access()))) {
@@ -69,11 +70,15 @@ public record HealthSample(Map<String, MemberSample> members) {
                             new HostQuery.FreeSpaceQuery(member.data().path())),
                     DEADLINE);
             // The query may have waited for another query of the host, so the time is read afterwards.
+            var time = clock.instant();
+            var page = PrometheusMetrics.parse(metrics.fetchMetrics());
+            var status = reader.readStatus();
             return new ReachableMemberSample(
-                    clock.instant(),
-                    PrometheusMetrics.parse(metrics.fetchMetrics()),
+                    time,
+                    status.memberId(),
+                    page,
                     reader.listMembers().size() - 1,
-                    countAlarms(reader),
+                    countAlarms(reader, status),
                     responses.get(0) instanceof HostQueryResult.TextResult(var text)
                             ? Optional.of(Long.parseLong(text))
                             : Optional.empty(),
@@ -86,8 +91,7 @@ public record HealthSample(Map<String, MemberSample> members) {
     /**
      * Returns the number of alarms that the member has raised, or empty if the query fails, for example without quorum.
      */
-    private static Optional<Long> countAlarms(EtcdMemberClient reader) throws MemberUnreachableException {
-        var status = reader.readStatus();
+    private static Optional<Long> countAlarms(EtcdMemberClient reader, EtcdMemberClient.MemberStatusReport status) {
         try {
             return status.leaderId().isEmpty()
                     ? Optional.empty()

@@ -30,6 +30,9 @@ import java.util.function.Predicate;
 
 /** Gathers the facts about the control plane from all hosts. */
 public final class ClusterFactCollector implements FactGatherer {
+    private static final String HANGING_HOST_ADVICE =
+            "check the host for a hung container runtime (`crictl ps`), disk or network file system, then plan again";
+
     private final NodeSet fleet;
     private final Map<String, List<String>> groups;
     private final Map<String, HostFacts> gathered = new ConcurrentHashMap<>();
@@ -67,6 +70,48 @@ public final class ClusterFactCollector implements FactGatherer {
         return new CollectionResult(ClusterFacts.from(result.facts()), result.unreachable());
     }
 
+    /**
+     * Gathers only the facts that show which components a host runs. Does not check whether they can restart or reach
+     * each other, and does not read their data.
+     */
+    public static CollectionResult identifyHosts(NodeSet fleet, Clock clock, Consumer<String> onHostFinished) {
+        var result =
+                FactCollector.collectFacts(fleet, Map.of(), clock, List.of(new Identification(fleet)), onHostFinished);
+        return new CollectionResult(ClusterFacts.from(result.facts()), result.unreachable());
+    }
+
+    private static final class Identification implements FactGatherer {
+        private final NodeSet fleet;
+        private final Map<String, HostFacts> gathered = new ConcurrentHashMap<>();
+
+        Identification(NodeSet fleet) {
+            this.fleet = fleet;
+        }
+
+        @Override
+        public void gatherFromHost(Node node, LoginFacts login) throws NodeUnreachableException {
+            gathered.put(login.host(), new HostFactCollector(node, /* memberExpected= */ true).collectFacts(login));
+        }
+
+        @Override
+        public String adviseOnHangingHost() {
+            return HANGING_HOST_ADVICE;
+        }
+
+        @Override
+        public ClusterFacts finish(Facts reached) {
+            var collected = listReachedHosts(reached, gathered);
+            PeerNameCheck.addWarnings(fleet, collected);
+            return new ClusterFacts(collected, Map.of());
+        }
+    }
+
+    private static SequencedMap<String, HostFacts> listReachedHosts(Facts reached, Map<String, HostFacts> gathered) {
+        var collected = new LinkedHashMap<>(ClusterFacts.from(reached).hosts());
+        collected.replaceAll((_, login) -> gathered.getOrDefault(login.host(), login));
+        return collected;
+    }
+
     @Override
     public void gatherFromHost(Node node, LoginFacts login) throws NodeUnreachableException {
         boolean member = groups.getOrDefault("etcd", List.of(login.host())).contains(login.host());
@@ -79,14 +124,12 @@ public final class ClusterFactCollector implements FactGatherer {
 
     @Override
     public String adviseOnHangingHost() {
-        return "check the host for a hung container runtime (`crictl ps`), disk or network file system, then plan"
-                + " again";
+        return HANGING_HOST_ADVICE;
     }
 
     @Override
     public ClusterFacts finish(Facts reached) {
-        var collected = new LinkedHashMap<>(ClusterFacts.from(reached).hosts());
-        collected.replaceAll((_, login) -> gathered.getOrDefault(login.host(), login));
+        var collected = listReachedHosts(reached, gathered);
         checkMemberConnections(fleet, collected);
         restarts.addPrerequisites(collected, Set.copyOf(groups.getOrDefault("etcd", List.copyOf(collected.keySet()))));
         PeerNameCheck.addWarnings(fleet, collected);

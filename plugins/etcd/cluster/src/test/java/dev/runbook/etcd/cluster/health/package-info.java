@@ -1,0 +1,4 @@
+@NullMarked
+package dev.runbook.etcd.cluster.health;
+
+import org.jspecify.annotations.NullMarked;
