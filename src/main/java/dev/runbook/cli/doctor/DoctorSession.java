@@ -22,6 +22,7 @@ import dev.runbook.etcd.doctor.diagnosis.Diagnosis;
 import dev.runbook.etcd.doctor.diagnosis.ShellCommandBuilder;
 import dev.runbook.etcd.doctor.evidence.Evidence;
 import dev.runbook.etcd.doctor.evidence.EvidenceCollector;
+import dev.runbook.etcd.doctor.evidence.ExaminationSchedule;
 import dev.runbook.etcd.doctor.evidence.LocalRunRecords;
 import dev.runbook.etcd.doctor.evidence.ServiceEvidence;
 import java.io.IOException;
@@ -116,7 +117,8 @@ final class DoctorSession implements AutoCloseable {
         var nodes = new CliHostConnector(connections.withoutReconnecting())
                 .open(selected.get().hosts());
         var clock = nodes.findVirtualClock().orElse(terminal.environment().clock());
-        var collector = new EvidenceCollector(nodes, addresses, scope.groups(), localRuns, clock);
+        var collector = new EvidenceCollector(
+                nodes, addresses, scope.groups(), localRuns, clock, new ExaminationSchedule(System::nanoTime));
         return Optional.of(new DoctorSession(terminal, connections, scope, collector, showsProgress));
     }
 
@@ -252,10 +254,10 @@ final class DoctorSession implements AutoCloseable {
             terminal.printNote(step.description());
             step.commands().forEach(command -> terminal.printNote("    " + command));
         });
-        terminal.printNote("Examining the hosts again in " + Diagnoser.CONFIRMATION_PAUSE.toSeconds()
+        terminal.printNote("Repeating each observation after " + Diagnoser.CONFIRMATION_PAUSE.toSeconds()
                 + " s to confirm the diagnosis.");
 
-        boolean isConnected = hasAssumedHostConnected(Diagnoser.CONFIRMATION_PAUSE);
+        boolean isConnected = hasAssumedHostConnected(collector.schedule().beginPause(Diagnoser.CONFIRMATION_PAUSE));
         connections.environment().hosts().pool().forgetFailures();
         return !isConnected;
     }

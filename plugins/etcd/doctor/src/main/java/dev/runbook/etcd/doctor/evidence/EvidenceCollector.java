@@ -50,7 +50,8 @@ public record EvidenceCollector(
         SequencedMap<String, String> addresses,
         Map<String, List<String>> groups,
         LocalRunRecords localRuns,
-        Clock clock) {
+        Clock clock,
+        ExaminationSchedule schedule) {
     private static final Set<String> CONNECTION_CODES = Set.of(
             "unreachable", FactCollector.UNKNOWN_HOST_KEY, FactCollector.LOGIN_REFUSED, FactCollector.HOST_HANGS);
 
@@ -107,7 +108,7 @@ public record EvidenceCollector(
             return name;
         });
 
-        probes.get()
+        schedule.awaitProbes(probes)
                 .forEach((name, results) -> hosts.computeIfPresent(name, (_, found) -> found.withPeerProbes(results)));
         reached.keySet().removeAll(failures.keySet());
         hosts.keySet().retainAll(reached.keySet());
@@ -134,6 +135,13 @@ public record EvidenceCollector(
     /** Probes every peer URL from the host of every member, all at the same time. Returns the results by host and URL. */
     private Map<String, Map<String, ProbeResult>> probePeers(
             List<HostFacts> hosts, List<String> peerUrls, Map<String, Problem> failures) {
+        try {
+            Thread.sleep(schedule.computeProbeDelay());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("interrupted before the probes of the peer ports", e);
+        }
+
         var members = hosts.stream()
                 .filter(host -> host.member().isPresent())
                 .map(HostFacts::host)

@@ -1,0 +1,40 @@
+package dev.runbook.etcd.doctor.evidence;
+
+import java.time.Duration;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Keeps each observation of two examinations a full pause apart. An examination first reads the hosts, and then waits
+ * for the probes of the peer ports, which take seconds if a peer is down. That wait counts toward the pause for the
+ * reads before it. The probes, and everything after them, get the full pause from the end of the examination.
+ */
+public final class ExaminationSchedule {
+    private final LongSupplier nanoTime;
+    private volatile long probeWaitNanos;
+    private volatile long nextProbesNanos;
+
+    public ExaminationSchedule(LongSupplier nanoTime) {
+        this.nanoTime = nanoTime;
+        this.nextProbesNanos = nanoTime.getAsLong();
+    }
+
+    /** Begins a pause after an examination. Returns the time after which the next examination may start. */
+    public Duration beginPause(Duration pause) {
+        nextProbesNanos = nanoTime.getAsLong() + pause.toNanos();
+        return Duration.ofNanos(Math.max(0, pause.toNanos() - probeWaitNanos));
+    }
+
+    /** Returns the time after which the probes may start. */
+    Duration computeProbeDelay() {
+        return Duration.ofNanos(Math.max(0, nextProbesNanos - nanoTime.getAsLong()));
+    }
+
+    /** Waits for the results of the probes. Every read that does not follow the probes must have ended. */
+    <T> T awaitProbes(Supplier<T> probes) {
+        long start = nanoTime.getAsLong();
+        T results = probes.get();
+        probeWaitNanos = nanoTime.getAsLong() - start;
+        return results;
+    }
+}
