@@ -22,8 +22,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>A node takes over the connection that an earlier node has released.
  *   <li>A node that needs a host during an attempt waits for that attempt, and shares its failure. If the attempt
  *       was already older than 10 s, the node tries again.
- *   <li>A new node also shares a recent failure. A failure is recent for as long as its attempt took, up to 10 s, and until the next
- *       pause. A node that connects a second time, as for a rollback, always causes a new attempt.
+ *   <li>A node that has never been connected also shares a recent failure. A failure is recent for as long as its
+ *       attempt took, up to 10 s, and until the next pause. A node that has lost its connection, as before the rollback
+ *       of a running run, always causes a new attempt.
  * </ul>
  *
  * <p>Only a {@link ConnectionFailedException} is shared. Any other failure depends on the settings of the node.
@@ -131,15 +132,21 @@ public final class SshConnectionPool implements AutoCloseable {
 
         @Override
         public HostTransport open() throws NodeUnreachableException {
+            var transport = joinOrMakeAttempt();
+            synchronized (SshConnectionPool.this) {
+                hasConnectedBefore = true;
+            }
+            return transport;
+        }
+
+        private HostTransport joinOrMakeAttempt() throws NodeUnreachableException {
             var own = new CompletableFuture<Optional<Failure>>();
             CompletableFuture<Optional<Failure>> running;
             boolean isRunningAttemptOld;
             synchronized (SshConnectionPool.this) {
-                boolean isNew = !hasConnectedBefore;
-                hasConnectedBefore = true;
                 running = host.attempt;
                 if (running == null) {
-                    if (isNew && host.failure != null && host.failure.isRecentAt(nanoTime.getAsLong())) {
+                    if (!hasConnectedBefore && host.failure != null && host.failure.isRecentAt(nanoTime.getAsLong())) {
                         throw host.failure.toException(node);
                     }
                     host.attempt = own;
@@ -153,7 +160,7 @@ public final class SshConnectionPool implements AutoCloseable {
             }
             var failure = running.join();
             if (failure.isPresent() && isRunningAttemptOld) {
-                return open();
+                return joinOrMakeAttempt();
             }
             if (failure.isPresent()) {
                 throw failure.get().toException(node);

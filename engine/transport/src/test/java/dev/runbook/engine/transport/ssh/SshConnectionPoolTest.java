@@ -126,16 +126,32 @@ class SshConnectionPoolTest {
         var node = createUnreachableNode("cp1");
         assertTimesOut(node, 1);
 
-        // A rollback connects again through the node that has failed.
-        assertTimesOut(node, 2);
+        // The phases of a resume or a rollback use the same node.
+        assertTimesOut(node, 1);
 
         pool.forgetFailures();
-        assertTimesOut(createUnreachableNode("after-pause"), 3);
+        assertTimesOut(node, 2);
 
         nanos.addAndGet(TIMEOUT.toNanos() - 1);
-        assertTimesOut(createUnreachableNode("soon"), 3);
+        assertTimesOut(createUnreachableNode("soon"), 2);
         nanos.incrementAndGet();
-        assertTimesOut(createUnreachableNode("late"), 4);
+        assertTimesOut(createUnreachableNode("late"), 3);
+    }
+
+    @Test
+    void triesAgainEachTimeAfterConnectionWasLost() throws NodeUnreachableException {
+        var connections = pool.share("cp1", HOST, () -> {
+            if (attempts.incrementAndGet() == 1) {
+                return logIn();
+            }
+            nanos.addAndGet(TIMEOUT.toNanos());
+            throw new ConnectionFailedException("cp1: timed out", "");
+        });
+        connections.open().close();
+
+        assertThatThrownBy(connections::open).isInstanceOf(ConnectionFailedException.class);
+        assertThatThrownBy(connections::open).isInstanceOf(ConnectionFailedException.class);
+        assertThat(attempts).hasValue(3);
     }
 
     @Test
