@@ -156,7 +156,7 @@ class UnresponsiveHostTest {
                                     .isEmpty());
             resumeSshd();
             terminal.type("yes\n");
-            terminal.awaitText("status=5.");
+            terminal.awaitText("status=" + ExitCode.ROLLED_BACK.number() + ".");
             assertThat(terminal.readScreen()).contains("declared unreachable but is responding");
         }
         assertThat(runOn(first, "systemctl show -P MainPID etcd")).isEqualTo(process);
@@ -164,15 +164,19 @@ class UnresponsiveHostTest {
 
     @Test
     @Order(4)
-    void salvagesDuringAttemptAndDiscardsSnapshotIfHostResponds() throws IOException {
+    void salvagesAndStagesDuringAttemptAndDiscardsBothIfHostResponds() throws IOException {
         stopMembers("etcd2", "etcd1");
         var recovery = new CliRunner(state)
                 .startInBackground(buildArgumentsWithoutThirdHost("restore-lost-quorum", "-y", NO_TIMEOUT))
                 .awaitLine(CliRunner.TIMEOUT, "Switch every member");
+        Poller.pollUntil(
+                "the staged data",
+                CliRunner.TIMEOUT,
+                () -> runOn(first, "ls -a /var/lib/etcd").contains("runbook") ? "" : "none yet");
         assertThat(countAttempts()).isEqualTo(1);
         resumeSshd();
 
-        var result = recovery.awaitResult(CliRunner.TIMEOUT).expect(ExitCode.PREFLIGHT);
+        var result = recovery.awaitResult(CliRunner.TIMEOUT).expect(ExitCode.ROLLED_BACK);
         assertThat(result.stdout() + result.stderr())
                 .contains("declared unreachable but is responding")
                 .containsOnlyOnce("skipping this host");

@@ -16,6 +16,7 @@ import dev.runbook.engine.controller.hosts.HostConnector;
 import dev.runbook.engine.controller.hosts.HostUnlocker;
 import dev.runbook.engine.controller.hosts.LockOwnerName;
 import dev.runbook.engine.controller.hosts.UnlockPlan;
+import dev.runbook.engine.controller.planning.ExcludedHostGuard;
 import dev.runbook.engine.controller.planning.PlanPreparer;
 import dev.runbook.engine.controller.planning.PlanResult;
 import dev.runbook.engine.controller.planning.PreApplyDriftCheck;
@@ -47,6 +48,7 @@ import dev.runbook.engine.language.catalog.Catalog;
 import dev.runbook.engine.runtime.execute.LaterRunGuard;
 import dev.runbook.engine.runtime.execute.LoginPolicy;
 import dev.runbook.engine.runtime.execute.LoginReport;
+import dev.runbook.engine.runtime.execute.OutageGuard;
 import dev.runbook.engine.runtime.execute.RunCancellationSignal;
 import dev.runbook.engine.runtime.execute.RunExecutor;
 import dev.runbook.engine.runtime.execute.RunOutcome;
@@ -231,8 +233,9 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
                 first = driver.begin(journaled.plan());
                 executor.setStageSource(driver);
             }
-            var outcome = lock.adjustForTakeover(executor.applyStages(
-                    first, prepared.call(), new PreApplyDriftCheck(catalog, journaled, time, listener)));
+            var check = new PreApplyDriftCheck(catalog, journaled, time, listener);
+            executor.setOutageGuard(check.createOutageGuard());
+            var outcome = lock.adjustForTakeover(executor.applyStages(first, prepared.call(), check));
             deleteUnusableResults(run, events);
             var unfinishedRuns =
                     events.isEmpty() ? List.<String>of() : superseded.recordEndOf(PreviousRun.of(run, events));
@@ -551,6 +554,18 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
         }
     }
 
+    private OutageGuard createOutageGuard(PreviousRun run, RunListener listener) {
+        var excluded = new RecordedArguments(run.startEvent().call().inputs()).listUnreachableHosts();
+        boolean stopsMembers = run.state().plan().stream()
+                .flatMap(plan -> plan.steps().stream())
+                .anyMatch(step -> step.roles().contains(StepExecutionRole.STOPS_MEMBERS));
+        // A run with an interpreter has waited for the attempts before its first step.
+        if (excluded.isEmpty() || !stopsMembers || run.state().resultsLength() > 0) {
+            return OutageGuard.NONE;
+        }
+        return () -> new ExcludedHostGuard(connector, run.inventory(), excluded, listener).findObstacle();
+    }
+
     private RunResult executeFromJournal(
             PreviousRun run,
             List<RunEvent> events,
@@ -597,6 +612,7 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
                 executor.setLocalJournalCheck(store::hasJournalOf);
                 executor.setLoginPolicy(createLoginPolicy(run.startEvent().call(), listener));
                 executor.setStageSource(source);
+                executor.setOutageGuard(createOutageGuard(run, listener));
                 if (source instanceof StageDriver driver) {
                     driver.attach(fleet, run.startEvent().call(), run.secrets(), interrupt, listener);
                 }

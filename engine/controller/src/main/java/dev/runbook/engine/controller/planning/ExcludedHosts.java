@@ -21,7 +21,7 @@ import java.util.function.Function;
 
 /**
  * Tries the hosts that the user has declared unreachable, while a run is planned and confirmed without them. The run
- * must not start before {@link #confirmUnreachable} has returned no errors.
+ * may only prepare an outage until {@link #confirmUnreachable} has returned no errors.
  */
 public final class ExcludedHosts {
     public static final ExcludedHosts NONE =
@@ -32,6 +32,8 @@ public final class ExcludedHosts {
     /** The attempts directly before the run. They reuse a failure from planning only if it is recent and no prompt has followed it. */
     private final ConnectionAttempts beforeRun;
 
+    private boolean isRetried;
+
     private ExcludedHosts(NodeSet first, NodeSet second) {
         duringPlanning = new ConnectionAttempts(first);
         beforeRun = new ConnectionAttempts(second);
@@ -39,12 +41,12 @@ public final class ExcludedHosts {
 
     /** Starts the attempts in the background. */
     static ExcludedHosts start(HostConnector connector, List<InventoryHost> hosts) throws UsageException {
-        if (hosts.isEmpty()) {
+        // A question from the background could take the answer that is meant for the plan.
+        var silent = connector.withKnownHostKeysOnly();
+        if (hosts.isEmpty() || silent.isSimulated(hosts)) {
             return NONE;
         }
 
-        // A question from the background could take the answer that is meant for the plan.
-        var silent = connector.withKnownHostKeysOnly();
         var excluded = new ExcludedHosts(silent.open(hosts), silent.open(hosts));
         // Only the results are needed, so each node is closed as soon as its attempt ends.
         try (var attempts = excluded.duringPlanning) {
@@ -92,12 +94,25 @@ public final class ExcludedHosts {
         }
     }
 
+    /** Starts the attempts that follow the confirmation of the run, unless a host has already responded. */
+    void retryInBackground(Facts facts) {
+        if (!names().isEmpty() && !isRetried && findRespondingHosts(facts).isEmpty()) {
+            isRetried = true;
+            try (beforeRun) {
+                beforeRun.connect(names());
+            }
+        }
+    }
+
+    boolean hasPendingAttempts() {
+        return !beforeRun.results().pending().isEmpty();
+    }
+
     /** Waits until each host has failed a complete and recent attempt. Returns an error for each other host. */
     List<Problem> confirmUnreachable(Facts facts, Function<NodeSet, ProgressTracker> display) {
+        retryInBackground(facts);
         if (!names().isEmpty() && findRespondingHosts(facts).isEmpty()) {
-            try (beforeRun;
-                    var progress = display.apply(beforeRun.nodes())) {
-                beforeRun.connect(names());
+            try (var progress = display.apply(beforeRun.nodes())) {
                 var _ = beforeRun.await(progress::onHostFinished);
                 var _ = duringPlanning.await();
             }

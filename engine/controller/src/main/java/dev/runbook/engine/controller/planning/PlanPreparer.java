@@ -309,7 +309,7 @@ public final class PlanPreparer {
             throws UsageException {
         var groups = loaded.inventory().listHostsByGroup();
         var named = SimulatedNodeFactory.withoutUnreachableHosts(opened, loaded.unreachable(), groups);
-        var declared = named.select(loaded.unreachable()::contains).nodes().keySet();
+        var declared = opened.select(loaded.unreachable()::contains).nodes().keySet();
         excluded = ExcludedHosts.start(engine.connector(), loaded.inventory().findHosts(declared));
         var fleet = named.select(host -> !declared.contains(host));
         var all = stages.map(Stages::combine).orElse(loaded);

@@ -4,16 +4,19 @@ import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.action.RevertAction;
 import dev.runbook.api.model.OperationFailure;
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.engine.controller.caller.RunListener;
 import dev.runbook.engine.controller.facts.HostFactGatherer;
 import dev.runbook.engine.controller.runs.RunSecrets;
 import dev.runbook.engine.language.catalog.Catalog;
+import dev.runbook.engine.runtime.execute.OutageGuard;
 import dev.runbook.engine.runtime.execute.RevertCheck;
 import dev.runbook.engine.runtime.execute.RunExecutor;
 import dev.runbook.engine.runtime.execute.RunOutcome;
 import dev.runbook.engine.runtime.execute.RunOwnershipTransfer;
 import dev.runbook.engine.runtime.facts.FactCollector;
 import dev.runbook.engine.runtime.facts.PathFactCollector;
+import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.SupplementaryPlanData;
 import dev.runbook.engine.runtime.plan.Plan;
 import dev.runbook.engine.runtime.plan.PlannedStep;
@@ -43,11 +46,14 @@ public record PreApplyDriftCheck(Catalog catalog, PlanResult.PreparedPlan ready,
     @Override
     public List<RunOutcome.UnresolvedAction> findDifferences() {
         var plan = ready.plan();
-        // This wait comes first, so that the other checks are recent when the run starts.
-        var responding = ready.excluded()
-                .confirmUnreachable(
+        var excluded = ready.excluded();
+        // The wait comes first, so that the other checks are recent when the run starts.
+        var responding = preparesDuringAttempts()
+                ? excluded.findRespondingHosts(plan.facts())
+                : excluded.confirmUnreachable(
                         plan.facts(),
                         nodes -> listener.onDriftCheckStarted(nodes.nodes().keySet()));
+        excluded.retryInBackground(plan.facts());
         if (!responding.isEmpty()) {
             return responding.stream()
                     .map(problem -> toUnresolvedAction(problem, "confirm that the host is unreachable"))
@@ -79,11 +85,40 @@ public record PreApplyDriftCheck(Catalog catalog, PlanResult.PreparedPlan ready,
         if (!changedPaths.isEmpty() || plan.facts().pluginFacts().isEmpty()) {
             return changedPaths;
         }
-        var edited = DriftDetector.findAll(catalog)
-                .flatMap(detector -> detector.checkHosts(plan, ready.fleet()).stream())
+        var edited = runDriftDetectors();
+        return edited.isEmpty() ? compareFacts(plan) : edited;
+    }
+
+    /** Returns whether the wait for the excluded hosts is left to {@link #createOutageGuard}. A playbook could rescue that failure. */
+    private boolean preparesDuringAttempts() {
+        return !ready.excluded().names().isEmpty()
+                && ready.driver().isEmpty()
+                && ready.plan().steps().stream()
+                        .anyMatch(step -> step.roles().contains(StepExecutionRole.STOPS_MEMBERS));
+    }
+
+    /** Returns the part of this check that follows the preparation of an outage. The executor must get both parts. */
+    public OutageGuard createOutageGuard() {
+        if (!preparesDuringAttempts()) {
+            return OutageGuard.NONE;
+        }
+        return () -> ExcludedHostGuard.awaitAttempts(
+                        ready.excluded(), ready.plan().facts(), listener)
+                // A member on an excluded host may have started during the wait.
+                .or(() -> runDriftDetectors().stream()
+                        .findFirst()
+                        .map(change -> new RunEvent.StopCause.TaskFailed(
+                                "", Optional.of(change.host()), change.failure().summary())));
+    }
+
+    private List<RunOutcome.UnresolvedAction> runDriftDetectors() {
+        if (ready.plan().facts().pluginFacts().isEmpty()) {
+            return List.of();
+        }
+        return DriftDetector.findAll(catalog)
+                .flatMap(detector -> detector.checkHosts(ready.plan(), ready.fleet()).stream())
                 .map(change -> buildStalePlanReason(change.host(), change.description()))
                 .toList();
-        return edited.isEmpty() ? compareFacts(plan) : edited;
     }
 
     private boolean isRevert() {
@@ -140,7 +175,7 @@ public record PreApplyDriftCheck(Catalog catalog, PlanResult.PreparedPlan ready,
                 .toList();
     }
 
-    private static RunOutcome.UnresolvedAction toUnresolvedAction(Problem problem, String action) {
+    static RunOutcome.UnresolvedAction toUnresolvedAction(Problem problem, String action) {
         var host =
                 problem.where() instanceof Problem.ProblemLocation.HostLocation(var name, var _) ? name : "localhost";
         var hint = problem.next().isEmpty() ? "" : "; " + problem.next();

@@ -78,9 +78,7 @@ public record SavedPlanPreparer(EngineContext engine, PlanListener listener) {
         listener.onPlan(plan);
         var declared =
                 loaded.inventory().findHosts(UnreachableHostPolicy.findHostsDeclaredUnreachable(plan.warnings()));
-        var excluded = engine.connector().isSimulated(hosts)
-                ? ExcludedHosts.NONE
-                : ExcludedHosts.start(engine.connector(), declared);
+        var excluded = ExcludedHosts.start(engine.connector(), declared);
         var fleet = engine.connector().open(hosts);
         SimulatedNodeFactory.notifyIfHostsAreSimulated(fleet, listener::onNotice);
         return PlanPreparer.runPhaseAndDisconnectOnFailure(fleet, () -> checkHosts(saved, fleet, secrets, excluded));

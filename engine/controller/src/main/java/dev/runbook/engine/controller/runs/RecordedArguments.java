@@ -54,6 +54,9 @@ public record RecordedArguments(Map<String, String> values) {
                     RunInvocation.SKIP_TAGS,
                     String.join(",", new TreeSet<>(request.options().skippedTags())));
         }
+        if (!loaded.unreachable().isEmpty()) {
+            values.put(RunInvocation.UNREACHABLE, String.join(",", new TreeSet<>(loaded.unreachable())));
+        }
         if (request.options().allowsOutage()) {
             values.put(RunInvocation.ALLOW_OUTAGE, "true");
         }
@@ -156,16 +159,21 @@ public record RecordedArguments(Map<String, String> values) {
         return Optional.ofNullable(values.get(RunInvocation.LIMIT));
     }
 
+    /** Returns the hosts that the option or the inventory has declared unreachable. */
+    public Set<String> listUnreachableHosts() {
+        return listItems(RunInvocation.UNREACHABLE);
+    }
+
     public RunOptions toOptions() {
         return new RunOptions(
-                listTags(RunInvocation.TAGS),
-                listTags(RunInvocation.SKIP_TAGS),
+                listItems(RunInvocation.TAGS),
+                listItems(RunInvocation.SKIP_TAGS),
                 values.containsKey(RunInvocation.ALLOW_OUTAGE));
     }
 
-    private Set<String> listTags(String option) {
+    private Set<String> listItems(String option) {
         return Optional.ofNullable(values.get(option))
-                .map(tags -> Set.copyOf(List.of(tags.split(","))))
+                .map(items -> Set.copyOf(List.of(items.split(","))))
                 .orElse(Set.of());
     }
 }

@@ -71,6 +71,15 @@ class ExcludedHostsTest {
     }
 
     @Test
+    void explainsHowToExcludeHostWhoseAddressAnotherMachineHasTaken() throws UsageException {
+        assertThat(confirmUnreachable(new ChangedHostKeyException("changed key", "")))
+                .extracting(Problem::next)
+                .singleElement()
+                .asString()
+                .contains("another machine has taken over its address", "`ansible_host`");
+    }
+
+    @Test
     void acceptsHostThatDoesNotAnswer() throws UsageException {
         assertThat(confirmUnreachable(new ConnectionFailedException("timed out", "")))
                 .isEmpty();

@@ -60,6 +60,7 @@ final class PlanStepExecutor {
     private final ConfirmationPrompter operator;
     private final EditedFileGuard files;
     private final LoginGuard logins;
+    private final OutageGuard outageGuard;
     private final Map<String, RunOutcome.UnresolvedAction> unclaimedHosts;
     private final Set<String> droppedHosts;
     private final List<RunOutcome.UnresolvedAction> unresolvedActions = new ArrayList<>();
@@ -78,10 +79,12 @@ final class PlanStepExecutor {
             ConfirmationPrompter operator,
             EditedFileGuard files,
             LoginGuard logins,
+            OutageGuard outageGuard,
             StageResultCollector collector,
             Map<String, RunOutcome.UnresolvedAction> unclaimedHosts) {
         this.files = files;
         this.logins = logins;
+        this.outageGuard = outageGuard;
         this.operator = operator;
         this.unclaimedHosts = new LinkedHashMap<>(unclaimedHosts);
         this.droppedHosts = new LinkedHashSet<>(unclaimedHosts.keySet());
@@ -126,6 +129,9 @@ final class PlanStepExecutor {
             }
             var earlyResult = logins.isDueBefore(step) ? checkLogins(step.index()) : Optional.<ExecutionResult>empty();
             if (earlyResult.isEmpty()) {
+                earlyResult = checkOutageGuard(steps);
+            }
+            if (earlyResult.isEmpty()) {
                 earlyResult = runStepGroup(plan, steps);
             }
             if (earlyResult.isPresent()) {
@@ -143,6 +149,16 @@ final class PlanStepExecutor {
         return plan.hasLastStage() && firstFailure.isEmpty()
                 ? checkLogins(plan.steps().size()).orElseGet(this::finish)
                 : finish();
+    }
+
+    private Optional<ExecutionResult> checkOutageGuard(List<RunPlan.Step> steps) {
+        // An interrupted run does not start the steps, so it has nothing to wait for.
+        if (isForwardOnly()
+                || interrupt.requestedMode() != RunCancellationSignal.CancellationMode.NONE
+                || !OutageGuard.isDueBefore(steps, log.state())) {
+            return Optional.empty();
+        }
+        return outageGuard.findObstacle().map(ExecutionResult.FailedResult::new);
     }
 
     private ExecutionResult finish() {

@@ -107,6 +107,10 @@ public final class RunExecutor {
         locks.setLocalJournalCheck(hasLocalJournal);
     }
 
+    public void setOutageGuard(OutageGuard guard) {
+        stages.setOutageGuard(guard);
+    }
+
     public void setLoginPolicy(LoginPolicy policy) {
         logins.setPolicy(policy);
     }

@@ -48,6 +48,7 @@ final class StageRunner {
     private final ConfirmationPrompter operator;
     private final StageResultCollector collector;
     private StageSource source = StageSource.NONE;
+    private OutageGuard outageGuard = OutageGuard.NONE;
     private NodeJournalReconciler nodeJournals = new NodeJournalReconciler(Map.of(), 1);
     private List<UnknownOutcomeAction.UserDecision> decisions = List.of();
 
@@ -79,6 +80,10 @@ final class StageRunner {
 
     void setSource(StageSource source) {
         this.source = source;
+    }
+
+    void setOutageGuard(OutageGuard guard) {
+        outageGuard = guard;
     }
 
     /** Sets what the hosts and the operator know about the work of earlier processes. */
@@ -479,7 +484,18 @@ final class StageRunner {
     private PlanStepExecutor createStepExecutor(Map<String, RunOutcome.UnresolvedAction> droppedHosts) {
         var files = new EditedFileGuard(fleet, claim, log, new RunPlan(getPlan().listNewestSteps()));
         return new PlanStepExecutor(
-                fleet, log, clock, interrupt, claim, nodeJournals, operator, files, logins, collector, droppedHosts);
+                fleet,
+                log,
+                clock,
+                interrupt,
+                claim,
+                nodeJournals,
+                operator,
+                files,
+                logins,
+                outageGuard,
+                collector,
+                droppedHosts);
     }
 
     private Map<String, RunOutcome.UnresolvedAction> listUnavailableHosts() {

@@ -90,10 +90,11 @@ public sealed interface RunEvent {
         public static final String SKIP_TAGS = "--skip-tags";
         public static final String ALLOW_OUTAGE = "--allow-outage";
         public static final String ALLOW = "--allow";
+        public static final String UNREACHABLE = "--unreachable";
         public static final String BECOME = "ansible_become";
 
         /** The keys of {@link #inputs} whose values the hosts store. None is an input of the runbook. */
-        static final Set<String> OPTIONS = Set.of(LIMIT, TAGS, SKIP_TAGS, ALLOW_OUTAGE, ALLOW, BECOME);
+        static final Set<String> OPTIONS = Set.of(LIMIT, TAGS, SKIP_TAGS, ALLOW_OUTAGE, ALLOW, UNREACHABLE, BECOME);
 
         public RunInvocation(
                 String runbookFile,
