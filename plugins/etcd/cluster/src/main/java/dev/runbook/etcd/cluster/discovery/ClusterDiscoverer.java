@@ -11,7 +11,6 @@ import dev.runbook.etcd.cluster.discovery.MembershipReader.MembershipResult.Memb
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
 import dev.runbook.etcd.cluster.facts.gather.ClusterFactCollector;
-import dev.runbook.etcd.core.client.MemberClientWarmUp;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -125,7 +124,6 @@ public final class ClusterDiscoverer<E extends Exception> {
 
     /** Like {@link #discover(String)}, for a caller that has work to do while hosts do not respond. */
     public DiscoveryResult discover(String address, WaitListener<E> listener) throws E {
-        MemberClientWarmUp.start();
         if (!examine(List.of(address), HostKeyPolicy.AS_REQUESTED, _ -> {})) {
             return DiscoveryResult.DiscoveryFailure.INVALID_LOGIN;
         }

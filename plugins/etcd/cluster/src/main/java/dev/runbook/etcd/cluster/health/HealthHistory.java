@@ -15,6 +15,9 @@ import java.util.concurrent.TimeUnit;
 public final class HealthHistory {
     public static final Duration SAMPLE_INTERVAL = Duration.ofSeconds(2);
 
+    /** Separates samples that are overdue, because a rate over a very short time is mostly noise. */
+    private static final Duration MIN_PAUSE = Duration.ofMillis(250);
+
     /** The maximum number of intervals that are kept for graphs. */
     private static final int MAX_INTERVALS = 1800;
 
@@ -50,9 +53,7 @@ public final class HealthHistory {
             EarlySamples.FirstSample first, NodeSet nodes, ClusterFacts facts, long count, CountDownLatch cancelled) {
         addSample(first.sample());
         lastSampled = lastSampled.minus(first.age());
-        // If the second sample is overdue, the third still follows it after half an interval.
-        long elapsed = Math.min(first.age().toNanos(), SAMPLE_INTERVAL.toNanos() * 3 / 2);
-        return measureFrom(System.nanoTime() - elapsed, nodes, facts, count, cancelled);
+        return measureFrom(System.nanoTime() - first.age().toNanos(), nodes, facts, count, cancelled);
     }
 
     private List<MemberHealth> measureFrom(
@@ -60,7 +61,8 @@ public final class HealthHistory {
         try {
             for (long interval = 1; interval <= count; interval++) {
                 long due = startNanos + interval * SAMPLE_INTERVAL.toNanos();
-                if (cancelled.await(due - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+                long delay = Math.max(due - System.nanoTime(), interval == 1 ? 0 : MIN_PAUSE.toNanos());
+                if (cancelled.await(delay, TimeUnit.NANOSECONDS)) {
                     break;
                 }
                 addSample(HealthSample.collect(nodes, facts, clock));

@@ -15,7 +15,7 @@ public final class TlsMaterial {
     private final List<X509Certificate> caCertificates;
     private final Optional<ClientIdentity> identity;
 
-    TlsMaterial(List<X509Certificate> caCertificates, Optional<ClientIdentity> identity) {
+    private TlsMaterial(List<X509Certificate> caCertificates, Optional<ClientIdentity> identity) {
         this.caCertificates = caCertificates;
         this.identity = identity;
     }
