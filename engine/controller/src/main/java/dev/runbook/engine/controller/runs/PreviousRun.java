@@ -246,7 +246,7 @@ public final class PreviousRun {
     }
 
     /** Sets the inventories and the passwords with which this process has connected to the hosts. */
-    void setInventory(RunbookLoadRequest request) {
+    public void setInventory(RunbookLoadRequest request) {
         inventory = Optional.of(request);
     }
 

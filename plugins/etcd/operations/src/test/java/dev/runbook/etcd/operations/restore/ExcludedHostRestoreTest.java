@@ -6,6 +6,8 @@ import dev.runbook.Repository;
 import dev.runbook.api.model.Problem;
 import dev.runbook.engine.controller.Engine;
 import dev.runbook.engine.controller.StopAfterStep;
+import dev.runbook.engine.controller.caller.PlanListener;
+import dev.runbook.engine.controller.caller.ProgressTracker;
 import dev.runbook.engine.controller.caller.RecoveryListener;
 import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.controller.hosts.DefaultHostConnector;
@@ -62,6 +64,7 @@ class ExcludedHostRestoreTest implements RecoveryListener {
     private Supplier<Boolean> responds = () -> false;
 
     private Runnable onAttemptClosed = () -> {};
+    private Optional<NodeSet> earlierHosts = Optional.empty();
 
     ExcludedHostRestoreTest(@TempDir Path directory) {
         this.directory = directory;
@@ -85,7 +88,9 @@ class ExcludedHostRestoreTest implements RecoveryListener {
     private final class Connector implements HostConnector {
         @Override
         public NodeSet open(List<InventoryHost> hosts) throws UsageException {
-            return DefaultHostConnector.withDefaults(directory).open(hosts);
+            return earlierHosts.isPresent()
+                    ? earlierHosts.get()
+                    : DefaultHostConnector.withDefaults(directory).open(hosts);
         }
 
         @Override
@@ -144,7 +149,7 @@ class ExcludedHostRestoreTest implements RecoveryListener {
         return true;
     }
 
-    private RunbookLoadRequest createRequest(String runbook, Set<String> unreachable, String... values) {
+    private RunbookLoadRequest createRequest(String runbook, String... values) {
         return new RunbookLoadRequest(
                 Repository.ROOT.resolve("runbooks/" + runbook + ".yml"),
                 List.of(directory.resolve("inventory.yml")),
@@ -152,7 +157,7 @@ class ExcludedHostRestoreTest implements RecoveryListener {
                         .map(value -> new RunbookLoadRequest.InputArgument(value, "-e"))
                         .toList(),
                 Optional.empty(),
-                unreachable,
+                Set.of(),
                 new InvocationEnvironment(directory, directory, "operator"));
     }
 
@@ -162,9 +167,10 @@ class ExcludedHostRestoreTest implements RecoveryListener {
     }
 
     private PlanResult.PreparedPlan planRestore() throws UsageException, IOException {
-        var backup = createRequest("backup", Set.of(), "to=" + directory.resolve("backup.db"));
+        var backup = createRequest("backup", "to=" + directory.resolve("backup.db"));
         var _ = engine.apply(requirePlan(engine.plan(backup, this)), _ -> {});
-        return requirePlan(engine.plan(createRequest("restore", Set.of("cp3"), "snapshot=backup.db"), this));
+        return requirePlan(engine.plan(
+                createRequest("restore", "snapshot=backup.db").withUnreachableHosts(Optional.of("cp3")), this));
     }
 
     private static int findStep(PlanResult.PreparedPlan plan, String type) {
@@ -189,13 +195,15 @@ class ExcludedHostRestoreTest implements RecoveryListener {
         var request = new RecoveryRequest(
                 RecoveryRequest.Purpose.RESUME,
                 run,
-                createRequest("restore", Set.of()),
+                createRequest("restore"),
                 Secrets.NONE,
                 Optional.empty(),
                 Optional.empty(),
                 false,
                 List.of());
         var taken = ((TakeoverResult.AvailableRun) engine.takeOver(request, this)).run();
+        // Engine.connect would do this, but refuses a simulated run.
+        taken.setInventory(request.inventory());
         return engine.resume(taken, plan.fleet(), List.of(), _ -> {});
     }
 
@@ -237,7 +245,8 @@ class ExcludedHostRestoreTest implements RecoveryListener {
                 engine.catalog(), first.plan(), first.call(), first.inventory().get(), List.of());
         var answer = new CompletableFuture<Boolean>();
         responds = answer::join;
-        var plan = requirePlan(engine.plan(saved, createRequest("restore", Set.of()), this));
+        earlierHosts = Optional.of(first.fleet());
+        var plan = requirePlan(engine.plan(saved, createRequest("restore"), this));
 
         var result = engine.apply(plan, event -> {
             if (event instanceof RunEvent.RunPlanned) {
@@ -281,9 +290,33 @@ class ExcludedHostRestoreTest implements RecoveryListener {
             }
         };
 
-        new RunSequence(engine, engine.store(), engine.clock(), false, this, operator)
+        var listener = new PlanListener() {
+            @Override
+            public void onProblems(List<Problem> problems) {
+                ExcludedHostRestoreTest.this.onProblems(problems);
+            }
+
+            @Override
+            public void onNotice(String text) {
+                ExcludedHostRestoreTest.this.onNotice(text);
+            }
+
+            @Override
+            public ProgressTracker onFactGathering(NodeSet hosts) {
+                if (hosts.nodes().containsKey("cp2")) {
+                    // A rejected plan waits for the attempts, which would block the test.
+                    answer.complete(false);
+                }
+                return ProgressTracker.NONE;
+            }
+        };
+
+        new RunSequence(engine, engine.store(), engine.clock(), false, listener, operator)
                 .apply(
-                        createRequest("restore-lost-quorum", Set.of("cp2", "cp3")),
+                        createRequest("restore-lost-quorum")
+                                .withInventories(
+                                        List.of(Repository.ROOT.resolve("inventory/simulated-lost-quorum.yml")))
+                                .withUnreachableHosts(Optional.of("cp2,cp3")),
                         RunIdentityGenerator.createRunIdentity(engine.store(), engine.clock()));
 
         assertThat(outcomes).as(output::toString).containsExactly(new RunOutcome.SuccessOutcome());
