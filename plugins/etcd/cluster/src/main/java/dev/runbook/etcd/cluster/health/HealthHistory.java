@@ -15,6 +15,9 @@ import java.util.concurrent.TimeUnit;
 public final class HealthHistory {
     public static final Duration SAMPLE_INTERVAL = Duration.ofSeconds(2);
 
+    /** Separates samples that are overdue, because a rate over a very short time is mostly noise. */
+    private static final Duration MIN_PAUSE = Duration.ofMillis(250);
+
     /** The maximum number of intervals that are kept for graphs. */
     private static final int MAX_INTERVALS = 1800;
 
@@ -40,14 +43,29 @@ public final class HealthHistory {
      * @return the health of each member during the window
      */
     public List<MemberHealth> measure(NodeSet nodes, ClusterFacts facts, long count, CountDownLatch cancelled) {
-        long next = System.nanoTime();
+        long start = System.nanoTime();
+        addSample(HealthSample.collect(nodes, facts, clock));
+        return measureFrom(start, nodes, facts, count, cancelled);
+    }
+
+    /** Like {@link #measure}, for a measurement whose first sample has already been taken. */
+    public List<MemberHealth> continueMeasurement(
+            EarlySamples.FirstSample first, NodeSet nodes, ClusterFacts facts, long count, CountDownLatch cancelled) {
+        addSample(first.sample());
+        lastSampled = lastSampled.minus(first.age());
+        return measureFrom(System.nanoTime() - first.age().toNanos(), nodes, facts, count, cancelled);
+    }
+
+    private List<MemberHealth> measureFrom(
+            long startNanos, NodeSet nodes, ClusterFacts facts, long count, CountDownLatch cancelled) {
         try {
-            for (long taken = 0; taken <= count; taken++) {
-                addSample(nodes, facts);
-                next += SAMPLE_INTERVAL.toNanos();
-                if (taken < count && cancelled.await(next - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+            for (long interval = 1; interval <= count; interval++) {
+                long due = startNanos + interval * SAMPLE_INTERVAL.toNanos();
+                long delay = Math.max(due - System.nanoTime(), interval == 1 ? 0 : MIN_PAUSE.toNanos());
+                if (cancelled.await(delay, TimeUnit.NANOSECONDS)) {
                     break;
                 }
+                addSample(HealthSample.collect(nodes, facts, clock));
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -55,8 +73,7 @@ public final class HealthHistory {
         return window.getLast().computeHealthSince(window.getFirst());
     }
 
-    private void addSample(NodeSet nodes, ClusterFacts facts) {
-        var sample = HealthSample.collect(nodes, facts, clock);
+    private void addSample(HealthSample sample) {
         if (!window.isEmpty()) {
             intervals.add(new Interval(lastSampled, sample.computeHealthSince(window.getLast())));
         }
