@@ -173,6 +173,18 @@ class PlantedLinksTest extends LocalShellsTestBase {
     }
 
     @Test
+    void removesSetuidBitFromCopyThatUndoOfLaterStepHasMade() throws Exception {
+        shell("mkdir app; echo old >app/program; chmod 644 app/program; chown 65534 app");
+
+        run(
+                "file: {path: DIR/app/program, mode: '4755'}",
+                "file: {path: DIR/app/program, owner: '1234', mode: '0640'}",
+                FAIL);
+
+        assertThat(shell("stat -c '%u %a' app/program")).isEqualTo("0 644\n");
+    }
+
+    @Test
     void keepsAclThatGivesPreviousOwnerNothing() throws Exception {
         shell("setfacl -m u:1234:r home/d/f");
 

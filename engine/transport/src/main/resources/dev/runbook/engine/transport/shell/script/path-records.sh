@@ -14,6 +14,7 @@
 #   path-log        "N MEMBER//RECORD" for each change of every group. Only this copy of the two texts is synced, and it is
 #                   read if a power failure has left path-N or path-N.member incomplete
 #   removed-elsewhere  one line "path-N" for each removal whose original is still on another file system
+#   copied-programs    one line "INODE IDENTITY" for each program that an undo has replaced with a copy
 # If a write has a work path, that path is EXTRA, and the original has the second name EXTRA.before.
 # A resolved path never contains two adjacent slashes, so "//" can separate names that contain any other bytes.
 # docs/maintainers/hosts.md explains the "Reads" and "Sets" comments.

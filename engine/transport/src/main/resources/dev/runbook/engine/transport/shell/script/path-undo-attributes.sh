@@ -26,7 +26,7 @@ rb_undo_attributes() { # mode uid gid touch|keep accessed modified identity [old
 # Sets: rb_held, rb_holding, rb_staging_prefix
 rb_undo_pinned_attributes() { # mode uid gid touch|keep accessed modified identity [old-label new-label]
     rb_read_version "$rb_pinned"
-    if ! rb_has_identity "$rb_pinned" "$7" && ! rb_is_restored_entry "$2"; then
+    if ! rb_is_entry_or_its_copy "$7" && ! rb_is_restored_entry "$2"; then
         rb_send_message note "$rb_path was replaced after this run had changed it, so its owner and mode were left as they are."
         return 0
     fi
@@ -55,6 +55,16 @@ rb_undo_pinned_attributes() { # mode uid gid touch|keep accessed modified identi
         touch -c -m -d "@$6" -- "$rb_pinned"
     fi
     rb_sync_attributes
+}
+
+# Succeeds if the pinned entry has the given identity, or is a copy with which this rollback has replaced that program.
+rb_is_entry_or_its_copy() { # identity
+    if rb_has_identity "$rb_pinned" "$1"; then return 0; fi
+    [ -f "$rb_run/copied-programs" ] || return 1
+    while read -r rb_item rb_text; do
+        [ "$rb_item" != "${1%%:*}" ] || set -- "$rb_text"
+    done <"$rb_run/copied-programs"
+    rb_matches_identity "$1"
 }
 
 # Succeeds if the pinned entry, whose version is in rb_version, is a copy that the undo of a later step has put back.
@@ -145,6 +155,9 @@ rb_restore_privileges() { # uid gid
     [ "$rb_program" != "$rb_pinned" ] || return 0
     [ ! -f "$rb_record.attributes" ] || cp --attributes-only --preserve=xattr -T -- "$rb_record.attributes" "$rb_program"
     sync "$rb_program"
+    # A full disk must not stop the undo. Without this line, the undo of an earlier step only leaves a note.
+    rb_read_identity "$rb_program"
+    { printf '%s %s\n' "$(rb_stat_entry %i "$rb_pinned")" "$rb_identity" >>"$rb_run/copied-programs"; } 2>/dev/null || :
     rb_rename "$rb_program" "$rb_leaf"
     sync .
     rb_open_entry || rb_fail_because_replaced "$rb_path"
