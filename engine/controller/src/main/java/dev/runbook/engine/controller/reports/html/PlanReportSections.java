@@ -29,7 +29,7 @@ record PlanReportSections(
         inputs.put("inventory", inventories);
         new TreeMap<>(call.inputs())
                 .forEach((name, value) -> inputs.put(
-                        "-e " + name,
+                        name.startsWith("--") ? name : "-e " + name,
                         SecretMasker.isSecret(name, value) ? SecretMasker.MASK : SecretMasker.maskSecrets(value)));
         var sums = new LinkedHashMap<>(call.listRunbookHashes());
         call.inventorySha256().ifPresent(sum -> sums.put(inventories, sum));
