@@ -24,7 +24,7 @@ public interface OutageGuard {
             return false;
         }
         return state.plan().orElseThrow().steps().stream()
-                .allMatch(step -> isPreparation(step) || !state.finished().contains(step.index()));
+                .allMatch(step -> isPreparation(step) || !state.steps().containsKey(step.index()));
     }
 
     private static boolean isPreparation(RunPlan.Step step) {
