@@ -164,8 +164,23 @@ class UnresponsiveHostTest {
 
     @Test
     @Order(4)
-    void salvagesAndStagesDuringAttemptAndDiscardsBothIfHostResponds() throws IOException {
+    void refusesRecoveryWhileExcludedMemberRunsAndNoOtherMemberDoes() {
+        runOn(third, "systemctl start etcd");
         stopMembers("etcd2", "etcd1");
+        try {
+            var result = new CliRunner(state)
+                    .run(buildArgumentsWithoutThirdHost("restore-lost-quorum", "-y"))
+                    .expect(ExitCode.PREFLIGHT);
+
+            assertThat(result.stdout() + result.stderr()).containsOnlyOnce("error[excluded-member-running]");
+        } finally {
+            stopMembers("etcd3");
+        }
+    }
+
+    @Test
+    @Order(5)
+    void salvagesAndStagesDuringAttemptAndDiscardsBothIfHostResponds() throws IOException {
         var recovery = new CliRunner(state)
                 .startInBackground(buildArgumentsWithoutThirdHost("restore-lost-quorum", "-y", NO_TIMEOUT))
                 .awaitLine(CliRunner.TIMEOUT, "Switch every member");
@@ -187,7 +202,7 @@ class UnresponsiveHostTest {
     }
 
     @Test
-    @Order(5)
+    @Order(6)
     void triesExcludedHostForFullTimeBeforeRecovery() {
         var result = new CliRunner(state)
                 .run(buildArgumentsWithoutThirdHost("restore-lost-quorum", "-y"))

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.runbook.engine.runtime.simulator.SimulatedNodeSet;
 import dev.runbook.engine.runtime.simulator.SimulationContext;
 import dev.runbook.engine.transport.NodeSet;
+import dev.runbook.etcd.cluster.discovery.UnreachableMemberCheck;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.FactEdits;
 import dev.runbook.etcd.cluster.facts.MemberStatusResult;
@@ -12,10 +13,10 @@ import dev.runbook.etcd.cluster.facts.MemberUnreachableReason;
 import dev.runbook.etcd.cluster.facts.SampleFacts;
 import dev.runbook.etcd.cluster.facts.file.FactsFile;
 import dev.runbook.etcd.cluster.facts.gather.ClusterFactCollector;
-import dev.runbook.etcd.cluster.facts.gather.UnreachableMemberCheck;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -68,6 +69,28 @@ class SimUnreachableMemberTest {
         assertThat(UnreachableMemberCheck.findReturnedMembers(nodes, planned)).hasSize(1);
         var known = UnreachableMemberCheck.checkExcludedMembersAreDown(nodes, planned);
         assertThat(UnreachableMemberCheck.findReturnedMembers(nodes, known)).isEmpty();
+    }
+
+    @Test
+    void findsRunningExcludedMemberAlthoughNoOtherMemberResponds() {
+        var stopped = FactEdits.editHost(SampleFacts.external(), "etcd1", FactEdits.withUnreachableMember());
+        var peers = new ArrayList<String>();
+        stopped.members()
+                .forEach(member ->
+                        peers.add(member.name() + "=" + member.peerUrls().getFirst()));
+        var facts =
+                FactEdits.editHost(stopped, "etcd1", FactEdits.withFlag("initial-cluster", String.join(",", peers)));
+        var nodes = new NodeSet(SimulatedNodeSet.of(facts.toFacts(), SimulationContext.createForDryRun())
+                .asNodes());
+        var survivor = new LinkedHashMap<>(facts.hosts());
+        survivor.keySet().retainAll(Set.of("etcd1"));
+        var planned = new ClusterFacts(survivor, facts.groups()).withUnreachableHosts(Set.of("etcd2", "etcd3"));
+
+        assertThat(UnreachableMemberCheck.checkExcludedMembersAreDown(nodes, planned)
+                        .of("etcd1")
+                        .problems())
+                .filteredOn(problem -> problem.code().equals("excluded-member-running"))
+                .hasSize(2);
     }
 
     /**

@@ -1,4 +1,4 @@
-package dev.runbook.etcd.cluster.facts.gather;
+package dev.runbook.etcd.cluster.discovery;
 
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.action.ProbeResult;
@@ -6,12 +6,15 @@ import dev.runbook.api.model.Problem;
 import dev.runbook.engine.runtime.planfile.DriftDetector;
 import dev.runbook.engine.transport.Node;
 import dev.runbook.engine.transport.NodeSet;
+import dev.runbook.etcd.cluster.discovery.MembershipReader.MembershipResult.MembershipReadSuccess;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
-import dev.runbook.etcd.cluster.facts.MemberStatusResult;
+import dev.runbook.etcd.cluster.facts.HostFacts;
+import dev.runbook.etcd.cluster.facts.MemberStatusResult.ClusterMember;
 import dev.runbook.etcd.cluster.probes.PeerPortOpenProbe;
 import dev.runbook.etcd.core.identity.PeerUrl;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 
 /**
@@ -32,11 +35,46 @@ public final class UnreachableMemberCheck {
             return facts;
         }
         var node = fleet.node(probingHost.get().host());
-        var problems = new ArrayList<>(probingHost.get().problems());
-        NodeSet.runInParallel(facts.findMembersOnOtherHosts(), member -> checkExcludedMemberIsDown(node, member))
+        var problems = new LinkedHashSet<>(probingHost.get().problems());
+        NodeSet.runInParallel(listExcludedMembers(fleet, facts), member -> checkExcludedMemberIsDown(node, member))
                 .values()
                 .forEach(problems::addAll);
-        return facts.withHost(probingHost.get().withProblems(problems));
+        return facts.withHost(probingHost.get().withProblems(List.copyOf(problems)));
+    }
+
+    /** The excluded members may have a quorum although every other member is down, and cannot name them. */
+    private static List<ClusterMember> listExcludedMembers(NodeSet fleet, ClusterFacts facts) {
+        if (facts.memberStatuses().findAny().isPresent()) {
+            return facts.findMembersOnOtherHosts();
+        }
+        var excluded = new LinkedHashSet<ClusterMember>();
+        for (var host : facts.hosts().values()) {
+            var listed = readMembersFromDisk(fleet, host);
+            var others = new ArrayList<>(listed);
+            for (var member : facts.members()) {
+                member.findInMemberList(listed).ifPresent(others::remove);
+                others.removeIf(other -> other.name().equals(member.name()));
+            }
+            // A member that has run alone has no peers, whatever its entry says.
+            if (listed.size() > 1) {
+                excluded.addAll(others);
+            }
+        }
+        return List.copyOf(excluded);
+    }
+
+    private static List<ClusterMember> readMembersFromDisk(NodeSet fleet, HostFacts host) {
+        try {
+            if (host.member().isPresent()
+                    && new MembershipReader(fleet.node(host.host()), host).readMembership()
+                            instanceof MembershipReadSuccess(var membership)) {
+                return membership.members();
+            }
+            return List.of();
+        } catch (NodeUnreachableException e) {
+            // The next query or action on this host fails too, and reports the error.
+            return List.of();
+        }
     }
 
     /** Probes the excluded members again, and returns those that respond now although they did not during planning. */
@@ -52,7 +90,7 @@ public final class UnreachableMemberCheck {
         return changes;
     }
 
-    private static List<Problem> checkExcludedMemberIsDown(Node node, MemberStatusResult.ClusterMember member) {
+    private static List<Problem> checkExcludedMemberIsDown(Node node, ClusterMember member) {
         return member.peerUrls().stream()
                 .filter(url -> isPeerPortResponding(node, new PeerUrl(url)))
                 .map(url -> Problem.onHost(
@@ -72,8 +110,7 @@ public final class UnreachableMemberCheck {
             return node.evaluateProbe(new PeerPortOpenProbe(url.host(), url.port(), url.usesTls()), PROBE_TIMEOUT)
                     instanceof ProbeResult.ProbeSuccess;
         } catch (NodeUnreachableException e) {
-            // The host that runs the probe has become unreachable. A later check reports that error before the run
-            // starts.
+            // The next query or action on this host fails too, and reports the error.
             return false;
         }
     }
