@@ -185,6 +185,15 @@ class PlantedLinksTest extends LocalShellsTestBase {
     }
 
     @Test
+    void startsSymbolicModeOfTouchedFileFromDefaultAcl() throws Exception {
+        shell("mkdir -m 770 team; setfacl -m d:g:77:rwx team");
+
+        run("file: {path: DIR/team/new, state: touch, mode: g=u}");
+
+        assertThat(shell("stat -c %a team/new; ls -A team")).isEqualTo("660\nnew\n");
+    }
+
+    @Test
     void keepsAclThatGivesPreviousOwnerNothing() throws Exception {
         shell("setfacl -m u:1234:r home/d/f");
 

@@ -27,6 +27,7 @@ rb_touch_path() { # record path mode uid gid [keep]
     rb_create_holding
     rb_write_source=public rb_write_content='' rb_write_size=0 rb_write_mode=$3 rb_write_owner=$4 rb_write_group=$5
     rb_plan_new_file default
+    case $3 in *[!0-7]*) rb_plan_mode_from_default "$3" ;; esac
     rb_stage_files entered
     rb_give_staged_file_to_user
     rb_install_staged_path public

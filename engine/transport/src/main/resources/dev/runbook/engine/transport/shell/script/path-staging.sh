@@ -40,6 +40,26 @@ rb_plan_new_file() { # private|default
     rb_new_mode=$rb_mode
 }
 
+# Applies a symbolic mode to the mode that the kernel gives a new file in the entered directory. A default ACL takes
+# the place of the umask there. Others can open the file that shows that mode, so it is not used for anything else.
+# Reads: rb_parent, rb_path, rb_staging_prefix
+# Sets: rb_new_mode
+rb_plan_mode_from_default() { # symbolic-mode
+    rb_require_removable_names
+    rb_staged=./${rb_staging_prefix##*/}.file
+    rb_create_with_default_mode "$rb_staged"
+    rb_mode=$(stat -c %a -- "$rb_staged")
+    rm -- "$rb_staged"
+    rb_evaluate_mode "$1" "$(printf %03o $((0$rb_mode & 0666)))" /dev/null
+    rb_new_mode=$rb_mode
+}
+
+rb_create_with_default_mode() ( # path
+    umask "$rb_umask"
+    set -C
+    : >"$1"
+)
+
 # Creates the planned files in the holding directory, with their contents and attributes.
 # Reads: rb_change, rb_held, rb_leaf, rb_new_mode, rb_new_owner, rb_old_gid, rb_old_mode, rb_old_uid, rb_parent, rb_path,
 #   rb_pinned, rb_staging_prefix, rb_write_content, rb_write_group, rb_write_mode, rb_write_owner, rb_write_size,
@@ -157,11 +177,7 @@ rb_stage_new_file() {
     if [ -n "$rb_new_mode" ]; then
         rb_staged=$(exec mktemp -- "$rb_staged.XXXXXX")
     else
-        (
-            umask "$rb_umask"
-            set -C
-            : >"$rb_staged"
-        )
+        rb_create_with_default_mode "$rb_staged"
     fi
     rb_rename "$rb_staged" "$rb_held/new$rb_slot"
     [ -z "$rb_slot" ] || return 0
