@@ -295,7 +295,8 @@ public final class ClusterDiscoverer<E extends Exception> {
             }));
             return finished.complete(true);
         });
-        // A host answers one query at a time, so the visits go first, unless a member keeps them waiting.
+        // A host answers one query at a time. Delay the gathering of facts briefly, so that the queries of the
+        // visitor run first. A slow member must not hold up the discovery for longer.
         var _ = finished.completeOnTimeout(false, VISIT_HEAD_START.toMillis(), TimeUnit.MILLISECONDS)
                 .join();
         return visits;

@@ -19,13 +19,13 @@ public final class ExaminationSchedule {
         this.nextProbesNanos = nanoTime.getAsLong();
     }
 
-    /** Begins a pause after an examination. Returns the time after which the next examination may start. */
+    /** Begins a pause after an examination. Returns how long the next examination must wait. */
     public Duration beginPause(Duration pause) {
         nextProbesNanos = nanoTime.getAsLong() + pause.toNanos();
         return Duration.ofNanos(Math.max(0, pause.toNanos() - probeWaitNanos));
     }
 
-    /** Returns the time after which the probes may start. */
+    /** Returns how long to wait before the peer ports are probed again. */
     Duration computeProbeDelay() {
         return Duration.ofNanos(Math.max(0, nextProbesNanos - nanoTime.getAsLong()));
     }
