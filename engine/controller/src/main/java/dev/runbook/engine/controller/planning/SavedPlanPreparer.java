@@ -22,7 +22,6 @@ import dev.runbook.engine.language.inventory.SecretResolver;
 import dev.runbook.engine.runtime.facts.FactCollector;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.plan.Plan;
-import dev.runbook.engine.runtime.plan.UnreachableHostPolicy;
 import dev.runbook.engine.runtime.planfile.SavedPlan;
 import dev.runbook.engine.runtime.planfile.StalePlanCheck;
 import dev.runbook.engine.transport.LocalFileReader;
@@ -76,8 +75,7 @@ public record SavedPlanPreparer(EngineContext engine, PlanListener listener) {
                 .filter(problem -> !plan.warnings().contains(problem))
                 .toList());
         listener.onPlan(plan);
-        var declared =
-                loaded.inventory().findHosts(UnreachableHostPolicy.findHostsDeclaredUnreachable(plan.warnings()));
+        var declared = loaded.inventory().findHosts(plan.facts().unreachable());
         var excluded = ExcludedHosts.start(engine.connector(), declared);
         var fleet = engine.connector().open(hosts);
         SimulatedNodeFactory.notifyIfHostsAreSimulated(fleet, listener::onNotice);

@@ -54,6 +54,7 @@ public record SavedPlan(
         var codec = SavedPlanFile.createFactsCodec(catalog);
         var facts = plan.facts();
         var masked = codec.read(List.copyOf(codec.write(facts).values()), facts.groups())
+                .withUnreachableHosts(facts.unreachable())
                 .withPaths(facts.paths().stream()
                         .map(InspectedPath::withContentReplacedByHash)
                         .toList());

@@ -18,6 +18,7 @@ import dev.runbook.engine.runtime.plan.HostPlan;
 import dev.runbook.engine.runtime.plan.Plan;
 import dev.runbook.engine.runtime.plan.PlannedStep;
 import dev.runbook.engine.runtime.plan.SerialOrigin;
+import dev.runbook.engine.runtime.plan.UnreachableHostPolicy;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -216,7 +217,8 @@ public final class SavedPlanFile {
                 content.run(),
                 content.runbook(),
                 content.steps().stream().map(SavedPlanFile::convertStep).toList(),
-                facts.withPaths(content.paths().orElse(List.of())),
+                facts.withPaths(content.paths().orElse(List.of()))
+                        .withUnreachableHosts(UnreachableHostPolicy.findHostsDeclaredUnreachable(content.warnings())),
                 content.warnings());
         return new SavedPlan(
                 plan,

@@ -107,6 +107,24 @@ class SavedPlanTest {
         return new Plan(SamplePlans.RUN, "Any", steps, new ClusterFacts(facts, Map.of()).toFacts(), warnings);
     }
 
+    /** Without these hosts, the run would not check that their members are still down. */
+    @Test
+    void keepsUnreachableHosts() throws IOException {
+        var small = smallPlan();
+        var skipped = Problem.onHost("etcd4", "declared-unreachable", "skipping this host", "")
+                .asWarning();
+        var plan = new Plan(
+                small.run(),
+                small.runbook(),
+                small.steps(),
+                small.facts().withUnreachableHosts(Set.of("etcd4")),
+                List.of(skipped));
+        var saved = SavedPlan.of(Catalog.installed(), plan, CALL, INVENTORY, List.of());
+
+        assertThat(saved.plan().facts().unreachable()).containsExactly("etcd4");
+        assertThat(read(SavedPlanFile.write(Catalog.installed(), saved))).isEqualTo(saved);
+    }
+
     /** A later version may apply a saved plan, so any change to this output requires a new format version. */
     @Test
     void keepsPlanFileFormatStable() throws IOException {
