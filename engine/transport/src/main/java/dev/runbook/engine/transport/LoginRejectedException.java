@@ -13,7 +13,9 @@ public final class LoginRejectedException extends NodeUnreachableException {
         /** The server has not judged the credentials, because of a rate limit or because it is too slow. */
         BUSY,
         /** The server would accept a key, but the agent or the security key has not signed. */
-        NOT_SIGNED
+        NOT_SIGNED,
+        /** The server and the client have no algorithm in common. */
+        INCOMPATIBLE
     }
 
     private final Reason reason;

@@ -158,6 +158,12 @@ record OpenSshTransport(
             var denied = new LoginRejectedException(summary + reason, hint);
             return jumps.isEmpty() || reason.contains("from UNKNOWN port") ? denied : denied.asJumpHostRejection();
         }
+        if (reason.contains("Unable to negotiate with ")) {
+            var incompatible = new LoginRejectedException(summary + reason, hint, Reason.INCOMPATIBLE);
+            return jumps.isEmpty() || reason.contains("with UNKNOWN port")
+                    ? incompatible
+                    : incompatible.asJumpHostRejection();
+        }
         // The banner has arrived, so the host itself has closed the connection. sshd does so if PAM denies the account.
         if (reason.contains("Connection closed by ") && !reason.contains("Permission denied")) {
             return new LoginRejectedException(summary + reason, hint);

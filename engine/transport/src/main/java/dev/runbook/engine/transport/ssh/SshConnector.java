@@ -207,11 +207,12 @@ public final class SshConnector {
             }
             var algorithms = NO_COMMON_ALGORITHM.matcher(String.valueOf(e.getMessage()));
             if (algorithms.find()) {
-                throw new NodeUnreachableException(
+                throw new LoginRejectedException(
                         summary + "the server requires an algorithm that the built-in SSH client does not support: "
                                 + algorithms.group("server").replaceAll(", (ext-info-s|kex-strict-s)[^,]*", ""),
                         "set ansible_connection to openssh to connect with the system's ssh (ML-KEM requires OpenSSH"
-                                + " 9.9), or enable " + algorithms.group("preferred") + " in the server's sshd_config");
+                                + " 9.9), or enable " + algorithms.group("preferred") + " in the server's sshd_config",
+                        LoginRejectedException.Reason.INCOMPATIBLE);
             }
             var reason = deadline.hasExpired()
                     ? "timed out after " + settings.connectTimeout().toSeconds() + " s waiting for the SSH banner"

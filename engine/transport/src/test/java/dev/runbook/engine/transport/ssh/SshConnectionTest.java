@@ -7,6 +7,7 @@ import dev.runbook.LocalBinaries;
 import dev.runbook.api.action.HostQuery;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.engine.formats.ssh.HostConnectionConfig;
+import dev.runbook.engine.transport.LoginRejectedException;
 import dev.runbook.engine.transport.Node;
 import dev.runbook.engine.transport.shell.RemoteShellNode;
 import dev.runbook.engine.transport.shell.script.ShellSettings;
@@ -251,7 +252,7 @@ class SshConnectionTest {
         sshd.configure("KexAlgorithms sntrup761x25519-sha512@openssh.com");
 
         var thrown = catchThrowableOfType(
-                NodeUnreachableException.class, () -> assertConnects(sshd.settings(), sshd.connection()));
+                LoginRejectedException.class, () -> assertConnects(sshd.settings(), sshd.connection()));
         assertThat(thrown).hasMessageEndingWith("does not support: sntrup761x25519-sha512@openssh.com");
         assertThat(thrown.advice()).contains("set ansible_connection to openssh", "enable curve25519-sha256");
 
@@ -260,6 +261,17 @@ class SshConnectionTest {
                 sshd.connection().withSshClientType(HostConnectionConfig.SshConnection.SshClientType.OPENSSH));
         sshd.configure("KexAlgorithms sntrup761x25519-sha512@openssh.com,curve25519-sha256");
         assertConnects(sshd.settings(), sshd.connection());
+    }
+
+    @Test
+    void knowsThatHostIsUpIfOpenSshHasNoCommonAlgorithm() throws Exception {
+        sshd.configure("Ciphers 3des-cbc");
+        var connection = sshd.connection().withSshClientType(HostConnectionConfig.SshConnection.SshClientType.OPENSSH);
+
+        var thrown =
+                catchThrowableOfType(LoginRejectedException.class, () -> assertConnects(sshd.settings(), connection));
+
+        assertThat(thrown.isRejectedByTargetHost()).isTrue();
     }
 
     @Test
