@@ -48,8 +48,13 @@ rb_plan_mode_from_default() { # symbolic-mode
     rb_require_removable_names
     rb_staged=./${rb_staging_prefix##*/}.file
     rb_create_with_default_mode "$rb_staged"
-    rb_mode=$(stat -c %a -- "$rb_staged")
+    rb_mode=$(stat -c '%u %A %a' -- "$rb_staged")
     rm -- "$rb_staged"
+    # A user who can write to the directory must not choose the mode by replacing the file.
+    case $rb_mode in
+        "$rb_uid -"*) rb_mode=${rb_mode##* } ;;
+        *) rb_fail_because_replaced "the temporary file for $rb_path" ;;
+    esac
     rb_evaluate_mode "$1" "$(printf %03o $((0$rb_mode & 0666)))" /dev/null
     rb_new_mode=$rb_mode
 }
