@@ -313,24 +313,39 @@ record MemberFactCollector(CachingHostQueryClient host, List<Problem> problems) 
                 return new MemberStatusResult.UnreachableMemberStatus(
                         "the member is a learner and rejects most client requests", MemberUnreachableReason.LEARNER);
             }
-            // Query the alarms only if the member has a leader, because the query requires quorum.
-            boolean quorum = status.leaderId().isPresent();
-            return new MemberStatusResult.ReachableMemberStatus(
-                    status.memberId(),
-                    status.clusterId(),
-                    status.leaderId(),
-                    status.version(),
-                    status.revision(),
-                    readMemberList(reader),
-                    quorum ? reader.listAlarms() : List.of(),
-                    reader.listApiServers(),
-                    Optional.of(new MemberStatusResult.DatabaseSize(status.databaseSize(), status.databaseInUse())));
+            try {
+                return completeStatus(reader, status);
+            } catch (MemberUnreachableException e) {
+                // A member loses a request that it has forwarded to a leader that has just died. The request then times
+                // out although the cluster has elected another leader (observed with etcd 3.5.16).
+                var later = reader.readStatus();
+                if (later.raftTerm() == status.raftTerm()) {
+                    throw e;
+                }
+                return completeStatus(reader, later);
+            }
         } catch (MemberUnreachableException e) {
             return new MemberStatusResult.UnreachableMemberStatus(String.valueOf(e.getMessage()), e.reason());
         } catch (NodeUnreachableException e) {
             return new MemberStatusResult.UnreachableMemberStatus(
                     String.valueOf(e.getMessage()), MemberUnreachableReason.TUNNEL_FAILED);
         }
+    }
+
+    private static MemberStatusResult completeStatus(
+            EtcdMemberClient reader, EtcdMemberClient.MemberStatusReport status) throws MemberUnreachableException {
+        // Query the alarms only if the member has a leader, because the query requires quorum.
+        boolean quorum = status.leaderId().isPresent();
+        return new MemberStatusResult.ReachableMemberStatus(
+                status.memberId(),
+                status.clusterId(),
+                status.leaderId(),
+                status.version(),
+                status.revision(),
+                readMemberList(reader),
+                quorum ? reader.listAlarms() : List.of(),
+                reader.listApiServers(),
+                Optional.of(new MemberStatusResult.DatabaseSize(status.databaseSize(), status.databaseInUse())));
     }
 
     record MemberStatusResponse(EtcdConnectionConfig access, MemberStatusResult live) {}
