@@ -628,6 +628,7 @@ evidence:
       ungrouped: []
     unreachable: []
     forSteps:
+      storedPeers: []
       directories: []
       certificates:
       - host: "etcd1"

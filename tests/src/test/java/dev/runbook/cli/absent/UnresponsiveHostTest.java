@@ -7,6 +7,7 @@ import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ClosableTerminal;
 import dev.runbook.cli.testing.ControlPlane;
 import dev.runbook.cli.testing.ControlPlanes;
+import dev.runbook.cli.testing.RunbookText;
 import dev.runbook.fleet.DebianSuite;
 import dev.runbook.fleet.LoginAccount;
 import dev.runbook.fleet.Poller;
@@ -47,9 +48,11 @@ class UnresponsiveHostTest {
     private TestClusterNode first;
     private TestClusterNode third;
     private Path state;
+    private Path snapshot;
 
     @BeforeAll
-    void startCluster() {
+    void startCluster(@TempDir Path directory) {
+        snapshot = directory.resolve("backup.db");
         cluster = ControlPlane.external(ControlPlanes.leaseExternal(DebianSuite.TRIXIE, 3));
         first = cluster.fleet().node("etcd1");
         third = cluster.fleet().node("etcd3");
@@ -108,6 +111,41 @@ class UnresponsiveHostTest {
         }
     }
 
+    /** The followers forward the request for the alarms to the dead leader, and elect a new one before it times out. */
+    @Test
+    @Order(0)
+    void findsQuorumDirectlyAfterLeaderHasDied() {
+        resumeSshd();
+        for (var host : cluster.fleet().nodes()) {
+            runOn(host, """
+                    systemctl set-environment ETCD_ELECTION_TIMEOUT=3000
+                    systemctl restart etcd
+                    systemctl unset-environment ETCD_ELECTION_TIMEOUT
+                    """);
+        }
+        cluster.awaitHealthy();
+        var leader = cluster.fleet().nodes().stream()
+                .filter(host -> cluster.fleet()
+                        .runEtcdctl(host, "endpoint", "status")
+                        .stdout()
+                        .contains(", true, "))
+                .findFirst()
+                .orElseThrow();
+        var arguments = new ArrayList<>(List.of("plan", "backup", "-e", "to=" + snapshot));
+        arguments.addAll(cluster.connectionArguments(LoginAccount.ROOT));
+        // The first command of a JVM is too slow to reach the members before the election.
+        new CliRunner(state).run(arguments).expect(ExitCode.DONE);
+
+        runOn(leader, "systemctl kill -s KILL etcd; systemctl stop etcd");
+        try {
+            var result = new CliRunner(state).run(arguments);
+
+            assertThat(result.expect(ExitCode.DONE).stderr()).doesNotContain("not responding");
+        } finally {
+            runOn(leader, "systemctl start etcd");
+        }
+    }
+
     @Test
     @Order(1)
     void triesHostOnceForDiscoveryAndDiagnosis() {
@@ -139,7 +177,6 @@ class UnresponsiveHostTest {
     @Test
     @Order(3)
     void stopsNoMemberIfHostReturnsDuringConfirmation(@TempDir Path directory) throws Exception {
-        var snapshot = directory.resolve("backup.db");
         new CliRunner(state)
                 .run(buildArgumentsWithoutThirdHost("backup", "-y", "-e", "to=" + snapshot))
                 .expect(ExitCode.DONE);
@@ -180,6 +217,48 @@ class UnresponsiveHostTest {
 
     @Test
     @Order(5)
+    void rollsBackResumedRestoreIfExcludedMajorityHasReturned(@TempDir Path directory) throws InterruptedException {
+        var second = cluster.fleet().node("etcd2");
+        var runner = new CliRunner(state);
+        var options = new ArrayList<>(List.of("-y", "--unreachable=etcd2,etcd3"));
+        options.addAll(cluster.connectionArguments(LoginAccount.ROOT));
+        var pausing = RunbookText.shipped("restore.yml")
+                .insertBefore("Start every member", """
+                    - name: Wait for the test
+                      command: {argv: [sh, -c, 'until [ -e /run/proceed ]; do sleep 0.1; done'], read_only: true}
+                    """)
+                .writeTo(directory);
+        options.addAll(0, List.of("apply", pausing.toString(), "-e", "snapshot=" + snapshot));
+        // Both hosts refuse the connection, so the test waits for no timeout.
+        resumeSshd();
+        runOn(second, "systemctl stop ssh");
+        runOn(third, "systemctl stop ssh");
+        try {
+            var restore = runner.start(options).awaitLine(CliRunner.TIMEOUT, "] Wait for the test");
+            restore.signal("KILL").awaitExitCode(CliRunner.TIMEOUT);
+            runOn(first, "touch /run/proceed");
+            runOn(second, "systemctl start --no-block etcd");
+            runOn(third, "systemctl start etcd");
+            cluster.fleet().putKey(third, "during-pause", "kept");
+
+            var resume = new ArrayList<>(List.of("resume", restore.runId(), "-y"));
+            resume.addAll(cluster.connectionArguments(LoginAccount.ROOT));
+            var result = runner.run(resume).expect(ExitCode.ROLLED_BACK);
+
+            assertThat(result.stdout()).contains("the old cluster may have regained quorum");
+            runOn(first, "systemctl start etcd");
+            assertThat(cluster.fleet().getValue(first, "during-pause")).contains("kept");
+        } finally {
+            runOn(second, "systemctl start ssh");
+            runOn(third, "systemctl start ssh");
+            stopMembers("etcd3", "etcd2", "etcd1");
+            // The next test looks for the directories of its own run.
+            runOn(first, "rm -rf /var/lib/etcd/*.runbook-*");
+        }
+    }
+
+    @Test
+    @Order(6)
     void salvagesAndStagesDuringAttemptAndDiscardsBothIfHostResponds() throws IOException {
         var recovery = new CliRunner(state)
                 .startInBackground(buildArgumentsWithoutThirdHost("restore-lost-quorum", "-y", NO_TIMEOUT))
@@ -202,7 +281,7 @@ class UnresponsiveHostTest {
     }
 
     @Test
-    @Order(6)
+    @Order(7)
     void triesExcludedHostForFullTimeBeforeRecovery() {
         var result = new CliRunner(state)
                 .run(buildArgumentsWithoutThirdHost("restore-lost-quorum", "-y"))

@@ -42,6 +42,7 @@ import dev.runbook.etcd.cluster.lifecycle.StopEtcdStep;
 import dev.runbook.etcd.cluster.probes.ApiServerRedundancyProbe;
 import dev.runbook.etcd.cluster.probes.AuthenticatedApiRequestProbe;
 import dev.runbook.etcd.cluster.probes.BestEffortConsistencyProbe;
+import dev.runbook.etcd.cluster.probes.ExcludedMembersDownProbe;
 import dev.runbook.etcd.cluster.probes.KeyCountProbe;
 import dev.runbook.etcd.cluster.probes.KeyExistenceProbe;
 import dev.runbook.etcd.cluster.probes.KubeletHeartbeatProbe;
@@ -115,16 +116,18 @@ public final class ClusterCapability implements Capability {
                 AuthenticatedApiRequestProbe.class,
                 PeerPortOpenProbe.class,
                 PeerPortClosedProbe.class,
+                ExcludedMembersDownProbe.class,
                 HostSideReplacement.class);
     }
 
     @Override
     public Facts gatherRequested(Facts gathered, List<HostFactRequest> requests, FactSources sources) {
         var fleet = sources.fleet();
-        var facts = UnreachableMemberCheck.checkExcludedMembersAreDown(fleet, ClusterFacts.from(gathered));
+        var facts = ClusterFacts.from(gathered);
         var dataCopies = new LinkedHashSet<ClusterFactRequest.MemberDataRequest>();
         var probes = new HashMap<String, List<Probe>>();
         boolean withStoppedMembers = false;
+        boolean withExcludedMembers = false;
         for (var each : requests) {
             if (each.request() instanceof ClusterFactRequest own) {
                 switch (own) {
@@ -133,8 +136,12 @@ public final class ClusterCapability implements Capability {
                         probes.computeIfAbsent(each.host(), _ -> new ArrayList<>())
                                 .add(probe);
                     case ClusterFactRequest.StoppedMembersRequest _ -> withStoppedMembers = true;
+                    case ClusterFactRequest.ExcludedMembersRequest _ -> withExcludedMembers = true;
                 }
             }
+        }
+        if (withExcludedMembers) {
+            facts = UnreachableMemberCheck.checkExcludedMembersAreDown(fleet, facts);
         }
         if (withStoppedMembers) {
             facts = new RunningClusterReader(fleet, facts).addDataOutsideCluster();

@@ -16,6 +16,7 @@ import dev.runbook.etcd.cluster.binaries.SnapshotRestoreBinary;
 import dev.runbook.etcd.cluster.components.RestartReadiness;
 import dev.runbook.etcd.cluster.datadir.DataConflict;
 import dev.runbook.etcd.cluster.datadir.DefragTempFileCheck;
+import dev.runbook.etcd.cluster.discovery.UnreachableMemberCheck;
 import dev.runbook.etcd.cluster.facts.ClusterFactRequest;
 import dev.runbook.etcd.cluster.facts.ControlPlaneComponent;
 import dev.runbook.etcd.cluster.facts.EncryptionConfigFile;
@@ -98,6 +99,10 @@ public final class PreflightStep extends ControlPlaneStep<PreflightStep.Paramete
         if (parameters.field("allow").items().stream().anyMatch(code -> code.hasValue(RestartReadiness.CODE))) {
             flags.add(ControlPlaneFlag.RESTART_FAULTS_ACCEPTED);
         }
+        if (parameters.field("allow").items().stream()
+                .anyMatch(code -> code.hasValue(UnreachableMemberCheck.RUNNING_CODE))) {
+            flags.add(ControlPlaneFlag.EXCLUDED_MEMBERS_ACCEPTED);
+        }
         return StepConditions.of(StepCategory.OBSERVES).withStateFlagsToSet(flags.toArray(ControlPlaneFlag[]::new));
     }
 
@@ -114,7 +119,7 @@ public final class PreflightStep extends ControlPlaneStep<PreflightStep.Paramete
 
     @Override
     public List<FactRequest> listFactRequests(Parameters parameters, HostFacts host) {
-        return List.of(new ClusterFactRequest.StoppedMembersRequest());
+        return List.of(new ClusterFactRequest.StoppedMembersRequest(), new ClusterFactRequest.ExcludedMembersRequest());
     }
 
     @Override

@@ -19,6 +19,7 @@ import dev.runbook.engine.jinja.JinjaCondition;
 import dev.runbook.etcd.cluster.components.ApiServerAddress;
 import dev.runbook.etcd.cluster.components.ServiceRestartChecks;
 import dev.runbook.etcd.cluster.datadir.RestoreDirectoryLayout;
+import dev.runbook.etcd.cluster.discovery.UnreachableMemberCheck;
 import dev.runbook.etcd.cluster.facts.EtcdctlHints;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
 import dev.runbook.etcd.cluster.facts.MemberStatusResult;
@@ -260,15 +261,17 @@ public final class VerifyStep extends ControlPlaneStep<VerifyStep.Parameters> {
         private boolean shouldVerifyWrites(MemberFacts member) {
             boolean verifiesService = parameters.apiServer()
                     || (parameters.etcd() && parameters.members() == MemberHealthRequirement.ALL);
-            boolean uncommittedRestore =
-                    RestoreDirectoryLayout.findRestoredMember(context, member).isPresent()
-                            && context.isStateFlagSetByLaterStep(HostStateFlag.COMMITTED);
             return parameters
                     .writes()
                     .orElse(verifiesService
-                            && !uncommittedRestore
+                            && !isUncommittedRestore(member)
                             && MemberDiagnostics.checkForPermanentlyUnreachableMember(context.facts())
                                     .isEmpty());
+        }
+
+        private boolean isUncommittedRestore(MemberFacts member) {
+            return RestoreDirectoryLayout.findRestoredMember(context, member).isPresent()
+                    && context.isStateFlagSetByLaterStep(HostStateFlag.COMMITTED);
         }
 
         /** Returns the etcd alarms to tolerate: those in the restored snapshot or reported by pre-flight checks. */
@@ -437,6 +440,11 @@ public final class VerifyStep extends ControlPlaneStep<VerifyStep.Parameters> {
                                 ? new MemberConsistencyProbe(collectMemberConnectionConfigs(configured))
                                 : MemberConsistencyProbe.createConsistencyProbe(
                                         collectMemberConnectionConfigs(configured), context.largestDatabaseBytes()));
+            }
+            if (isUncommittedRestore(member)
+                    && !context.isStateFlagSetByEarlierStep(ControlPlaneFlag.EXCLUDED_MEMBERS_ACCEPTED)) {
+                UnreachableMemberCheck.createProbeBeforeCommit(context.cluster())
+                        .ifPresent(this::addWaitAction);
             }
         }
 

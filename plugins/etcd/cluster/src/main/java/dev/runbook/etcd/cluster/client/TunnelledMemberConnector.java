@@ -29,6 +29,7 @@ public final class TunnelledMemberConnector implements MemberConnector, HostServ
     private final RemoteShellNode node;
     private final MemberDialer dialer;
     private final MemberConnectionCache connectionCache = new MemberConnectionCache();
+    private final PeerTimeoutCache peerTimeouts = new PeerTimeoutCache(System::nanoTime);
 
     TunnelledMemberConnector(RemoteShellNode node, MemberDialer dialer) {
         this.node = node;
@@ -43,6 +44,10 @@ public final class TunnelledMemberConnector implements MemberConnector, HostServ
     /** Returns the host through which the members are reached. */
     public RemoteShellNode node() {
         return node;
+    }
+
+    public PeerTimeoutCache peerTimeouts() {
+        return peerTimeouts;
     }
 
     @Override
@@ -66,11 +71,13 @@ public final class TunnelledMemberConnector implements MemberConnector, HostServ
     @Override
     public void onLocking() {
         connectionCache.disableCaching();
+        peerTimeouts.clear();
     }
 
     @Override
     public void onDisconnect() {
         connectionCache.close();
+        peerTimeouts.clear();
     }
 
     public SnapshotTransferResult streamSnapshot(

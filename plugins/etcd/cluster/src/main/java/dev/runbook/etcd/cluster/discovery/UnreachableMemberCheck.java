@@ -10,44 +10,70 @@ import dev.runbook.etcd.cluster.discovery.MembershipReader.MembershipResult.Memb
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberStatusResult.ClusterMember;
-import dev.runbook.etcd.cluster.probes.PeerPortOpenProbe;
-import dev.runbook.etcd.core.identity.PeerUrl;
+import dev.runbook.etcd.cluster.facts.PeerUrls;
+import dev.runbook.etcd.cluster.probes.ExcludedMembersDownProbe;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 
 /**
- * Checks that etcd is not running on the hosts that the user declared unreachable. These hosts are probed from the host
- * of another etcd member.
+ * Checks that the members which a run excludes are not running. Every host with a member probes them, because any one
+ * host may be on the other side of a partition.
  */
 public final class UnreachableMemberCheck {
+    public static final String RUNNING_CODE = "excluded-member-running";
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
 
     private UnreachableMemberCheck() {}
 
     /** Probes the members that are supposed to be down, and reports an error for each one that is still running. */
-    public static ClusterFacts checkExcludedMembersAreDown(NodeSet fleet, ClusterFacts facts) {
-        var probingHost = facts.hosts().values().stream()
+    public static ClusterFacts checkExcludedMembersAreDown(NodeSet fleet, ClusterFacts gathered) {
+        var probingHosts = gathered.hosts().values().stream()
                 .filter(host -> host.member().isPresent())
-                .findFirst();
-        if (facts.unreachable().isEmpty() || probingHost.isEmpty()) {
-            return facts;
+                .map(host -> fleet.node(host.host()))
+                .toList();
+        boolean hasMemberList = gathered.memberStatuses().findAny().isPresent();
+        // With the member list of a running member, the pre-flight checks reject an incomplete inventory.
+        if (probingHosts.isEmpty() || (hasMemberList && gathered.unreachable().isEmpty())) {
+            return gathered;
         }
-        var node = fleet.node(probingHost.get().host());
-        var problems = new LinkedHashSet<>(probingHost.get().problems());
-        NodeSet.runInParallel(listExcludedMembers(fleet, facts), member -> checkExcludedMemberIsDown(node, member))
-                .values()
-                .forEach(problems::addAll);
-        return facts.withHost(probingHost.get().withProblems(List.copyOf(problems)));
+        var facts = hasMemberList
+                ? gathered
+                : gathered.withOnDemandFacts(gathered.forSteps().withStoredPeers(readStoredPeers(fleet, gathered)));
+        var first = facts.of(probingHosts.getFirst().name());
+        var problems = new LinkedHashSet<>(first.problems());
+        NodeSet.runInParallel(facts.listExcludedMembers(), member -> isResponding(probingHosts, member))
+                .forEach((member, isResponding) -> {
+                    if (isResponding) {
+                        problems.add(describeRunningMember(first.host(), member));
+                    }
+                });
+        return facts.withHost(first.withProblems(List.copyOf(problems)));
+    }
+
+    /**
+     * Returns the probe that must pass before a restore commits, if the excluded members could form a quorum. They may
+     * return while the run is interrupted, and the writes that they accept would be missing from the restored cluster.
+     */
+    public static Optional<ExcludedMembersDownProbe> createProbeBeforeCommit(ClusterFacts facts) {
+        var excluded = facts.listExcludedMembers();
+        // The size of the old cluster may be unknown or differ from the new size, but one member of several has no
+        // quorum.
+        if (excluded.size() < 2) {
+            return Optional.empty();
+        }
+        return Optional.of(new ExcludedMembersDownProbe(excluded.stream()
+                .flatMap(member -> member.peerUrls().stream())
+                .distinct()
+                .toList()));
     }
 
     /** The excluded members may have a quorum although every other member is down, and cannot name them. */
-    private static List<ClusterMember> listExcludedMembers(NodeSet fleet, ClusterFacts facts) {
-        if (facts.memberStatuses().findAny().isPresent()) {
-            return facts.findMembersOnOtherHosts();
-        }
-        var excluded = new LinkedHashSet<ClusterMember>();
+    private static List<ClusterMember> readStoredPeers(NodeSet fleet, ClusterFacts facts) {
+        var excluded = new LinkedHashMap<List<String>, ClusterMember>();
         for (var host : facts.hosts().values()) {
             var listed = readMembersFromDisk(fleet, host);
             var others = new ArrayList<>(listed);
@@ -57,10 +83,15 @@ public final class UnreachableMemberCheck {
             }
             // A member that has run alone has no peers, whatever its entry says.
             if (listed.size() > 1) {
-                excluded.addAll(others);
+                for (var other : others) {
+                    var urls = PeerUrls.listValid(other.peerUrls());
+                    if (!urls.isEmpty()) {
+                        excluded.putIfAbsent(urls, new ClusterMember(other.id(), other.name(), urls, other.learner()));
+                    }
+                }
             }
         }
-        return List.copyOf(excluded);
+        return List.copyOf(excluded.values());
     }
 
     private static List<ClusterMember> readMembersFromDisk(NodeSet fleet, HostFacts host) {
@@ -90,25 +121,28 @@ public final class UnreachableMemberCheck {
         return changes;
     }
 
-    private static List<Problem> checkExcludedMemberIsDown(Node node, ClusterMember member) {
-        return member.peerUrls().stream()
-                .filter(url -> isPeerPortResponding(node, new PeerUrl(url)))
-                .map(url -> Problem.onHost(
-                        node.name(),
-                        "excluded-member-running",
-                        "member " + member.name() + " is responding at " + url
-                                + ", although it does not run on any reachable host; it would still have the"
-                                + " old data after the restore",
-                        "make the host reachable and run without --unreachable. If that is not possible, make"
-                                + " sure that etcd and the API server on the host are stopped right before you"
-                                + " start the restore, for example by powering off the host"))
-                .toList();
+    private static Problem describeRunningMember(String host, ClusterMember member) {
+        return Problem.onHost(
+                host,
+                RUNNING_CODE,
+                "member " + member.name() + " is responding at " + String.join(", ", member.peerUrls())
+                        + ", although it does not run on any reachable host; it would still have the"
+                        + " old data after the restore",
+                "make the host reachable, list it in the inventory, and run without --unreachable. If that is not"
+                        + " possible, make sure that etcd and the API server on the host are stopped right before you"
+                        + " start the restore, for example by powering off the host");
     }
 
-    private static boolean isPeerPortResponding(Node node, PeerUrl url) {
+    private static boolean isResponding(List<Node> probingHosts, ClusterMember member) {
+        return NodeSet.runInParallel(probingHosts, node -> isResponding(node, member))
+                .containsValue(true);
+    }
+
+    private static boolean isResponding(Node node, ClusterMember member) {
         try {
-            return node.evaluateProbe(new PeerPortOpenProbe(url.host(), url.port(), url.usesTls()), PROBE_TIMEOUT)
-                    instanceof ProbeResult.ProbeSuccess;
+            return node.evaluateProbe(new ExcludedMembersDownProbe(member.peerUrls()), PROBE_TIMEOUT)
+                            instanceof ProbeResult.ProbeFailure failure
+                    && failure.permanent();
         } catch (NodeUnreachableException e) {
             // The next query or action on this host fails too, and reports the error.
             return false;

@@ -14,4 +14,7 @@ public sealed interface ClusterFactRequest extends FactRequest.PluginRequest {
 
     /** Requests the data of each member without a leader, and its comparison with the running cluster. */
     record StoppedMembersRequest() implements ClusterFactRequest {}
+
+    /** Requests the members that run on none of the reachable hosts, and an error for each of them that responds. */
+    record ExcludedMembersRequest() implements ClusterFactRequest {}
 }

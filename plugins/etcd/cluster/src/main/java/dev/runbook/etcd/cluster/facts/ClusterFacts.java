@@ -139,6 +139,14 @@ public record ClusterFacts(
         return findPeersWithoutKnownHost().filter(peer -> !peer.isUnstarted()).toList();
     }
 
+    /**
+     * Like {@link #findMembersOnOtherHosts}, but also works if no member responds. The step must have made an
+     * {@link ClusterFactRequest.ExcludedMembersRequest}.
+     */
+    public List<MemberStatusResult.ClusterMember> listExcludedMembers() {
+        return memberStatuses().findAny().isPresent() ? findMembersOnOtherHosts() : forSteps.storedPeers();
+    }
+
     /** Returns the etcd members that were added but never started, and that are not on any of the play's hosts. */
     public List<MemberStatusResult.ClusterMember> findUnstartedMembers() {
         return findPeersWithoutKnownHost()

@@ -12,41 +12,48 @@ import java.util.List;
  * @param certificates all certificates that the control planes use
  * @param paths the paths that steps write or remove, and their parent directories
  * @param units the systemd units that steps name
+ * @param storedPeers the members outside the run that the databases or configurations list. Read only if no member responds.
  */
 public record OnDemandFacts(
         List<DirectoryFacts> directories,
         List<CertificateFile> certificates,
         VersionFacts versions,
         List<InspectedPath> paths,
-        List<InspectedUnit> units) {
+        List<InspectedUnit> units,
+        List<MemberStatusResult.ClusterMember> storedPeers) {
     public static final OnDemandFacts NONE =
-            new OnDemandFacts(List.of(), List.of(), VersionFacts.NONE, List.of(), List.of());
+            new OnDemandFacts(List.of(), List.of(), VersionFacts.NONE, List.of(), List.of(), List.of());
 
     public OnDemandFacts {
         directories = List.copyOf(directories);
         certificates = List.copyOf(certificates);
         paths = List.copyOf(paths);
         units = List.copyOf(units);
+        storedPeers = List.copyOf(storedPeers);
     }
 
     public OnDemandFacts withDirectories(List<DirectoryFacts> other) {
-        return new OnDemandFacts(other, certificates, versions, paths, units);
+        return new OnDemandFacts(other, certificates, versions, paths, units, storedPeers);
     }
 
     public OnDemandFacts withCertificates(List<CertificateFile> other) {
-        return new OnDemandFacts(directories, other, versions, paths, units);
+        return new OnDemandFacts(directories, other, versions, paths, units, storedPeers);
     }
 
     public OnDemandFacts withVersions(VersionFacts other) {
-        return new OnDemandFacts(directories, certificates, other, paths, units);
+        return new OnDemandFacts(directories, certificates, other, paths, units, storedPeers);
     }
 
     public OnDemandFacts withPaths(List<InspectedPath> other) {
-        return new OnDemandFacts(directories, certificates, versions, other, units);
+        return new OnDemandFacts(directories, certificates, versions, other, units, storedPeers);
     }
 
     public OnDemandFacts withUnits(List<InspectedUnit> other) {
-        return new OnDemandFacts(directories, certificates, versions, paths, other);
+        return new OnDemandFacts(directories, certificates, versions, paths, other, storedPeers);
+    }
+
+    public OnDemandFacts withStoredPeers(List<MemberStatusResult.ClusterMember> other) {
+        return new OnDemandFacts(directories, certificates, versions, paths, units, other);
     }
 
     /**

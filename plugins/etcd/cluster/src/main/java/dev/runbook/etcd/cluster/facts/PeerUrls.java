@@ -3,6 +3,8 @@ package dev.runbook.etcd.cluster.facts;
 import dev.runbook.api.model.Problem;
 import dev.runbook.etcd.core.config.EtcdUrl;
 import dev.runbook.etcd.core.config.MemberConfigException;
+import dev.runbook.etcd.core.identity.PeerUrl;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -55,6 +57,19 @@ public final class PeerUrls {
             }
         }
         return List.copyOf(hosts);
+    }
+
+    /** Returns the normalized URLs that etcd would accept as peer URLs. */
+    public static List<String> listValid(Collection<String> urls) {
+        var valid = new ArrayList<String>();
+        for (var url : normalize(urls)) {
+            try {
+                valid.add(new PeerUrl(url).text());
+            } catch (IllegalArgumentException _) {
+                // A member with data never reads --initial-cluster, so an invalid entry must not block its recovery.
+            }
+        }
+        return valid;
     }
 
     private static String normalize(String url) {

@@ -6,6 +6,7 @@ import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.Default;
 import dev.runbook.api.step.Doc;
+import dev.runbook.api.step.FactRequest;
 import dev.runbook.api.step.RawStepParameter;
 import dev.runbook.api.step.StepConditions;
 import dev.runbook.api.step.StepExecutionRole;
@@ -17,18 +18,21 @@ import dev.runbook.etcd.cluster.components.ServiceHold;
 import dev.runbook.etcd.cluster.components.ServiceRestartChecks;
 import dev.runbook.etcd.cluster.components.StaticPodManifestMover;
 import dev.runbook.etcd.cluster.components.SystemdUnitManager;
+import dev.runbook.etcd.cluster.facts.ApiServerFacts;
+import dev.runbook.etcd.cluster.facts.ClusterFactRequest;
 import dev.runbook.etcd.cluster.facts.ControlPlaneComponent;
+import dev.runbook.etcd.cluster.facts.HostFacts;
+import dev.runbook.etcd.cluster.facts.PeerUrls;
 import dev.runbook.etcd.cluster.planning.ActionListBuilder;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
 import dev.runbook.etcd.cluster.planning.ControlPlaneStep;
 import dev.runbook.etcd.core.config.MemberConfigException;
 import dev.runbook.etcd.core.config.StaticPodManifest;
-import dev.runbook.etcd.core.identity.PeerUrl;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /** Stops the Kubernetes components that write to etcd, and keeps them stopped across a reboot. */
 public final class StopApiServerStep extends ControlPlaneStep<StopApiServerStep.Parameters> {
@@ -62,6 +66,11 @@ public final class StopApiServerStep extends ControlPlaneStep<StopApiServerStep.
     }
 
     @Override
+    public List<FactRequest> listFactRequests(Parameters parameters, HostFacts host) {
+        return List.of(new ClusterFactRequest.ExcludedMembersRequest());
+    }
+
+    @Override
     public StepPlan plan(Parameters parameters, ControlPlaneContext context) {
         var facts = context.facts();
         var deadline = context.timeoutOrDefault(Duration.ofMinutes(2));
@@ -89,15 +98,9 @@ public final class StopApiServerStep extends ControlPlaneStep<StopApiServerStep.
         var edit = new EtcdConfigEditor(context, actions);
         var warnings = new ArrayList<Problem>();
         try {
-            removeUnreachableEndpoints(context, edit);
+            removeUnreachableEndpoints(context, edit).ifPresent(warnings::add);
         } catch (MemberConfigException e) {
-            warnings.add(Problem.onHost(
-                            context.host(),
-                            "etcd-servers-not-updated",
-                            "cannot remove the members on unreachable hosts from --etcd-servers: " + e.getMessage(),
-                            "remove the unreachable members from --etcd-servers manually before their hosts start"
-                                    + " again")
-                    .asWarning());
+            warnings.add(warnAboutEndpoints(context, String.valueOf(e.getMessage())));
         }
         var diffs = edit.fileDiffs();
         var notes = diffs.isEmpty()
@@ -115,25 +118,64 @@ public final class StopApiServerStep extends ControlPlaneStep<StopApiServerStep.
     /**
      * Removes the members of unreachable hosts from the API server's {@code --etcd-servers}. If such a member starts
      * again, it has the old data, and the API server would send it a share of the requests.
+     *
+     * @return a warning if such a member may remain in the flag
      */
-    private static void removeUnreachableEndpoints(ControlPlaneContext context, EtcdConfigEditor edit)
+    private static Optional<Problem> removeUnreachableEndpoints(ControlPlaneContext context, EtcdConfigEditor edit)
             throws MemberConfigException {
-        var manifest = context.facts().manifest(ControlPlaneComponent.API_SERVER);
-        if (context.cluster().unreachable().isEmpty() || manifest.isEmpty()) {
-            return;
+        var cluster = context.cluster();
+        // If the run leaves out a reachable etcd host, an unknown member may be a healthy one.
+        boolean coversCluster = cluster.hostsInGroup("etcd").stream()
+                .allMatch(host -> cluster.hosts().containsKey(host)
+                        || cluster.unreachable().contains(host));
+        if (cluster.unreachable().isEmpty() || !coversCluster) {
+            return Optional.empty();
         }
-        var unreachable = context.cluster().findMembersOnOtherHosts().stream()
-                .flatMap(member -> member.peerUrls().stream())
-                .map(url -> new PeerUrl(url).host())
-                .collect(Collectors.toSet());
-        var current =
-                EtcdServersFlag.parse(StaticPodManifest.parse(manifest.get().text())
-                        .flag("etcd-servers")
-                        .orElse(""));
-        var remaining = current.withoutHosts(unreachable);
-        if (!remaining.equals(current) && !remaining.urls().isEmpty()) {
+        var manifest = context.facts().manifest(ControlPlaneComponent.API_SERVER);
+        var flag = manifest.isPresent()
+                ? StaticPodManifest.parse(manifest.get().text()).flag("etcd-servers")
+                : ApiServerFacts.of(context.facts()).flatMap(server -> server.flag("etcd-servers"));
+        var current = EtcdServersFlag.parse(flag.orElse(""));
+        var reachable = new HashSet<String>();
+        for (var member : cluster.members()) {
+            reachable.addAll(PeerUrls.listRemoteHosts(member.peerUrls()));
+            reachable.addAll(PeerUrls.listRemoteHosts(member.clientUrls()));
+        }
+        var excluded = new HashSet<String>();
+        for (var member : cluster.listExcludedMembers()) {
+            excluded.addAll(PeerUrls.listRemoteHosts(member.peerUrls()));
+        }
+        excluded.removeAll(reachable);
+        var remaining = current.withoutHosts(excluded);
+        int removed = current.urls().size() - remaining.urls().size();
+        if (removed > 0) {
+            if (remaining.urls().isEmpty()) {
+                remaining = new EtcdServersFlag(cluster.members().stream()
+                        .map(member -> member.buildRemoteConnectionConfig().url())
+                        .toList());
+            }
+            if (manifest.isEmpty()) {
+                return Optional.of(warnAboutEndpoints(context, "the API server is not a static pod"));
+            }
             edit.setEtcdServers(remaining.toString());
         }
+        // A member list on disk may be missing, and clients may reach a member at another address than its peers do.
+        var unknown = PeerUrls.listRemoteHosts(remaining.withoutHosts(reachable).urls());
+        if (!unknown.isEmpty()
+                && removed < cluster.findUnreachableInGroup("etcd").size()) {
+            return Optional.of(
+                    warnAboutEndpoints(context, "no known member has the address " + String.join(" or ", unknown)));
+        }
+        return Optional.empty();
+    }
+
+    private static Problem warnAboutEndpoints(ControlPlaneContext context, String reason) {
+        return Problem.onHost(
+                        context.host(),
+                        "etcd-servers-not-updated",
+                        "cannot remove the members on unreachable hosts from --etcd-servers: " + reason,
+                        "list only the members on reachable hosts in --etcd-servers before the other hosts start again")
+                .asWarning();
     }
 
     private static void stopPods(

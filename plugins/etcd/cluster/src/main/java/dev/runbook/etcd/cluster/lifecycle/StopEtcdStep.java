@@ -6,6 +6,7 @@ import dev.runbook.api.action.Probe;
 import dev.runbook.api.action.SystemdUnitAction;
 import dev.runbook.api.action.WaitForProbeAction;
 import dev.runbook.api.model.SuggestedCommand;
+import dev.runbook.api.step.FactRequest;
 import dev.runbook.api.step.RawStepParameter;
 import dev.runbook.api.step.StepConditions;
 import dev.runbook.api.step.StepExecutionRole;
@@ -16,6 +17,7 @@ import dev.runbook.etcd.cluster.components.ServiceHold;
 import dev.runbook.etcd.cluster.components.ServiceRestartChecks;
 import dev.runbook.etcd.cluster.components.StaticPodManifestMover;
 import dev.runbook.etcd.cluster.components.SystemdUnitManager;
+import dev.runbook.etcd.cluster.facts.ClusterFactRequest;
 import dev.runbook.etcd.cluster.facts.ControlPlaneComponent;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberConfigSource;
@@ -52,6 +54,11 @@ public final class StopEtcdStep extends ControlPlaneStep<StopEtcdStep.Parameters
     @Override
     public StepConditions declarePreAndPostconditions(RawStepParameter parameters) {
         return ControlPlaneStepConditions.forStepThatStopsMembers();
+    }
+
+    @Override
+    public List<FactRequest> listFactRequests(Parameters parameters, HostFacts host) {
+        return List.of(new ClusterFactRequest.ExcludedMembersRequest());
     }
 
     @Override

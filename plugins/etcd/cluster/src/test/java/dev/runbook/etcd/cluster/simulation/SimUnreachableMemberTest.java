@@ -20,6 +20,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a member that is unreachable in the facts is unreachable for the same reason when simulated. */
 class SimUnreachableMemberTest {
@@ -71,10 +73,12 @@ class SimUnreachableMemberTest {
         assertThat(UnreachableMemberCheck.findReturnedMembers(nodes, known)).isEmpty();
     }
 
-    @Test
-    void findsRunningExcludedMemberAlthoughNoOtherMemberResponds() {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void findsRunningExcludedMemberAlthoughNoOtherMemberResponds(boolean isInInventory) {
         var stopped = FactEdits.editHost(SampleFacts.external(), "etcd1", FactEdits.withUnreachableMember());
         var peers = new ArrayList<String>();
+        peers.add("invalid=10.0.0.9");
         stopped.members()
                 .forEach(member ->
                         peers.add(member.name() + "=" + member.peerUrls().getFirst()));
@@ -84,7 +88,8 @@ class SimUnreachableMemberTest {
                 .asNodes());
         var survivor = new LinkedHashMap<>(facts.hosts());
         survivor.keySet().retainAll(Set.of("etcd1"));
-        var planned = new ClusterFacts(survivor, facts.groups()).withUnreachableHosts(Set.of("etcd2", "etcd3"));
+        var planned = new ClusterFacts(survivor, facts.groups())
+                .withUnreachableHosts(isInInventory ? Set.of("etcd2", "etcd3") : Set.of());
 
         assertThat(UnreachableMemberCheck.checkExcludedMembersAreDown(nodes, planned)
                         .of("etcd1")

@@ -52,6 +52,7 @@ final class RestorePlanner {
     private final ControlPlaneContext context;
     private final SnapshotFacts snapshot;
     private final boolean remoteOnly;
+    private final ExcludedMemberGuard excludedMembers;
     private final List<Problem> problems = new ArrayList<>();
     private final List<Problem> warnings = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
@@ -60,6 +61,7 @@ final class RestorePlanner {
         this.parameters = parameters;
         this.context = context;
         this.snapshot = snapshot;
+        this.excludedMembers = new ExcludedMemberGuard(context, snapshot);
         this.remoteOnly = context.snapshots().remoteOnlyBackups().contains(snapshot.path());
     }
 
@@ -98,6 +100,7 @@ final class RestorePlanner {
         // Unlike the preflight check, this authentication check cannot be overridden, because the run would otherwise
         // fail while the Kubernetes API is down.
         EtcdAuthChecks.checkSnapshot(context, snapshot).ifPresent(problems::add);
+        problems.addAll(excludedMembers.findErrors());
         var cluster = buildInitialCluster();
         var target = parameters.dataDir().flatMap(path -> checkTarget(member.get(), path));
         if (!problems.isEmpty()) {
@@ -109,6 +112,7 @@ final class RestorePlanner {
                 .map(Problem::asWarning)
                 .ifPresent(warnings::add);
         if (context.isFirstHost()) {
+            excludedMembers.findWarning().ifPresent(warnings::add);
             SnapshotFileChecks.checkV2Api(context.cluster()).ifPresent(warnings::add);
             RecoverySource.checkSnapshotIsNewest(context.cluster(), snapshot, context.snapshots())
                     .ifPresent(warnings::add);
@@ -267,6 +271,7 @@ final class RestorePlanner {
             new SystemdUnitManager(context, unit.unit(), deadline, MemberStopGrace.findBeforeSwitch(context))
                     .installStartConditionDropIn(actions);
         }
+        excludedMembers.createProbe().ifPresent(actions::add);
         return StepPlan.PlannedActions.builder()
                 .actions(actions.toList())
                 .outputs(Map.of(

@@ -50,8 +50,12 @@ sealed interface RevisionBump {
 
     /** Returns whether the cluster's highest revision is uncertain because some members are unreachable. */
     static boolean isHighestRevisionUncertain(ClusterFacts cluster) {
+        // The members on other hosts may have gone on for days after the reachable members lost their leader.
+        boolean mayBeCutOff = !cluster.findMembersOnOtherHosts().isEmpty()
+                && cluster.memberStatuses().allMatch(status -> status.leaderId().isEmpty());
         return cluster.highestRevision().isPresent()
-                && cluster.memberStatuses().count() < cluster.members().size();
+                && (mayBeCutOff
+                        || cluster.memberStatuses().count() < cluster.members().size());
     }
 
     private static long computeRevisionSafetyMargin(ClusterFacts cluster) {

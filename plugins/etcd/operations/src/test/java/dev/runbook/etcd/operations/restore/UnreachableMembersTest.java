@@ -5,6 +5,7 @@ import static dev.runbook.etcd.cluster.facts.FactEdits.editHost;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.api.action.Action;
+import dev.runbook.api.action.WaitForProbeAction;
 import dev.runbook.api.model.Problem;
 import dev.runbook.engine.runtime.plan.Plan;
 import dev.runbook.engine.runtime.plan.Planner;
@@ -12,8 +13,10 @@ import dev.runbook.engine.runtime.plan.UnreachableHostPolicy;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.FactEdits;
 import dev.runbook.etcd.cluster.facts.HostFacts;
+import dev.runbook.etcd.cluster.facts.MemberStatusResult;
 import dev.runbook.etcd.cluster.facts.MemberUnreachableReason;
 import dev.runbook.etcd.cluster.facts.SampleFacts;
+import dev.runbook.etcd.cluster.probes.ExcludedMembersDownProbe;
 import dev.runbook.etcd.cluster.testing.SamplePlans;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -175,6 +179,97 @@ class UnreachableMembersTest {
                 .allSatisfy(action -> assertThat(
                                 ((RestoreSnapshot) action).member().bump().orElse(0))
                         .isGreaterThanOrEqualTo(100_000_000));
+    }
+
+    @Test
+    void increasesRevisionBumpIfSurvivorMayHaveBeenCutOff() throws IOException {
+        var withoutLeader =
+                FactEdits.editLiveStatus(status -> FactEdits.copy(status, Map.of("leaderId", Optional.empty())));
+        var facts = editHost(STACKED, "cp1", withoutLeader).withUnreachableHosts(Set.of("cp2", "cp3"));
+
+        var plan = SamplePlans.requirePlan(planRestore(facts, "allow=no-safety-snapshot"));
+
+        assertThat(notes(plan, 2, "cp1")).anyMatch(note -> note.contains("100000000 revisions"));
+    }
+
+    /** Plans a restore on etcd1, whose member is stopped, so that only its database names the lost members. */
+    private Plan planRestoreOfStoppedSurvivor(String etcdServers) throws IOException {
+        var running = FactEdits.editAllHosts(
+                        SampleFacts.external(),
+                        FactEdits.replaceInManifests(
+                                "- kube-apiserver\n", "- kube-apiserver\n    - --etcd-servers=" + etcdServers + "\n"))
+                .withUnreachableHosts(Set.of("etcd2", "etcd3"));
+        var stopped = running.withHost(FactEdits.withUnreachableMember().apply(running.of("etcd1")))
+                .withOnDemandFacts(running.forSteps().withStoredPeers(running.findMembersOnOtherHosts()));
+        return SamplePlans.requirePlan(planRestore(stopped));
+    }
+
+    @Test
+    void removesLostMembersFromApiServerAlthoughNoMemberResponds() throws IOException {
+        var plan = planRestoreOfStoppedSurvivor("https://10.0.0.1:2379,https://10.0.0.2:2379,https://10.0.0.3:2379");
+
+        assertThat(notes(plan, 3, "cp8")).anyMatch(note -> note.contains("are removed from --etcd-servers"));
+        assertThat(plan.warnings()).extracting(Problem::code).doesNotContain("etcd-servers-not-updated");
+    }
+
+    @Test
+    void warnsIfApiServerMayUseLostMemberUnderAnotherName() throws IOException {
+        var plan = planRestoreOfStoppedSurvivor("https://10.0.0.1:2379,https://etcd2.example:2379");
+
+        assertThat(findProblem(plan.warnings(), "etcd-servers-not-updated").summary())
+                .endsWith("no known member has the address etcd2.example");
+    }
+
+    @Test
+    void pointsApiServerThatUsesOnlyLostMembersToSurvivor() throws IOException {
+        var plan = planRestoreOfStoppedSurvivor("https://10.0.0.2:2379");
+
+        assertThat(plan.steps().get(3).hosts().get("cp8")).asString().contains("--etcd-servers=https://10.0.0.1:2379");
+    }
+
+    @Test
+    void refusesRunningExcludedMemberEvenWithoutPreflightChecks() throws IOException {
+        var facts = editHost(STACKED, "cp1", FactEdits.withProblem("excluded-member-running"))
+                .withUnreachableHosts(Set.of("cp3"));
+        var plans = new SamplePlans(directory, facts);
+
+        var result = plans.planSteps("- restore: {snapshot: '{{ inputs.snapshot }}'}\n", plans.snapshotInput());
+
+        assertThat(errors(result)).extracting(Problem::code).containsExactly("excluded-member-running");
+        assertThat(errors(planRestore(facts, "allow=excluded-member-running"))).isEmpty();
+    }
+
+    @Test
+    void probesMembersOfSnapshotOrWarnsIfSurvivorKnowsNoPeers() throws IOException {
+        var facts =
+                editHost(STACKED, "cp1", FactEdits.withUnreachableMember()).withUnreachableHosts(Set.of("cp2", "cp3"));
+        var urls = STACKED.members().stream()
+                .flatMap(member -> member.peerUrls().stream())
+                .toList();
+        var plans = new SamplePlans(directory, facts)
+                .withSnapshot(found -> FactEdits.copy(found, Map.of("peerUrls", urls)));
+
+        var withPeers = SamplePlans.requirePlan(plans.planBundled(RESTORE, plans.snapshotInput()));
+        var withoutPeers = SamplePlans.requirePlan(planRestore(facts));
+
+        assertThat(withPeers.steps().get(2).actionsOn("cp1").getLast())
+                .isInstanceOfSatisfying(
+                        WaitForProbeAction.class,
+                        wait -> assertThat(wait.probe()).isEqualTo(new ExcludedMembersDownProbe(urls.subList(1, 3))));
+        assertThat(withPeers.warnings()).extracting(Problem::code).doesNotContain("excluded-member-not-probed");
+        assertThat(withoutPeers.warnings()).extracting(Problem::code).contains("excluded-member-not-probed");
+    }
+
+    @Test
+    void warnsAboutMembersOnDiskThatInventoryOmits() throws IOException {
+        var stopped = FactEdits.editAllHosts(STACKED, FactEdits.withUnreachableMember());
+        var omitted = new MemberStatusResult.ClusterMember("4", "cp4", List.of("https://10.0.0.4:2380"), false);
+
+        var plan = SamplePlans.requirePlan(
+                planRestore(stopped.withOnDemandFacts(stopped.forSteps().withStoredPeers(List.of(omitted)))));
+
+        assertThat(findProblem(plan.warnings(), "member-not-in-inventory").summary())
+                .contains("10.0.0.4");
     }
 
     @Test
