@@ -46,7 +46,7 @@ class TextbookRestoreStackedTest {
                                 "restore",
                                 "mkdir -p /var/lib/etcd-restored/member",
                                 "restore",
-                                "and /var/lib/etcd-restored exist")
+                                "and /var/lib/etcd-restored/member exist")
                         .withRepairScript("rmdir /var/lib/etcd-restored/member /var/lib/etcd-restored"),
                 InjectedFault.inStep(
                                 "an operator edits the manifest",
