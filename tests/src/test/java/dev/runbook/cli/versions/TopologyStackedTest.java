@@ -129,6 +129,12 @@ class TopologyStackedTest {
         apiHosts.forEach(
                 host -> runOn(host, "mv /root/kube-*.yaml /etc/kubernetes/manifests/; systemctl start kubelet"));
         apiHosts.forEach(TopologyStackedTest::awaitReady);
+        Poller.pollUntil(
+                "the lease of the killed API server to expire",
+                Duration.ofMinutes(1),
+                () -> fleet.runEtcdctl(member, "get", "--keys-only", "/registry/masterleases/" + member.address())
+                        .requireSuccess("read the lease")
+                        .strip());
 
         var inventory = fleet.inventory(LoginAccount.ROOT);
         var text = Files.readString(inventory);

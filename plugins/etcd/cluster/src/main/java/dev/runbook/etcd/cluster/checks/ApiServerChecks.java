@@ -35,14 +35,15 @@ final class ApiServerChecks {
             return List.of();
         }
         return unknown.stream()
-                .map(address -> Problem.onHost(
-                        context.host(),
-                        "api-server-not-in-inventory",
-                        "an API server at " + address
-                                + " holds a lease in etcd, but no inventory host runs an API server at that"
-                                + " address",
-                        "add the host to the kube_control_plane group in the inventory, so that the run also"
-                                + " stops its API server"))
+                .map(
+                        address -> Problem.onHost(
+                                context.host(),
+                                "api-server-not-in-inventory",
+                                "an API server at " + address
+                                        + " holds a lease in etcd, but no inventory host runs an API server at that"
+                                        + " address",
+                                "add the host to the kube_control_plane group in the inventory, so that the run also"
+                                        + " stops its API server. If that API server has just stopped, wait 15 s for its lease to expire"))
                 .toList();
     }
 
