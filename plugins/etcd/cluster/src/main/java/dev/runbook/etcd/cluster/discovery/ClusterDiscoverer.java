@@ -11,6 +11,7 @@ import dev.runbook.etcd.cluster.discovery.MembershipReader.MembershipResult.Memb
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
 import dev.runbook.etcd.cluster.facts.gather.ClusterFactCollector;
+import dev.runbook.etcd.core.client.ReadOnlyEtcdClient;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -124,6 +125,8 @@ public final class ClusterDiscoverer<E extends Exception> {
 
     /** Like {@link #discover(String)}, for a caller that has work to do while hosts do not respond. */
     public DiscoveryResult discover(String address, WaitListener<E> listener) throws E {
+        // The other hosts are unknown until the first member has responded.
+        ReadOnlyEtcdClient.warmUp();
         if (!examine(List.of(address), HostKeyPolicy.AS_REQUESTED, _ -> {})) {
             return DiscoveryResult.DiscoveryFailure.INVALID_LOGIN;
         }

@@ -32,6 +32,11 @@ public final class PemKey {
 
     private PemKey() {}
 
+    /** Makes the JVM verify the signature of Bouncy Castle's jar, which precedes the first use of that library. */
+    static void loadLibrary() {
+        var _ = new PemObject("", new byte[0]);
+    }
+
     public static PrivateKey read(byte[] pem) throws EtcdClientException {
         try {
             for (PemObject block : readBlocks(pem)) {

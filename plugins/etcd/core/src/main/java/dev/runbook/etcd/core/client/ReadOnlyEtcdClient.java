@@ -30,6 +30,7 @@ import io.grpc.stub.AbstractStub;
 import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
@@ -110,6 +111,19 @@ public final class ReadOnlyEtcdClient implements AutoCloseable {
         var keyUsageWarning = tls.flatMap(TlsMaterial::findKeyUsageWarning).orElse("");
         return new ReadOnlyEtcdClient(
                 GrpcChannelFactory.open(address, tls, authority), authority, deadline, keyUsageWarning);
+    }
+
+    /** Loads the libraries of the client in the background, which takes about as long as a login. Sends nothing. */
+    public static void warmUp() {
+        Thread.ofPlatform().daemon().name("etcd-start").start(() -> {
+            PemKey.loadLibrary();
+            try {
+                var unused = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+                GrpcChannelFactory.open(unused, Optional.empty(), "localhost").close();
+            } catch (EtcdClientException e) {
+                throw new IllegalStateException("a channel without TLS has no certificate that could be invalid", e);
+            }
+        });
     }
 
     /** Returns the member's status. Does not require a quorum. */
