@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 class VerificationSummaryTest {
     private static final EtcdConnectionConfig ACCESS = new EtcdConnectionConfig("127.0.0.1", 2379, Optional.empty());
     private static final Action LEASES = new WaitForProbeAction(
-            new LeaseRenewalProbe(ACCESS, 5, Optional.empty(), Optional.empty()),
+            new LeaseRenewalProbe(ACCESS, 5, Optional.empty(), Optional.empty(), Optional.empty()),
             Duration.ofMinutes(1),
             ActionExecutionPhase.FORWARD);
 

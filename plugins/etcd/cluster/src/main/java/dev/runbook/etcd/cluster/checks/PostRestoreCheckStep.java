@@ -26,6 +26,7 @@ import dev.runbook.etcd.cluster.probes.LeaseRenewalProbe;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeSet;
 
 /**
  * Reports which Kubernetes components do not work with the restored data, and restarts the components that the runbook
@@ -121,9 +122,23 @@ public final class PostRestoreCheckStep extends ControlPlaneStep<PostRestoreChec
                                 since,
                                 Optional.of(LeaderLeases.findComponents(context.cluster()))
                                         .filter(leaders -> !leaders.isEmpty()),
-                                LeaderLeases.findCustomPrefix(context.cluster())),
+                                LeaderLeases.findCustomPrefix(context.cluster()),
+                                findExcludedNodes(context)),
                         context.timeoutOrDefault(DEFAULT_TIMEOUT),
                         ActionExecutionPhase.FORWARD));
+    }
+
+    /**
+     * Returns the likely node names of the unreachable hosts. kubeadm names a member after its node. The advice to restart
+     * a kubelet must not name such a node, because the kubelet would start the old member.
+     */
+    private static Optional<List<String>> findExcludedNodes(ControlPlaneContext context) {
+        var names = new TreeSet<>(context.cluster().unreachable());
+        if (names.isEmpty()) {
+            return Optional.empty();
+        }
+        context.cluster().listExcludedMembers().forEach(member -> names.add(member.name()));
+        return Optional.of(List.copyOf(names));
     }
 
     /**

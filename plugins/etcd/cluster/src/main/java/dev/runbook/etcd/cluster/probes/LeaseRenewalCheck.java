@@ -35,7 +35,11 @@ final class LeaseRenewalCheck {
      * for each. Passes with a warning if etcd contains no leases.
      */
     static ProbeResult checkLeaseRenewals(
-            EtcdMemberClient member, String prefix, long since, List<String> requiredLeaders)
+            EtcdMemberClient member,
+            String prefix,
+            long since,
+            List<String> requiredLeaders,
+            List<String> excludedNodes)
             throws MemberUnreachableException {
         var alarms = member.listAlarms();
         if (!alarms.isEmpty()) {
@@ -48,7 +52,7 @@ final class LeaseRenewalCheck {
         var nodeLeases = readModRevisions(member, prefix + NODE_LEASES);
         var known = readModRevisions(member, prefix + NODES).keySet();
         var nodes = known.stream()
-                .filter(node -> nodeLeases.getOrDefault(node, 0L) <= since)
+                .filter(node -> !excludedNodes.contains(node) && nodeLeases.getOrDefault(node, 0L) <= since)
                 .toList();
         addProblem(
                 problems,

@@ -22,10 +22,15 @@ import java.util.Optional;
  * @param leaders the controllers that must hold a leader lease, or empty for none. Other controllers are checked
  *     only if their lease exists.
  * @param prefix the API servers' {@code --etcd-prefix} with a final slash, or empty for the default
+ * @param excludedNodes the names of the nodes that must stay down, or empty for none
  */
 @StoredName("probe.lease-renewal")
 public record LeaseRenewalProbe(
-        EtcdConnectionConfig access, long since, Optional<List<String>> leaders, Optional<String> prefix)
+        EtcdConnectionConfig access,
+        long since,
+        Optional<List<String>> leaders,
+        Optional<String> prefix,
+        Optional<List<String>> excludedNodes)
         implements SshTunnelProbe, TimedProbe {
 
     @Override
@@ -48,7 +53,11 @@ public record LeaseRenewalProbe(
             throws NodeUnreachableException, MemberUnreachableException {
         try (var member = connector.open(access)) {
             return LeaseRenewalCheck.checkLeaseRenewals(
-                    member, prefix.orElse("/registry/"), since, leaders.orElse(List.of()));
+                    member,
+                    prefix.orElse("/registry/"),
+                    since,
+                    leaders.orElse(List.of()),
+                    excludedNodes.orElse(List.of()));
         }
     }
 

@@ -29,8 +29,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 class RenewedLeasesTest {
     private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(1);
-    private static final List<String> RESTORED =
-            List.of("minions/n1", "minions/gone", "leases/kube-node-lease/gone", "masterleases/10.0.0.1");
+    private static final List<String> RESTORED = List.of(
+            "minions/n1", "minions/gone", "minions/excluded", "leases/kube-node-lease/gone", "masterleases/10.0.0.1");
     private static final List<String> RENEWED =
             List.of("leases/kube-node-lease/n1", "leases/kube-system/kube-scheduler");
 
@@ -50,7 +50,12 @@ class RenewedLeasesTest {
             put(etcd, RENEWED);
             var access = new EtcdConnectionConfig("127.0.0.1", etcd.clientPort, Optional.empty());
             var wait = new WaitForProbeAction(
-                    new LeaseRenewalProbe(access, 1 + RESTORED.size(), Optional.empty(), Optional.empty()),
+                    new LeaseRenewalProbe(
+                            access,
+                            1 + RESTORED.size(),
+                            Optional.empty(),
+                            Optional.empty(),
+                            Optional.of(List.of("excluded"))),
                     SHORT_TIMEOUT,
                     ActionExecutionPhase.FORWARD);
 
@@ -65,20 +70,23 @@ class RenewedLeasesTest {
                                     .startsWith("leases were not renewed by nodes gone (restart")
                                     .contains("; API servers 10.0.0.1 (")
                                     .doesNotContain("controllers"));
+            put(etcd, List.of("leases/kube-node-lease/excluded"));
             assertThat(node.evaluateProbe(
-                            new LeaseRenewalProbe(access, 1, Optional.empty(), Optional.empty()),
+                            new LeaseRenewalProbe(access, 1, Optional.empty(), Optional.empty(), Optional.empty()),
                             Duration.ofMinutes(1)))
                     .isEqualTo(new ProbeResult.ProbeSuccess());
 
             // A lease that the run has released must be acquired again.
             var leaders = Optional.of(List.of("kube-controller-manager", "kube-scheduler"));
-            assertThat(node.evaluateProbe(new LeaseRenewalProbe(access, 1, leaders, Optional.empty()), SHORT_TIMEOUT)
+            assertThat(node.evaluateProbe(
+                                    new LeaseRenewalProbe(access, 1, leaders, Optional.empty(), Optional.empty()),
+                                    SHORT_TIMEOUT)
                             .toString())
                     .contains("leases were not renewed by controllers kube-controller-manager (");
 
             // Another control plane in the same etcd has its own leases.
             etcd.etcdctl("put", "/prod/leases/kube-system/kube-controller-manager", "x");
-            var other = new LeaseRenewalProbe(access, 1, leaders, Optional.of("/prod/"));
+            var other = new LeaseRenewalProbe(access, 1, leaders, Optional.of("/prod/"), Optional.empty());
             assertThat(node.evaluateProbe(other, SHORT_TIMEOUT).toString())
                     .contains("leases were not renewed by controllers kube-scheduler (");
         }

@@ -73,7 +73,10 @@ class WriteProbeTest {
                                     .contains("runbook apply make-room"));
             assertThat(probeWarning(node, new MemberWritableProbe(access(etcd), List.of("NOSPACE"))))
                     .startsWith("etcd still rejects writes");
-            assertThat(probeWarning(node, new LeaseRenewalProbe(access(etcd), 1, Optional.empty(), Optional.empty())))
+            assertThat(probeWarning(
+                            node,
+                            new LeaseRenewalProbe(
+                                    access(etcd), 1, Optional.empty(), Optional.empty(), Optional.empty())))
                     .startsWith("leases cannot be renewed because alarm NOSPACE")
                     .doesNotContain("kubelet");
         }

@@ -17,6 +17,7 @@ import dev.runbook.etcd.cluster.facts.MemberStatusResult;
 import dev.runbook.etcd.cluster.facts.MemberUnreachableReason;
 import dev.runbook.etcd.cluster.facts.SampleFacts;
 import dev.runbook.etcd.cluster.probes.ExcludedMembersDownProbe;
+import dev.runbook.etcd.cluster.probes.LeaseRenewalProbe;
 import dev.runbook.etcd.cluster.testing.SamplePlans;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -258,6 +259,14 @@ class UnreachableMembersTest {
                         wait -> assertThat(wait.probe()).isEqualTo(new ExcludedMembersDownProbe(urls.subList(1, 3))));
         assertThat(withPeers.warnings()).extracting(Problem::code).doesNotContain("excluded-member-not-probed");
         assertThat(withoutPeers.warnings()).extracting(Problem::code).contains("excluded-member-not-probed");
+    }
+
+    @Test
+    void doesNotWaitForKubeletOfUnreachableHost() throws IOException {
+        var plan = SamplePlans.requirePlan(planRestore(STACKED.withUnreachableHosts(Set.of("cp3"))));
+
+        var wait = (WaitForProbeAction) plan.steps().get(13).actionsOn("cp1").getFirst();
+        assertThat(((LeaseRenewalProbe) wait.probe()).excludedNodes()).contains(List.of("cp3"));
     }
 
     @Test
