@@ -376,11 +376,22 @@ class SystemdLifeTest implements CompletionCheck.Subject {
         ledger.acceptRestore(fleet, kept, firstLost, lastLost);
     }
 
-    /** Every member is killed while the client writes, so no member that has shut down cleanly can supply a write. */
+    /**
+     * Every member is killed while the client writes, so no member that has shut down cleanly can supply a write. The
+     * members commit their databases only once an hour, so the rollback must take the last writes from the logs.
+     */
     @Test
     @Order(14)
     void rollsBackWithAllAcknowledgedWritesAfterKillingMembersThatIgnoreTheStopSignal() {
         var snapshot = backUp("before-kill.db");
+        for (var node : fleet.nodes()) {
+            run(node, """
+                    systemctl set-environment ETCD_BACKEND_BATCH_INTERVAL=1h
+                    systemctl restart etcd
+                    systemctl unset-environment ETCD_BACKEND_BATCH_INTERVAL
+                    """);
+        }
+        members.awaitHealthy();
         // etcd ignores SIGWINCH. Without the limit of the run, systemd would wait forever.
         runOnAll("""
                 mkdir -p /run/systemd/system/etcd.service.d
@@ -389,6 +400,16 @@ class SystemdLifeTest implements CompletionCheck.Subject {
                 journalctl -n 1 --cursor-file /run/deaf.cursor
                 """);
         var failing = RunbookText.shipped("restore.yml")
+                .insertBefore("Stop every member", """
+                    - name: Write a last key
+                      command: {argv: [sh, -c, 'cd /etc/etcd/pki && %s put last-key only-in-the-log'], read_only: true}
+                    """.formatted(ETCDCTL))
+                .insertBefore("Switch every member to the restored data", """
+                    - name: Check that the database lacks the key
+                      command:
+                        argv: [sh, -c, 'test "$(grep -c only-in-the-log /var/lib/etcd/default/member/snap/db)" = 0']
+                        read_only: true
+                    """)
                 .insertBefore("Start every member", """
                     - name: Fail after the switch
                       command: {argv: ['false'], read_only: true}
@@ -399,6 +420,9 @@ class SystemdLifeTest implements CompletionCheck.Subject {
 
             assertThat(result.stdout().substring(result.stdout().indexOf("Rolled back.")))
                     .contains("Fail after the switch");
+            assertThat(fleet.nodes())
+                    .allSatisfy(
+                            node -> assertThat(fleet.getValue(node, "last-key")).contains("only-in-the-log"));
             assertThat(
                             runOnAll(
                                     "journalctl --cursor-file /run/deaf.cursor | grep -c 'etcd.service: Main process exited, code=killed, status=9/'"))
