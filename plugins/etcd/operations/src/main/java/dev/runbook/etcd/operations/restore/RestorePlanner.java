@@ -195,7 +195,7 @@ final class RestorePlanner {
             return OptionalLong.empty();
         }
         if (RevisionBump.parse(parameters.bump()) instanceof RevisionBump.AutomaticBump
-                && RevisionBump.isHighestRevisionUncertain(context.cluster())) {
+                && RevisionBump.isHighestRevisionUncertain(context.cluster(), snapshot.revision())) {
             notes.add("not all members are responding, so the highest revision seen by clients could not be determined;"
                     + " the revision bump includes a safety margin of "
                     + RevisionBump.MARGIN_WITH_UNREACHABLE_MEMBER + " revisions");

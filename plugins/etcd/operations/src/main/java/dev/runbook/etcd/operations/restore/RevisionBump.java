@@ -16,8 +16,8 @@ sealed interface RevisionBump {
     /** The margin, in revisions, when a configured member is unreachable and may be ahead of the reachable members. */
     long MARGIN_WITH_UNREACHABLE_MEMBER = 100_000_000;
 
-    /** The revision bump to use when no etcd member is reachable, as recommended by the etcd documentation. */
-    long BUMP_WITHOUT_REACHABLE_MEMBER = 1_000_000_000;
+    /** The revision bump to use if no member shows how far the old cluster got, as the etcd documentation recommends. */
+    long BUMP_FOR_UNKNOWN_REVISION = 1_000_000_000;
 
     /** A revision bump that is computed from the current revisions of the etcd members. */
     record AutomaticBump() implements RevisionBump {}
@@ -48,18 +48,26 @@ sealed interface RevisionBump {
         };
     }
 
-    /** Returns whether the cluster's highest revision is uncertain because some members are unreachable. */
-    static boolean isHighestRevisionUncertain(ClusterFacts cluster) {
-        // The members on other hosts may have gone on for days after the reachable members lost their leader.
-        boolean mayBeCutOff = !cluster.findMembersOnOtherHosts().isEmpty()
-                && cluster.memberStatuses().allMatch(status -> status.leaderId().isEmpty());
-        return cluster.highestRevision().isPresent()
-                && (mayBeCutOff
-                        || cluster.memberStatuses().count() < cluster.members().size());
+    /**
+     * Returns the highest revision of the responding members. Returns empty if they are behind the snapshot, because a
+     * cluster that has started again without its data says nothing about the revisions that clients have seen.
+     */
+    private static OptionalLong findHighestRevision(ClusterFacts cluster, long snapshotRevision) {
+        var highest = cluster.highestRevision();
+        return highest.isPresent() && highest.getAsLong() >= snapshotRevision ? highest : OptionalLong.empty();
     }
 
-    private static long computeRevisionSafetyMargin(ClusterFacts cluster) {
-        return isHighestRevisionUncertain(cluster) ? MARGIN_WITH_UNREACHABLE_MEMBER : MARGIN;
+    /** Returns whether the responding members have a highest revision, but other members may be ahead of them. */
+    static boolean isHighestRevisionUncertain(ClusterFacts cluster, long snapshotRevision) {
+        var listedElsewhere = cluster.findMembersOnOtherHosts();
+        // The members on other hosts may have gone on for days after the reachable members lost their leader.
+        boolean mayBeCutOff = !listedElsewhere.isEmpty()
+                && cluster.memberStatuses().allMatch(status -> status.leaderId().isEmpty());
+        boolean hasUnlistedHost = cluster.findUnreachableInGroup("etcd").size() > listedElsewhere.size();
+        return findHighestRevision(cluster, snapshotRevision).isPresent()
+                && (mayBeCutOff
+                        || hasUnlistedHost
+                        || cluster.memberStatuses().count() < cluster.members().size());
     }
 
     /** Returns the value for {@code --bump-revision}, or empty if the revision is not bumped. */
@@ -68,12 +76,13 @@ sealed interface RevisionBump {
             case NoBump() -> OptionalLong.empty();
             case FixedBump(var revisions) -> OptionalLong.of(revisions);
             case AutomaticBump() -> {
-                var highest = cluster.highestRevision();
+                var highest = findHighestRevision(cluster, snapshotRevision);
+                long margin =
+                        isHighestRevisionUncertain(cluster, snapshotRevision) ? MARGIN_WITH_UNREACHABLE_MEMBER : MARGIN;
                 yield OptionalLong.of(
                         highest.isPresent()
-                                ? Math.max(0, highest.getAsLong() - snapshotRevision)
-                                        + computeRevisionSafetyMargin(cluster)
-                                : BUMP_WITHOUT_REACHABLE_MEMBER);
+                                ? highest.getAsLong() - snapshotRevision + margin
+                                : BUMP_FOR_UNKNOWN_REVISION);
             }
         };
     }
