@@ -2,7 +2,6 @@ package dev.runbook.etcd.cluster.lifecycle;
 
 import dev.runbook.api.action.Probe;
 import dev.runbook.api.action.SystemdUnitAction;
-import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.Default;
 import dev.runbook.api.step.Doc;
@@ -11,26 +10,20 @@ import dev.runbook.api.step.RawStepParameter;
 import dev.runbook.api.step.StepConditions;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.api.step.StepPlan;
+import dev.runbook.engine.runtime.facts.FileFacts;
 import dev.runbook.etcd.cluster.components.ControlPlaneStepConditions;
 import dev.runbook.etcd.cluster.components.EtcdConfigEditor;
-import dev.runbook.etcd.cluster.components.EtcdServersFlag;
 import dev.runbook.etcd.cluster.components.ServiceHold;
 import dev.runbook.etcd.cluster.components.ServiceRestartChecks;
 import dev.runbook.etcd.cluster.components.StaticPodManifestMover;
 import dev.runbook.etcd.cluster.components.SystemdUnitManager;
-import dev.runbook.etcd.cluster.facts.ApiServerFacts;
 import dev.runbook.etcd.cluster.facts.ClusterFactRequest;
 import dev.runbook.etcd.cluster.facts.ControlPlaneComponent;
 import dev.runbook.etcd.cluster.facts.HostFacts;
-import dev.runbook.etcd.cluster.facts.PeerUrls;
 import dev.runbook.etcd.cluster.planning.ActionListBuilder;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
 import dev.runbook.etcd.cluster.planning.ControlPlaneStep;
-import dev.runbook.etcd.core.config.MemberConfigException;
-import dev.runbook.etcd.core.config.StaticPodManifest;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 
@@ -96,12 +89,8 @@ public final class StopApiServerStep extends ControlPlaneStep<StopApiServerStep.
             return context.reportMissingComponent("no API server is configured on this host");
         }
         var edit = new EtcdConfigEditor(context, actions);
-        var warnings = new ArrayList<Problem>();
-        try {
-            removeUnreachableEndpoints(context, edit).ifPresent(warnings::add);
-        } catch (MemberConfigException e) {
-            warnings.add(warnAboutEndpoints(context, String.valueOf(e.getMessage())));
-        }
+        var warning = ExcludedEndpoints.remove(
+                context, edit, facts.manifest(ControlPlaneComponent.API_SERVER).map(FileFacts::text));
         var diffs = edit.fileDiffs();
         var notes = diffs.isEmpty()
                 ? List.<String>of()
@@ -111,71 +100,8 @@ public final class StopApiServerStep extends ControlPlaneStep<StopApiServerStep.
                 .actions(actions.toList())
                 .notes(notes)
                 .diffs(diffs)
-                .warnings(warnings)
+                .warnings(warning.stream().toList())
                 .build();
-    }
-
-    /**
-     * Removes the members of unreachable hosts from the API server's {@code --etcd-servers}. If such a member starts
-     * again, it has the old data, and the API server would send it a share of the requests.
-     *
-     * @return a warning if such a member may remain in the flag
-     */
-    private static Optional<Problem> removeUnreachableEndpoints(ControlPlaneContext context, EtcdConfigEditor edit)
-            throws MemberConfigException {
-        var cluster = context.cluster();
-        // If the run leaves out a reachable etcd host, an unknown member may be a healthy one.
-        boolean coversCluster = cluster.hostsInGroup("etcd").stream()
-                .allMatch(host -> cluster.hosts().containsKey(host)
-                        || cluster.unreachable().contains(host));
-        if (cluster.unreachable().isEmpty() || !coversCluster) {
-            return Optional.empty();
-        }
-        var manifest = context.facts().manifest(ControlPlaneComponent.API_SERVER);
-        var flag = manifest.isPresent()
-                ? StaticPodManifest.parse(manifest.get().text()).flag("etcd-servers")
-                : ApiServerFacts.of(context.facts()).flatMap(server -> server.flag("etcd-servers"));
-        var current = EtcdServersFlag.parse(flag.orElse(""));
-        var reachable = new HashSet<String>();
-        for (var member : cluster.members()) {
-            reachable.addAll(PeerUrls.listRemoteHosts(member.peerUrls()));
-            reachable.addAll(PeerUrls.listRemoteHosts(member.clientUrls()));
-        }
-        var excluded = new HashSet<String>();
-        for (var member : cluster.listExcludedMembers()) {
-            excluded.addAll(PeerUrls.listRemoteHosts(member.peerUrls()));
-        }
-        excluded.removeAll(reachable);
-        var remaining = current.withoutHosts(excluded);
-        int removed = current.urls().size() - remaining.urls().size();
-        if (removed > 0) {
-            if (remaining.urls().isEmpty()) {
-                remaining = new EtcdServersFlag(cluster.members().stream()
-                        .map(member -> member.buildRemoteConnectionConfig().url())
-                        .toList());
-            }
-            if (manifest.isEmpty()) {
-                return Optional.of(warnAboutEndpoints(context, "the API server is not a static pod"));
-            }
-            edit.setEtcdServers(remaining.toString());
-        }
-        // A member list on disk may be missing, and clients may reach a member at another address than its peers do.
-        var unknown = PeerUrls.listRemoteHosts(remaining.withoutHosts(reachable).urls());
-        if (!unknown.isEmpty()
-                && removed < cluster.findUnreachableInGroup("etcd").size()) {
-            return Optional.of(
-                    warnAboutEndpoints(context, "no known member has the address " + String.join(" or ", unknown)));
-        }
-        return Optional.empty();
-    }
-
-    private static Problem warnAboutEndpoints(ControlPlaneContext context, String reason) {
-        return Problem.onHost(
-                        context.host(),
-                        "etcd-servers-not-updated",
-                        "cannot remove the members on unreachable hosts from --etcd-servers: " + reason,
-                        "list only the members on reachable hosts in --etcd-servers before the other hosts start again")
-                .asWarning();
     }
 
     private static void stopPods(

@@ -1,11 +1,14 @@
 package dev.runbook.etcd.operations.upgrade;
 
+import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.RawStepParameter;
 import dev.runbook.api.step.StepConditions;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.api.step.StepPlan.PlannedActions;
 import dev.runbook.etcd.cluster.components.EtcdConfigEditor;
 import dev.runbook.etcd.cluster.components.StaticPodManifestMover;
+import dev.runbook.etcd.cluster.facts.ControlPlaneComponent;
+import dev.runbook.etcd.cluster.lifecycle.ExcludedEndpoints;
 import dev.runbook.etcd.cluster.model.ControlPlaneFlag;
 import dev.runbook.etcd.cluster.model.ControlPlaneRoles;
 import dev.runbook.etcd.cluster.planning.ActionListBuilder;
@@ -13,6 +16,8 @@ import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
 import dev.runbook.etcd.cluster.planning.ControlPlaneStep;
 import dev.runbook.etcd.core.config.MemberConfigException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Optional;
 
 /** Replaces the manifests of stopped static pods with those prepared by the {@code stage-manifests} step. */
 public final class SwitchManifestsStep extends ControlPlaneStep<SwitchManifestsStep.Parameters> {
@@ -45,11 +50,17 @@ public final class SwitchManifestsStep extends ControlPlaneStep<SwitchManifestsS
             return context.reportMissingComponent("this host has no static pods");
         }
         var mover = new StaticPodManifestMover(context, directory.get(), Duration.ZERO);
+        var warnings = new ArrayList<Problem>();
         try {
             for (var pod : directory.get().groupByComponent().keySet()) {
                 var staged = context.predictedHostState().findTextFile(mover.stagedManifestPath(pod));
                 if (staged.isPresent()) {
                     edit.editManifest(pod, _ -> staged.get().text());
+                    if (pod.equals(ControlPlaneComponent.API_SERVER)) {
+                        ExcludedEndpoints.remove(
+                                        context, edit, Optional.of(staged.get().text()))
+                                .ifPresent(warnings::add);
+                    }
                 }
             }
         } catch (MemberConfigException e) {
@@ -62,6 +73,7 @@ public final class SwitchManifestsStep extends ControlPlaneStep<SwitchManifestsS
                 : PlannedActions.builder()
                         .actions(actions.toList())
                         .diffs(edit.fileDiffs())
+                        .warnings(warnings)
                         .build();
     }
 }

@@ -9,6 +9,7 @@ import dev.runbook.engine.runtime.facts.FileFacts;
 import dev.runbook.engine.runtime.plan.Planner;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.DirectoryFacts;
+import dev.runbook.etcd.cluster.facts.FactEdits;
 import dev.runbook.etcd.cluster.facts.OnDemandFacts;
 import dev.runbook.etcd.cluster.facts.SampleFacts;
 import dev.runbook.etcd.cluster.facts.VersionFacts;
@@ -121,16 +122,42 @@ class PreUpgradeManifestsTest {
                 .containsOnly("stop container etcd (force kill after 30 s)");
     }
 
-    private Planner.PlanningResult plan(String currentText, String earlierText) throws IOException {
+    @Test
+    void keepsUnreachableMemberOutOfEarlierManifestOfApiServer() throws IOException {
+        var flag = "    - --etcd-servers=https://10.0.0.1:2379,https://10.0.0.2:2379";
         var facts = SampleFacts.stacked();
+        facts = FactEdits.editAllHosts(
+                facts, FactEdits.replaceInManifests("kind: Pod\nspec:", "kind: Pod\nmetadata: {name: pod}\nspec:"));
+        facts = FactEdits.editAllHosts(
+                facts,
+                FactEdits.replaceInManifests(
+                        "- kube-apiserver\n", "- kube-apiserver\n" + flag + ",https://10.0.0.3:2379\n    - --v=2\n"));
+
+        var plan = SamplePlans.requirePlan(
+                plan(facts.withUnreachableHosts(Set.of("cp3")), "kube-apiserver", "--v=2", "--v=1"));
+
+        assertThat(plan.steps())
+                .filteredOn(step -> step.type().equals("switch-manifests"))
+                .flatMap(step -> step.actionsOn("cp1"))
+                .last()
+                .asString()
+                .contains(flag + "\n", "--v=1");
+    }
+
+    private Planner.PlanningResult plan(String currentText, String earlierText) throws IOException {
+        return plan(SampleFacts.stacked(), "etcd", currentText, earlierText);
+    }
+
+    private Planner.PlanningResult plan(ClusterFacts facts, String pod, String currentText, String earlierText)
+            throws IOException {
         var backupDirectories = facts.hosts().values().stream()
                 .map(host -> new DirectoryFacts(
                         host.host() + ":" + BACKUP_PREFIX + "*",
                         BACKUP_PREFIX + "1",
-                        List.of("etcd.yaml"),
+                        List.of(pod + ".yaml"),
                         List.of(new FileFacts(
-                                BACKUP_PREFIX + "1/etcd.yaml",
-                                host.manifest("etcd").orElseThrow().text().replace(currentText, earlierText),
+                                BACKUP_PREFIX + "1/" + pod + ".yaml",
+                                host.manifest(pod).orElseThrow().text().replace(currentText, earlierText),
                                 PathAttributes.PRIVATE_FILE))))
                 .toList();
         var plans = new SamplePlans(
@@ -138,7 +165,7 @@ class PreUpgradeManifestsTest {
                 new ClusterFacts(
                         facts.hosts(),
                         facts.groups(),
-                        Set.of(),
+                        facts.unreachable(),
                         OnDemandFacts.NONE.withDirectories(backupDirectories)));
         return plans.planBundled("restore-before-upgrade.yml", plans.snapshotInput(), "manifests=kubeadm");
     }
