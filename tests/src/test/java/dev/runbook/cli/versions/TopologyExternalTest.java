@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests restore and revert with an unusual setup: member names that differ from the host names, IPv6 peer URLs, a
- * dedicated disk as the data directory, the WAL on another disk, and a UID without a user name.
+ * dedicated disk as the data directory, the WAL on another disk, and a unit that names its user by UID.
  */
 @Tag("fleet")
 @Tag("thorough")
