@@ -443,7 +443,8 @@ public final class VerifyStep extends ControlPlaneStep<VerifyStep.Parameters> {
             }
             if (isUncommittedRestore(member)
                     && !context.isStateFlagSetByEarlierStep(ControlPlaneFlag.EXCLUDED_MEMBERS_ACCEPTED)) {
-                UnreachableMemberCheck.createProbeBeforeCommit(context.cluster())
+                UnreachableMemberCheck.createProbeBeforeCommit(
+                                context.cluster(), context.snapshots().listSnapshots())
                         .ifPresent(this::addWaitAction);
             }
         }

@@ -12,8 +12,11 @@ import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberStatusResult.ClusterMember;
 import dev.runbook.etcd.cluster.facts.PeerUrls;
 import dev.runbook.etcd.cluster.probes.ExcludedMembersDownProbe;
+import dev.runbook.etcd.cluster.snapshot.SnapshotFacts;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -58,36 +61,85 @@ public final class UnreachableMemberCheck {
      * Returns the probe that must pass before a restore commits, if the excluded members could form a quorum. They may
      * return while the run is interrupted, and the writes that they accept would be missing from the restored cluster.
      */
-    public static Optional<ExcludedMembersDownProbe> createProbeBeforeCommit(ClusterFacts facts) {
-        var excluded = facts.listExcludedMembers();
-        // The size of the old cluster may be unknown or differ from the new size, but one member of several has no
-        // quorum.
-        if (excluded.size() < 2) {
-            return Optional.empty();
+    public static Optional<ExcludedMembersDownProbe> createProbeBeforeCommit(
+            ClusterFacts facts, List<SnapshotFacts> snapshots) {
+        var urls = new LinkedHashSet<>(listExcludedPeerUrls(facts));
+        for (var snapshot : snapshots) {
+            urls.addAll(listPeerUrlsOnlyIn(snapshot, facts));
         }
-        return Optional.of(new ExcludedMembersDownProbe(excluded.stream()
+        return urls.isEmpty() || !canExcludedMembersFormQuorum(facts)
+                ? Optional.empty()
+                : Optional.of(new ExcludedMembersDownProbe(List.copyOf(urls)));
+    }
+
+    private static boolean canExcludedMembersFormQuorum(ClusterFacts facts) {
+        if (hasUnlistedHosts(facts)) {
+            // The size of the old cluster is unknown, but one member of several has no quorum.
+            return facts.findUnreachableInGroup("etcd").size() > 1;
+        }
+        int excluded = facts.listExcludedMembers().size();
+        // Only the list of a member with a leader is certain to be current.
+        return excluded > 1
+                && facts.memberStatuses()
+                        .filter(status -> status.leaderId().isPresent())
+                        .noneMatch(status -> countVoters(status.members()) >= 2L * excluded);
+    }
+
+    private static long countVoters(List<ClusterMember> members) {
+        return members.stream().filter(member -> !member.learner()).count();
+    }
+
+    /** Returns whether more etcd hosts are unreachable than the member lists of the reachable hosts account for. */
+    public static boolean hasUnlistedHosts(ClusterFacts facts) {
+        return facts.listExcludedMembers().size()
+                < facts.findUnreachableInGroup("etcd").size();
+    }
+
+    /** Returns the peer URLs of the listed members that run on none of the reachable hosts. */
+    public static List<String> listExcludedPeerUrls(ClusterFacts facts) {
+        return facts.listExcludedMembers().stream()
                 .flatMap(member -> member.peerUrls().stream())
-                .distinct()
-                .toList()));
+                .toList();
+    }
+
+    /**
+     * Returns the peer URLs of the excluded members that only a snapshot of this cluster lists. The first member of a
+     * kubeadm cluster knows no peers once it has lost its data, although those peers may still have quorum.
+     */
+    public static List<String> listPeerUrlsOnlyIn(SnapshotFacts snapshot, ClusterFacts facts) {
+        var urls = new ArrayList<>(PeerUrls.listValid(snapshot.peerUrls()));
+        urls.removeAll(snapshot.leftovers().zombies());
+        boolean isFromThisCluster = false;
+        for (var member : facts.members()) {
+            isFromThisCluster |= urls.removeAll(PeerUrls.normalize(member.peerUrls()));
+        }
+        urls.removeAll(listExcludedPeerUrls(facts));
+        return isFromThisCluster && hasUnlistedHosts(facts) ? urls : List.of();
     }
 
     /** The excluded members may have a quorum although every other member is down, and cannot name them. */
     private static List<ClusterMember> readStoredPeers(NodeSet fleet, ClusterFacts facts) {
+        var reachableNames = new HashSet<String>();
+        var reachableUrls = new HashSet<String>();
+        for (var member : facts.members()) {
+            reachableNames.add(member.name());
+            reachableUrls.addAll(PeerUrls.normalize(member.peerUrls()));
+        }
         var excluded = new LinkedHashMap<List<String>, ClusterMember>();
         for (var host : facts.hosts().values()) {
             var listed = readMembersFromDisk(fleet, host);
-            var others = new ArrayList<>(listed);
-            for (var member : facts.members()) {
-                member.findInMemberList(listed).ifPresent(others::remove);
-                others.removeIf(other -> other.name().equals(member.name()));
-            }
             // A member that has run alone has no peers, whatever its entry says.
-            if (listed.size() > 1) {
-                for (var other : others) {
-                    var urls = PeerUrls.listValid(other.peerUrls());
-                    if (!urls.isEmpty()) {
-                        excluded.putIfAbsent(urls, new ClusterMember(other.id(), other.name(), urls, other.learner()));
-                    }
+            if (listed.size() < 2) {
+                continue;
+            }
+            // A database may list one peer URL under several IDs, because a restore with etcd 3.4 keeps the old
+            // entries.
+            for (var entry : listed) {
+                var urls = PeerUrls.listValid(entry.peerUrls());
+                if (!urls.isEmpty()
+                        && Collections.disjoint(urls, reachableUrls)
+                        && !reachableNames.contains(entry.name())) {
+                    excluded.putIfAbsent(urls, new ClusterMember(entry.id(), entry.name(), urls, entry.learner()));
                 }
             }
         }
@@ -125,12 +177,14 @@ public final class UnreachableMemberCheck {
         return Problem.onHost(
                 host,
                 RUNNING_CODE,
-                "member " + member.name() + " is responding at " + String.join(", ", member.peerUrls())
+                "member " + (member.name().isEmpty() ? member.id() : member.name()) + " is responding at "
+                        + String.join(", ", member.peerUrls())
                         + ", although it does not run on any reachable host; it would still have the"
                         + " old data after the restore",
                 "make the host reachable, list it in the inventory, and run without --unreachable. If that is not"
                         + " possible, make sure that etcd and the API server on the host are stopped right before you"
-                        + " start the restore, for example by powering off the host");
+                        + " start the restore, for example by powering off the host. If the address now belongs to"
+                        + " another cluster, pass -e allow=" + RUNNING_CODE);
     }
 
     private static boolean isResponding(List<Node> probingHosts, ClusterMember member) {

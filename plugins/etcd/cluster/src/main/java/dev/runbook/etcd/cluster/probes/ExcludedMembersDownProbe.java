@@ -78,7 +78,9 @@ public record ExcludedMembersDownProbe(List<String> peerUrls) implements SshTunn
         return new ProbeResult.ProbeFailure(
                 "etcd is responding at " + String.join(", ", responding)
                         + ", so the old cluster may have regained quorum and accepted writes. After the rollback, run "
-                        + SuggestedCommand.of("doctor").withInventory().inBackticks(),
+                        + SuggestedCommand.of("doctor").withInventory().inBackticks()
+                        + ". If the address now belongs to another cluster, start a new run with"
+                        + " -e allow=excluded-member-running",
                 true);
     }
 }

@@ -94,7 +94,7 @@ public final class CachingSnapshotReader implements SnapshotReader {
         };
     }
 
-    /** Returns the valid snapshots that have been read so far. */
+    @Override
     public List<SnapshotFacts> listSnapshots() {
         var snapshots = new ArrayList<SnapshotFacts>();
         for (var entry : entries.values()) {
@@ -146,19 +146,6 @@ public final class CachingSnapshotReader implements SnapshotReader {
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read " + path + " again", e);
         }
-    }
-
-    @Override
-    public long largestSnapshotSize() {
-        return entries.values().stream()
-                .mapToLong(entry -> switch (entry) {
-                    case CacheEntry.LoadedSnapshot good -> good.facts().size();
-                    case CacheEntry.RemoteSnapshot described ->
-                        described.facts().size();
-                    case CacheEntry.InvalidSnapshot _ -> 0;
-                })
-                .max()
-                .orElse(0);
     }
 
     public KeyspaceView keys(Path path) throws InvalidSnapshotException {

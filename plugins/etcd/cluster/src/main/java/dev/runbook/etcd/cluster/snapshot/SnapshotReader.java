@@ -32,8 +32,13 @@ public interface SnapshotReader {
         return Optional.empty();
     }
 
+    /** Returns the valid snapshots that have been read so far. */
+    List<SnapshotFacts> listSnapshots();
+
     /** Returns the size in bytes of the largest valid snapshot read so far, or 0 if there is none. */
-    long largestSnapshotSize();
+    default long largestSnapshotSize() {
+        return listSnapshots().stream().mapToLong(SnapshotFacts::size).max().orElse(0);
+    }
 
     /**
      * Returns the backup store location of a valid snapshot, if hosts can download the snapshot from there. Returns

@@ -276,7 +276,6 @@ public final class SamplePlans {
      */
     private final class EditedSnapshots implements SnapshotReader {
         private final CachingSnapshotReader library;
-        private long largest;
 
         EditedSnapshots(CachingSnapshotReader library) {
             this.library = library;
@@ -285,11 +284,8 @@ public final class SamplePlans {
         @Override
         public SnapshotReadResult read(Path path) {
             return switch (library.read(path)) {
-                case SnapshotReadResult.ValidSnapshot(var found) -> {
-                    var edited = edit.apply(found);
-                    largest = Math.max(largest, edited.size());
-                    yield new SnapshotReadResult.ValidSnapshot(edited);
-                }
+                case SnapshotReadResult.ValidSnapshot(var found) ->
+                    new SnapshotReadResult.ValidSnapshot(edit.apply(found));
                 case SnapshotReadResult.UnusableSnapshot bad -> bad;
             };
         }
@@ -315,8 +311,8 @@ public final class SamplePlans {
         }
 
         @Override
-        public long largestSnapshotSize() {
-            return largest;
+        public List<SnapshotFacts> listSnapshots() {
+            return library.listSnapshots().stream().map(edit).toList();
         }
 
         @Override

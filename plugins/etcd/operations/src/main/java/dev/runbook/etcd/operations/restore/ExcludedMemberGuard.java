@@ -5,13 +5,11 @@ import dev.runbook.api.action.ActionExecutionPhase;
 import dev.runbook.api.action.WaitForProbeAction;
 import dev.runbook.api.model.Problem;
 import dev.runbook.etcd.cluster.discovery.UnreachableMemberCheck;
-import dev.runbook.etcd.cluster.facts.PeerUrls;
 import dev.runbook.etcd.cluster.model.ControlPlaneFlag;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
 import dev.runbook.etcd.cluster.probes.ExcludedMembersDownProbe;
 import dev.runbook.etcd.cluster.snapshot.SnapshotFacts;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -29,12 +27,14 @@ record ExcludedMemberGuard(ControlPlaneContext context, SnapshotFacts snapshot) 
                 .toList();
     }
 
-    /**
-     * Returns a probe of the members that only the snapshot lists. The first member of a kubeadm cluster knows no peers
-     * once it has lost its data, although those peers may still have quorum.
-     */
+    /** Returns a probe of the excluded members that were not probed for the plan. It runs before anything is stopped. */
     Optional<Action> createProbe() {
-        var urls = listPeerUrlsFromSnapshot();
+        var cluster = context.cluster();
+        // The plan probes the members in a running member's list only if a host is unreachable.
+        var urls = cluster.unreachable().isEmpty()
+                        && cluster.memberStatuses().findAny().isPresent()
+                ? UnreachableMemberCheck.listExcludedPeerUrls(cluster)
+                : UnreachableMemberCheck.listPeerUrlsOnlyIn(snapshot, cluster);
         if (isAccepted() || urls.isEmpty()) {
             return Optional.empty();
         }
@@ -58,7 +58,9 @@ record ExcludedMemberGuard(ControlPlaneContext context, SnapshotFacts snapshot) 
                             "if those members still exist, keep them stopped and remove them from --etcd-servers of every API server, because they have the old data")
                     .asWarning());
         }
-        if (hasUnlistedHosts() && listPeerUrlsFromSnapshot().isEmpty()) {
+        if (UnreachableMemberCheck.hasUnlistedHosts(context.cluster())
+                && UnreachableMemberCheck.listPeerUrlsOnlyIn(snapshot, context.cluster())
+                        .isEmpty()) {
             return Optional.of(Problem.onCommandLine(
                             "excluded-member-not-probed",
                             "cannot check that etcd is stopped on " + String.join(", ", hosts)
@@ -71,23 +73,5 @@ record ExcludedMemberGuard(ControlPlaneContext context, SnapshotFacts snapshot) 
 
     private boolean isAccepted() {
         return context.isStateFlagSetByEarlierStep(ControlPlaneFlag.EXCLUDED_MEMBERS_ACCEPTED);
-    }
-
-    private boolean hasUnlistedHosts() {
-        return context.cluster().listExcludedMembers().size()
-                < context.cluster().findUnreachableInGroup("etcd").size();
-    }
-
-    private List<String> listPeerUrlsFromSnapshot() {
-        var urls = new ArrayList<>(PeerUrls.listValid(snapshot.peerUrls()));
-        urls.removeAll(snapshot.leftovers().zombies());
-        boolean isFromThisCluster = false;
-        for (var member : context.cluster().members()) {
-            isFromThisCluster |= urls.removeAll(PeerUrls.normalize(member.peerUrls()));
-        }
-        for (var member : context.cluster().listExcludedMembers()) {
-            urls.removeAll(member.peerUrls());
-        }
-        return isFromThisCluster && hasUnlistedHosts() ? urls : List.of();
     }
 }

@@ -22,6 +22,8 @@ import dev.runbook.etcd.cluster.testing.SamplePlans;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -193,6 +195,57 @@ class UnreachableMembersTest {
         assertThat(notes(plan, 2, "cp1")).anyMatch(note -> note.contains("100000000 revisions"));
     }
 
+    /** The member has lost its data and runs as a new cluster, while clients remember the revisions of the old one. */
+    @ParameterizedTest
+    @CsvSource({"1, 1000000000", "5000, 100000000"})
+    void increasesRevisionBumpIfSurvivorHasStartedEmpty(long revision, long minimum) throws IOException {
+        var alone = FactEdits.editLiveStatus(status -> FactEdits.copy(
+                status, Map.of("revision", revision, "members", status.members().subList(0, 1))));
+        var facts = editHost(STACKED, "cp1", alone).withUnreachableHosts(Set.of("cp2", "cp3"));
+
+        var plan = SamplePlans.requirePlan(planRestore(facts, "allow=snapshot-member-mismatch"));
+
+        assertThat(plan.steps().get(2).actionsOn("cp1"))
+                .filteredOn(RestoreSnapshot.class::isInstance)
+                .map(action -> ((RestoreSnapshot) action).member().bump().orElse(0))
+                .singleElement()
+                .satisfies(bump -> assertThat(bump).isBetween(minimum, minimum + revision));
+    }
+
+    /** Returns the peer URLs that each step probes from cp1, by the type of the step. */
+    private static Map<String, List<String>> listProbedUrls(Plan plan) {
+        var probed = new HashMap<String, List<String>>();
+        for (var step : plan.steps()) {
+            for (var action : step.actionsOn("cp1")) {
+                if (action instanceof WaitForProbeAction wait
+                        && wait.probe() instanceof ExcludedMembersDownProbe(var urls)) {
+                    probed.put(step.type(), urls);
+                }
+            }
+        }
+        return probed;
+    }
+
+    @Test
+    void probesMembersThatInventoryOmitsBeforeAnythingIsStopped() throws IOException {
+        var facts = new ClusterFacts(
+                new LinkedHashMap<>(Map.of("cp1", STACKED.of("cp1"))),
+                Map.of("etcd", List.of("cp1"), "kube_control_plane", List.of("cp1")));
+        var omitted = List.of("https://10.0.0.2:2380", "https://10.0.0.3:2380");
+
+        var plan = SamplePlans.requirePlan(
+                planRestore(facts, "allow=[\"member-not-in-inventory\", \"api-server-not-in-inventory\"]"));
+
+        assertThat(listProbedUrls(plan)).isEqualTo(Map.of("restore", omitted, "verify", omitted));
+    }
+
+    @Test
+    void doesNotRollBackForExcludedMinority() throws IOException {
+        var facts = SampleFacts.stacked(5).withUnreachableHosts(Set.of("cp4", "cp5"));
+
+        assertThat(listProbedUrls(SamplePlans.requirePlan(planRestore(facts)))).isEmpty();
+    }
+
     /** Plans a restore on etcd1, whose member is stopped, so that only its database names the lost members. */
     private Plan planRestoreOfStoppedSurvivor(String etcdServers) throws IOException {
         var running = FactEdits.editAllHosts(
@@ -253,10 +306,8 @@ class UnreachableMembersTest {
         var withPeers = SamplePlans.requirePlan(plans.planBundled(RESTORE, plans.snapshotInput()));
         var withoutPeers = SamplePlans.requirePlan(planRestore(facts));
 
-        assertThat(withPeers.steps().get(2).actionsOn("cp1").getLast())
-                .isInstanceOfSatisfying(
-                        WaitForProbeAction.class,
-                        wait -> assertThat(wait.probe()).isEqualTo(new ExcludedMembersDownProbe(urls.subList(1, 3))));
+        assertThat(listProbedUrls(withPeers))
+                .isEqualTo(Map.of("restore", urls.subList(1, 3), "verify", urls.subList(1, 3)));
         assertThat(withPeers.warnings()).extracting(Problem::code).doesNotContain("excluded-member-not-probed");
         assertThat(withoutPeers.warnings()).extracting(Problem::code).contains("excluded-member-not-probed");
     }
@@ -368,7 +419,7 @@ class UnreachableMembersTest {
 
     @Test
     void skipsUnreachableHostsOnlyForBackup() throws IOException {
-        var two = new java.util.LinkedHashMap<>(STACKED.hosts());
+        var two = new LinkedHashMap<>(STACKED.hosts());
         two.remove("cp3");
         var facts = new ClusterFacts(two, STACKED.groups());
         var plans = new SamplePlans(directory, STACKED);
