@@ -35,10 +35,10 @@ record CrashTestHarness(
         var before = controlPlane.writeUniqueObject("before");
         var program = new CliRunner(directory.resolve("uninterrupted"));
         var snapshot = controlPlane.backUp(program, directory.resolve("crash.db"), LoginAccount.ROOT);
-        // Run a first restore to create the directories, so that the next restore has the same journal records as all
-        // later ones.
-        program.run(restoreArguments(controlPlane, snapshot, directory)).expect(ExitCode.DONE);
-        controlPlane.awaitSettled();
+        // A first restore would create this directory, and would therefore write more journal records than later ones.
+        for (var node : controlPlane.fleet().nodes()) {
+            node.exec("mkdir -p /etc/systemd/system/etcd.service.d").requireSuccess("create the drop-in directory");
+        }
         var uninterrupted =
                 program.run(restoreArguments(controlPlane, snapshot, directory)).expect(ExitCode.DONE);
         controlPlane.awaitSettled();
