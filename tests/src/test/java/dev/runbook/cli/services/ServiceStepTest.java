@@ -12,6 +12,7 @@ import dev.runbook.cli.testing.FleetGuard;
 import dev.runbook.fleet.DebianSuite;
 import dev.runbook.fleet.LoginAccount;
 import dev.runbook.fleet.TestCluster;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -51,24 +52,31 @@ class ServiceStepTest {
             + "ExecStart=/bin/sleep 7654\\n"
             + "\"}\n";
 
-    /** Every run gathers the facts of all members, so only the tests about the quorum use a cluster of three. */
-    private static TestCluster singleMember;
+    /** Every run on a member gathers the facts of a control plane, so most tests use a host without etcd. */
+    private static TestCluster server;
+
+    private static Path serverInventory;
 
     private SystemdHost host;
 
     @BeforeAll
-    static void startHost() {
-        singleMember = ControlPlanes.leaseExternal(DebianSuite.TRIXIE, 1);
+    static void startHost(@TempDir Path directory) throws IOException {
+        server = ControlPlanes.leaseExternal(DebianSuite.TRIXIE, 1);
+        serverInventory = ControlPlanes.removeEtcd(server, LoginAccount.ROOT, directory);
     }
 
     @AfterAll
     static void returnHost() {
-        singleMember.close();
+        server.close();
     }
 
     @BeforeEach
     void startApplication(@TempDir Path directory) {
-        host = new SystemdHost(singleMember, singleMember.nodes().getFirst(), directory);
+        startApplicationOn(new SystemdHost(server, server.nodes().getFirst(), directory, serverInventory));
+    }
+
+    private void startApplicationOn(SystemdHost target) {
+        host = target;
         host.installUnit("app.service", APP);
         host.exec("echo old >/etc/app.conf; systemctl start app");
     }
@@ -83,8 +91,12 @@ class ServiceStepTest {
             """);
     }
 
+    /** Runs on a member, because the protection of etcd must not prevent changes to the other units of its host. */
     @Test
     void stopsAfterCommandWithoutUndoAndRevertsFileThatBrokeRestart() throws Exception {
+        removeUnits();
+        startApplicationOn(selectFirstMember(ControlPlanes.external(DebianSuite.TRIXIE)));
+
         var result = host.apply("""
                 - copy: {dest: /etc/app.conf, content: invalid}
                 - command: {argv: ['true'], irreversible: true}

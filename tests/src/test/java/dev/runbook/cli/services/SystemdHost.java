@@ -31,7 +31,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** A host with real systemd. Runbooks run in the test's process, because starting a JVM takes longer than most runs. */
-record SystemdHost(TestCluster fleet, TestClusterNode node, Path directory, LoginAccount login) {
+record SystemdHost(TestCluster fleet, TestClusterNode node, Path directory, Path inventory) {
     static final String FAIL = "- command: {argv: ['false'], read_only: true}\n";
 
     enum Ending {
@@ -53,11 +53,11 @@ record SystemdHost(TestCluster fleet, TestClusterNode node, Path directory, Logi
     record Result(Ending ending, String details, long plannedActions, boolean hasChanges, Callable<Result> revert) {}
 
     SystemdHost(TestCluster fleet, TestClusterNode node, Path directory) {
-        this(fleet, node, directory, LoginAccount.ROOT);
+        this(fleet, node, directory, fleet.inventory());
     }
 
     SystemdHost withSudo() {
-        return new SystemdHost(fleet, node, directory, LoginAccount.OPS);
+        return new SystemdHost(fleet, node, directory, fleet.inventory(LoginAccount.OPS));
     }
 
     String exec(String script) {
@@ -79,7 +79,7 @@ record SystemdHost(TestCluster fleet, TestClusterNode node, Path directory, Logi
     /** Returns the test kit's contract for steps on this host, whose state is set and printed by shell scripts. */
     StepContract createContract(String steps, String resetScript, String readScript) throws IOException {
         return StepContract.forSteps(steps)
-                .onRemoteHost(fleet.inventory(login), node.name(), DefaultHostConnector.withDefaults(createHome()))
+                .onRemoteHost(inventory, node.name(), DefaultHostConnector.withDefaults(createHome()))
                 .withoutComparingSimulation()
                 .withExternalState(new ExternalState() {
                     @Override
@@ -119,7 +119,7 @@ record SystemdHost(TestCluster fleet, TestClusterNode node, Path directory, Logi
                 Clock.systemUTC());
         var request = new RunbookLoadRequest(
                 runbook,
-                List.of(fleet.inventory(login)),
+                List.of(inventory),
                 List.of(),
                 Optional.empty(),
                 Set.of(),

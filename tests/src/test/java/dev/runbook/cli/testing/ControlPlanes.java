@@ -1,8 +1,12 @@
 package dev.runbook.cli.testing;
 
 import dev.runbook.fleet.DebianSuite;
+import dev.runbook.fleet.LoginAccount;
 import dev.runbook.fleet.TestCluster;
 import dev.runbook.fleet.TestClusterPool;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,6 +32,24 @@ public final class ControlPlanes {
     /** Leases an etcd cluster under systemd. The caller may leave it in any state, and must close it. */
     public static TestCluster leaseExternal(DebianSuite suite, int members) {
         return POOL.lease(suite, members);
+    }
+
+    /**
+     * Turns the members of a leased cluster into ordinary servers, so that runs do not gather the facts of a control
+     * plane. Returns a new inventory in the given directory, which has the hosts in the group {@code servers}.
+     */
+    public static Path removeEtcd(TestCluster fleet, LoginAccount login, Path directory) throws IOException {
+        for (var node : fleet.nodes()) {
+            node.exec("""
+                set -e
+                systemctl stop etcd
+                find /etc/systemd/system /usr/lib/systemd/system -name 'etcd*' -prune -exec rm -r {} +
+                rm -f /etc/init.d/etcd
+                systemctl daemon-reload
+                """).requireSuccess("remove etcd from " + node.name());
+        }
+        var inventory = Files.readString(fleet.inventory(login)).replace(" etcd:\n", " servers:\n");
+        return Files.writeString(directory.resolve("servers.yml"), inventory);
     }
 
     /**
