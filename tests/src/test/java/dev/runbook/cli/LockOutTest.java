@@ -90,12 +90,14 @@ class LockOutTest {
 
     private TestCluster fleet;
     private TestClusterNode first;
+    private Path inventory;
     private Path directory;
     private CliRunner cli;
 
     @BeforeAll
-    void startFleet() {
+    void startFleet(@TempDir Path temporary) throws IOException {
         fleet = ControlPlanes.leaseExternal(DebianSuite.TRIXIE, 3);
+        inventory = ControlPlanes.removeEtcd(fleet, LoginAccount.OPS, temporary);
         first = fleet.nodes().getFirst();
     }
 
@@ -176,7 +178,7 @@ class LockOutTest {
         return new ArrayList<>(List.of(
                 "apply",
                 playbook.toString(),
-                "--inventory=" + fleet.inventory(LoginAccount.OPS),
+                "--inventory=" + inventory,
                 "--known-hosts=" + fleet.directory().resolve("known_hosts"),
                 "--lost-node-timeout=10",
                 "--yes"));
