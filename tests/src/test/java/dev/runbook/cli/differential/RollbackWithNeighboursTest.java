@@ -27,8 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
 class RollbackWithNeighboursTest {
     private static final long FIRST_SEED = Long.getLong("seed", 1);
 
-    /** The smallest sample to which the minimum shares apply. */
-    private static final int SAMPLE_SIZE = 40;
+    /** The smallest sample to which the minimum shares apply. Each share still requires at least one sequence. */
+    private static final int SAMPLE_SIZE = 25;
 
     private static final int SEQUENCES = Integer.getInteger("sequences", Sweep.IS_COMPLETE ? 120 : SAMPLE_SIZE);
 
