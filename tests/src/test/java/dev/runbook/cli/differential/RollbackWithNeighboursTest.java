@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RollbackWithNeighboursTest {
     private static final long FIRST_SEED = Long.getLong("seed", 1);
 
-    /** The smallest sample to which the minimum shares apply. Each share still requires at least one sequence. */
+    /** With at least this many sequences, the test requires a minimum percentage of each kind of case. */
     private static final int SAMPLE_SIZE = 25;
 
     private static final int SEQUENCES = Integer.getInteger("sequences", Sweep.IS_COMPLETE ? 120 : SAMPLE_SIZE);

@@ -132,8 +132,7 @@ public final class UnreachableMemberCheck {
             if (listed.size() < 2) {
                 continue;
             }
-            // A database may list one peer URL under several IDs, because a restore with etcd 3.4 keeps the old
-            // entries.
+            // A restore with etcd 3.4 keeps the old members, so a database may list one peer URL twice.
             for (var entry : listed) {
                 var urls = PeerUrls.listValid(entry.peerUrls());
                 if (!urls.isEmpty()

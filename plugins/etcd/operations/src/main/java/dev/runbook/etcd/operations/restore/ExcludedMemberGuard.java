@@ -30,7 +30,7 @@ record ExcludedMemberGuard(ControlPlaneContext context, SnapshotFacts snapshot) 
     /** Returns a probe of the excluded members that were not probed for the plan. It runs before anything is stopped. */
     Optional<Action> createProbe() {
         var cluster = context.cluster();
-        // The plan probes the members in a running member's list only if a host is unreachable.
+        // If a member responds and no host is unreachable, planning has not probed the omitted members.
         var urls = cluster.unreachable().isEmpty()
                         && cluster.memberStatuses().findAny().isPresent()
                 ? UnreachableMemberCheck.listExcludedPeerUrls(cluster)

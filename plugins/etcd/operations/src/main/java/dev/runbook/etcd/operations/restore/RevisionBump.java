@@ -57,7 +57,7 @@ sealed interface RevisionBump {
         return highest.isPresent() && highest.getAsLong() >= snapshotRevision ? highest : OptionalLong.empty();
     }
 
-    /** Returns whether the responding members have a highest revision, but other members may be ahead of them. */
+    /** Returns whether a member that does not respond may be ahead of the highest known revision. */
     static boolean isHighestRevisionUncertain(ClusterFacts cluster, long snapshotRevision) {
         var listedElsewhere = cluster.findMembersOnOtherHosts();
         // The members on other hosts may have gone on for days after the reachable members lost their leader.
