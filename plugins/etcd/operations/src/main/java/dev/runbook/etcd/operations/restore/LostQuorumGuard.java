@@ -21,7 +21,7 @@ final class LostQuorumGuard {
     /** Returns the check for a stopped member, if the plan relies on a snapshot that is not older than any member. */
     static Optional<VerifyLogUnchangedAction> createCheck(ClusterFacts cluster, String host, long snapshotRevision) {
         var snapshot = DataFingerprint.ofRevision("", snapshotRevision);
-        return hasLeader(cluster)
+        return hasLeaderAt(cluster, snapshotRevision)
                         || streamOwnData(cluster)
                                 .anyMatch(own -> own.fingerprint().isAheadOf(snapshot))
                 ? Optional.empty()
@@ -35,7 +35,11 @@ final class LostQuorumGuard {
     static Optional<Problem> checkBetween(Plan source, Plan restore) {
         var before = ClusterFacts.from(source.facts());
         var now = ClusterFacts.from(restore.facts());
-        boolean hasChanged = hasLeader(now)
+        long revision =
+                streamOwnData(before).mapToLong(RecoverySource::revision).max().orElse(0);
+        boolean hasFirstLeader = hasLeaderAt(now, 0) && !hasLeaderAt(before, 0);
+        boolean hasChanged = hasFirstLeader
+                || hasLeaderAt(now, revision)
                 || streamOwnData(before)
                         .anyMatch(old -> streamOwnData(now)
                                 .anyMatch(each -> each.host().equals(old.host())
@@ -43,7 +47,7 @@ final class LostQuorumGuard {
                                                 .log()
                                                 .equals(old.fingerprint().log())));
         return hasChanged
-                        && !hasLeader(before)
+                        && !hasLeaderAt(before, revision)
                         && restore.steps().stream()
                                 .anyMatch(step -> step.roles().contains(ControlPlaneRoles.RESTORES_DATA))
                 ? Optional.of(Problem.onCommandLine(
@@ -54,11 +58,19 @@ final class LostQuorumGuard {
                 : Optional.empty();
     }
 
-    private static boolean hasLeader(ClusterFacts cluster) {
-        return cluster.memberStatuses().anyMatch(status -> status.leaderId().isPresent());
+    /** Ignores a leader that is behind the revision. The first kubeadm member leads a new cluster once it has lost its data. */
+    private static boolean hasLeaderAt(ClusterFacts cluster, long revision) {
+        return cluster.memberStatuses()
+                .anyMatch(status -> status.leaderId().isPresent() && status.revision() >= revision);
     }
 
+    /** Returns the data of the members without a leader. The log of any other member grows all the time. */
     private static Stream<RecoverySource.Directory> streamOwnData(ClusterFacts cluster) {
-        return RecoverySource.listDirectories(cluster).stream().filter(RecoverySource.Directory::ownData);
+        return RecoverySource.listDirectories(cluster).stream()
+                .filter(RecoverySource.Directory::ownData)
+                .filter(directory -> cluster.of(directory.host())
+                        .memberStatus()
+                        .flatMap(status -> status.leaderId())
+                        .isEmpty());
     }
 }

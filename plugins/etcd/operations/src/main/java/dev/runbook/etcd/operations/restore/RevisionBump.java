@@ -1,5 +1,6 @@
 package dev.runbook.etcd.operations.restore;
 
+import dev.runbook.etcd.cluster.datadir.RecoverySource;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.core.copies.DataFingerprint;
 import java.util.OptionalLong;
@@ -16,8 +17,8 @@ sealed interface RevisionBump {
     /** The margin, in revisions, when a configured member is unreachable and may be ahead of the reachable members. */
     long MARGIN_WITH_UNREACHABLE_MEMBER = 100_000_000;
 
-    /** The revision bump to use if no member shows how far the old cluster got, as the etcd documentation recommends. */
-    long BUMP_FOR_UNKNOWN_REVISION = 1_000_000_000;
+    /** The margin, in revisions, if no member reports how far the old cluster got, as the etcd documentation recommends. */
+    long MARGIN_FOR_UNKNOWN_REVISION = 1_000_000_000;
 
     /** A revision bump that is computed from the current revisions of the etcd members. */
     record AutomaticBump() implements RevisionBump {}
@@ -49,12 +50,11 @@ sealed interface RevisionBump {
     }
 
     /**
-     * Returns the highest revision of the responding members. Returns empty if they are behind the snapshot, because a
-     * cluster that has started again without its data says nothing about the revisions that clients have seen.
+     * Returns whether a responding member has reached the snapshot. A cluster that has started again without its data
+     * says nothing about the revisions that clients have seen.
      */
-    private static OptionalLong findHighestRevision(ClusterFacts cluster, long snapshotRevision) {
-        var highest = cluster.highestRevision();
-        return highest.isPresent() && highest.getAsLong() >= snapshotRevision ? highest : OptionalLong.empty();
+    private static boolean isCurrentRevisionKnown(ClusterFacts cluster, long snapshotRevision) {
+        return cluster.highestRevision().orElse(-1) >= snapshotRevision;
     }
 
     /** Returns whether a member that does not respond may be ahead of the highest known revision. */
@@ -64,7 +64,7 @@ sealed interface RevisionBump {
         boolean mayBeCutOff = !listedElsewhere.isEmpty()
                 && cluster.memberStatuses().allMatch(status -> status.leaderId().isEmpty());
         boolean hasUnlistedHost = cluster.findUnreachableInGroup("etcd").size() > listedElsewhere.size();
-        return findHighestRevision(cluster, snapshotRevision).isPresent()
+        return isCurrentRevisionKnown(cluster, snapshotRevision)
                 && (mayBeCutOff
                         || hasUnlistedHost
                         || cluster.memberStatuses().count() < cluster.members().size());
@@ -76,14 +76,24 @@ sealed interface RevisionBump {
             case NoBump() -> OptionalLong.empty();
             case FixedBump(var revisions) -> OptionalLong.of(revisions);
             case AutomaticBump() -> {
-                var highest = findHighestRevision(cluster, snapshotRevision);
-                long margin =
-                        isHighestRevisionUncertain(cluster, snapshotRevision) ? MARGIN_WITH_UNREACHABLE_MEMBER : MARGIN;
-                yield OptionalLong.of(
-                        highest.isPresent()
-                                ? highest.getAsLong() - snapshotRevision + margin
-                                : BUMP_FOR_UNKNOWN_REVISION);
+                long highest =
+                        Math.max(snapshotRevision, cluster.highestRevision().orElse(0));
+                // After an earlier restore, the data of a stopped member is ahead of the snapshot by more than any
+                // margin.
+                for (var directory : RecoverySource.listDirectories(cluster)) {
+                    if (directory.ownData()) {
+                        highest = Math.max(highest, directory.highestRevision());
+                    }
+                }
+                yield OptionalLong.of(highest - snapshotRevision + selectMargin(cluster, snapshotRevision));
             }
         };
+    }
+
+    private static long selectMargin(ClusterFacts cluster, long snapshotRevision) {
+        if (!isCurrentRevisionKnown(cluster, snapshotRevision)) {
+            return MARGIN_FOR_UNKNOWN_REVISION;
+        }
+        return isHighestRevisionUncertain(cluster, snapshotRevision) ? MARGIN_WITH_UNREACHABLE_MEMBER : MARGIN;
     }
 }

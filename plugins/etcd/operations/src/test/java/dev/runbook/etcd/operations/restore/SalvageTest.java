@@ -187,6 +187,37 @@ class SalvageTest {
                 .isPresent();
     }
 
+    /** The first member of a kubeadm cluster leads a new cluster once it has lost its data. */
+    @Test
+    void protectsWritesNextToMemberThatHasStartedEmpty() throws IOException {
+        var empty = FactEdits.editLiveStatus(status -> FactEdits.copy(
+                        status,
+                        Map.of("revision", 1L, "members", status.members().subList(0, 1))))
+                .apply(SampleFacts.external().of("etcd1"));
+        var facts = factsWithoutQuorum(Map.of("etcd2", AHEAD)).withHost(empty);
+        var longer = factsWithoutQuorum(Map.of("etcd2", FactEdits.copy(AHEAD, Map.of("index", 101L))))
+                .withHost(empty);
+
+        var source = SamplePlans.requirePlan(planSalvage(facts, "survivor: etcd2"));
+        var restore = planRestore(facts);
+
+        assertThat(restore.steps())
+                .flatMap(step -> step.actionsOn("etcd2"))
+                .contains(new VerifyLogUnchangedAction(AHEAD));
+        assertThat(LostQuorumGuard.checkBetween(source, restore)).isEmpty();
+        assertThat(LostQuorumGuard.checkBetween(source, planRestore(longer))).isPresent();
+    }
+
+    @Test
+    void bumpsRevisionBeyondStoppedMemberThatWasRestoredBefore() throws IOException {
+        long seen = 1_000_005_000;
+        var facts = factsWithoutQuorum(Map.of("etcd1", FactEdits.copy(BEHIND, Map.of("revision", Optional.of(seen)))));
+
+        var bump = new RevisionBump.AutomaticBump().computeBumpAmount(facts, 1000);
+
+        assertThat(1000 + bump.orElseThrow()).isGreaterThanOrEqualTo(seen + 1_000_000_000);
+    }
+
     private SaveTemporaryMemberData.Fallback planFallback(ClusterFacts facts, String fields) throws IOException {
         return SamplePlans.requirePlan(planSalvage(facts, fields)).steps().getFirst().hosts().values().stream()
                 .flatMap(host -> host.actions().stream())
