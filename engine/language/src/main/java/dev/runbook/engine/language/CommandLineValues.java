@@ -105,9 +105,19 @@ final class CommandLineValues {
         } else if (text.startsWith("{")) {
             readMapping(provided.origin(), text);
         } else if (equals > 0) {
-            values.put(
-                    text.substring(0, equals).strip(),
-                    new ProvidedValue.RawValue(text.substring(equals + 1), provided.origin()));
+            var name = text.substring(0, equals).strip();
+            var value = text.substring(equals + 1);
+            var replaced = values.put(name, new ProvidedValue.RawValue(value, provided.origin()));
+            // Each hint suggests one code, so an operator who follows two of them would alternate between two errors.
+            if (name.equals(AllowedProblems.NAME)
+                    && replaced instanceof ProvidedValue.RawValue(var earlier, var _)
+                    && !value.contains(earlier)) {
+                problems.accept(Problem.onCommandLine(
+                                "invalid-extra-vars",
+                                "`allow` is given more than once, and only the last value counts",
+                                "to accept several problems, list their codes in one value, as in -e allow=CODE,CODE")
+                        .asWarning());
+            }
         } else {
             problems.accept(Problem.onCommandLine(
                     "invalid-extra-vars",

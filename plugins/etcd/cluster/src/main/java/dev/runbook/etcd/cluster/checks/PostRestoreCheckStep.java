@@ -129,16 +129,13 @@ public final class PostRestoreCheckStep extends ControlPlaneStep<PostRestoreChec
     }
 
     /**
-     * Returns the likely node names of the unreachable hosts. kubeadm names a member after its node. The advice to restart
+     * Returns the likely node names of the excluded hosts. kubeadm names a member after its node. The advice to restart
      * a kubelet must not name such a node, because the kubelet would start the old member.
      */
     private static Optional<List<String>> findExcludedNodes(ControlPlaneContext context) {
         var names = new TreeSet<>(context.cluster().unreachable());
-        if (names.isEmpty()) {
-            return Optional.empty();
-        }
         context.cluster().listExcludedMembers().forEach(member -> names.add(member.name()));
-        return Optional.of(List.copyOf(names));
+        return names.isEmpty() ? Optional.empty() : Optional.of(List.copyOf(names));
     }
 
     /**

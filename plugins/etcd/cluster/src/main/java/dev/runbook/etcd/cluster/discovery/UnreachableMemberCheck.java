@@ -67,15 +67,15 @@ public final class UnreachableMemberCheck {
         for (var snapshot : snapshots) {
             urls.addAll(listPeerUrlsOnlyIn(snapshot, facts));
         }
-        return urls.isEmpty() || !canExcludedMembersFormQuorum(facts)
+        return urls.isEmpty() || !canExcludedMembersFormQuorum(facts, urls.size())
                 ? Optional.empty()
                 : Optional.of(new ExcludedMembersDownProbe(List.copyOf(urls)));
     }
 
-    private static boolean canExcludedMembersFormQuorum(ClusterFacts facts) {
-        if (hasUnlistedHosts(facts)) {
+    private static boolean canExcludedMembersFormQuorum(ClusterFacts facts, int peerUrlCount) {
+        if (mayHaveUnlistedMembers(facts)) {
             // The size of the old cluster is unknown, but one member of several has no quorum.
-            return facts.findUnreachableInGroup("etcd").size() > 1;
+            return Math.max(peerUrlCount, facts.findUnreachableInGroup("etcd").size()) > 1;
         }
         int excluded = facts.listExcludedMembers().size();
         // Only the list of a member with a leader is certain to be current.
@@ -87,6 +87,12 @@ public final class UnreachableMemberCheck {
 
     private static long countVoters(List<ClusterMember> members) {
         return members.stream().filter(member -> !member.learner()).count();
+    }
+
+    /** A member without peers may have lost its data, and the operator may have removed its peers from the inventory. */
+    private static boolean mayHaveUnlistedMembers(ClusterFacts facts) {
+        return hasUnlistedHosts(facts)
+                || (facts.members().size() == 1 && facts.listExcludedMembers().isEmpty());
     }
 
     /** Returns whether more etcd hosts are unreachable than the member lists of the reachable hosts account for. */
@@ -114,7 +120,7 @@ public final class UnreachableMemberCheck {
             isFromThisCluster |= urls.removeAll(PeerUrls.normalize(member.peerUrls()));
         }
         urls.removeAll(listExcludedPeerUrls(facts));
-        return isFromThisCluster && hasUnlistedHosts(facts) ? urls : List.of();
+        return isFromThisCluster && mayHaveUnlistedMembers(facts) ? urls : List.of();
     }
 
     /** The excluded members may have a quorum although every other member is down, and cannot name them. */

@@ -10,6 +10,7 @@ import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
 import dev.runbook.etcd.cluster.probes.ExcludedMembersDownProbe;
 import dev.runbook.etcd.cluster.snapshot.SnapshotFacts;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -30,11 +31,12 @@ record ExcludedMemberGuard(ControlPlaneContext context, SnapshotFacts snapshot) 
     /** Returns a probe of the excluded members that were not probed for the plan. It runs before anything is stopped. */
     Optional<Action> createProbe() {
         var cluster = context.cluster();
+        var urls = new ArrayList<>(UnreachableMemberCheck.listPeerUrlsOnlyIn(snapshot, cluster));
         // If a member responds and no host is unreachable, planning has not probed the omitted members.
-        var urls = cluster.unreachable().isEmpty()
-                        && cluster.memberStatuses().findAny().isPresent()
-                ? UnreachableMemberCheck.listExcludedPeerUrls(cluster)
-                : UnreachableMemberCheck.listPeerUrlsOnlyIn(snapshot, cluster);
+        if (cluster.unreachable().isEmpty()
+                && cluster.memberStatuses().findAny().isPresent()) {
+            urls.addAll(UnreachableMemberCheck.listExcludedPeerUrls(cluster));
+        }
         if (isAccepted() || urls.isEmpty()) {
             return Optional.empty();
         }
@@ -42,33 +44,39 @@ record ExcludedMemberGuard(ControlPlaneContext context, SnapshotFacts snapshot) 
                 new ExcludedMembersDownProbe(urls), PROBE_DEADLINE, ActionExecutionPhase.FORWARD));
     }
 
-    /** Returns a warning if the excluded hosts and the excluded members do not correspond. */
-    Optional<Problem> findWarning() {
-        var hosts = context.cluster().findUnreachableInGroup("etcd");
-        var stored = context.cluster().forSteps().storedPeers();
-        // Unlike the list of a running member, a list on disk may be outdated, so it must not block a recovery.
-        if (stored.size() > hosts.size()) {
-            var urls = stored.stream()
-                    .flatMap(member -> member.peerUrls().stream())
-                    .toList();
-            return Optional.of(Problem.onCommandLine(
+    /** Returns the warnings about excluded members that the run cannot protect the restored cluster from. */
+    List<Problem> findWarnings() {
+        var cluster = context.cluster();
+        var hosts = cluster.findUnreachableInGroup("etcd");
+        var onlyInSnapshot = UnreachableMemberCheck.listPeerUrlsOnlyIn(snapshot, cluster);
+        var urls = new ArrayList<>(UnreachableMemberCheck.listExcludedPeerUrls(cluster));
+        urls.addAll(onlyInSnapshot);
+        var warnings = new ArrayList<Problem>();
+        // A list on disk or in a snapshot may be outdated, so it must not block a recovery.
+        if (cluster.listExcludedMembers().size() > hosts.size() || (hosts.isEmpty() && !onlyInSnapshot.isEmpty())) {
+            warnings.add(Problem.onCommandLine(
                             "member-not-in-inventory",
-                            "the member list on disk contains " + String.join(", ", urls)
-                                    + ", which the restored cluster excludes",
+                            "the restored cluster excludes the members at " + String.join(", ", urls),
                             "if those members still exist, keep them stopped and remove them from --etcd-servers of every API server, because they have the old data")
                     .asWarning());
         }
-        if (UnreachableMemberCheck.hasUnlistedHosts(context.cluster())
-                && UnreachableMemberCheck.listPeerUrlsOnlyIn(snapshot, context.cluster())
-                        .isEmpty()) {
-            return Optional.of(Problem.onCommandLine(
-                            "excluded-member-not-probed",
-                            "cannot check that etcd is stopped on " + String.join(", ", hosts)
-                                    + ", because no member list has the peer URL of every excluded host",
-                            "make sure that etcd and the API server are stopped there before you confirm")
-                    .asWarning());
+        if (isAccepted() && !urls.isEmpty()) {
+            warnings.add(describeMissingProbe("will not check that etcd stays stopped at " + String.join(", ", urls)
+                    + ", because " + UnreachableMemberCheck.RUNNING_CODE + " is allowed"));
         }
-        return Optional.empty();
+        if (UnreachableMemberCheck.hasUnlistedHosts(cluster) && onlyInSnapshot.isEmpty()) {
+            warnings.add(describeMissingProbe("cannot check that etcd is stopped on " + String.join(", ", hosts)
+                    + ", because no member list has the peer URL of every excluded host"));
+        }
+        return warnings;
+    }
+
+    private static Problem describeMissingProbe(String summary) {
+        return Problem.onCommandLine(
+                        "excluded-member-not-probed",
+                        summary,
+                        "make sure that etcd and the API server of this cluster are stopped there before you confirm")
+                .asWarning();
     }
 
     private boolean isAccepted() {

@@ -112,7 +112,7 @@ final class RestorePlanner {
                 .map(Problem::asWarning)
                 .ifPresent(warnings::add);
         if (context.isFirstHost()) {
-            excludedMembers.findWarning().ifPresent(warnings::add);
+            warnings.addAll(excludedMembers.findWarnings());
             SnapshotFileChecks.checkV2Api(context.cluster()).ifPresent(warnings::add);
             RecoverySource.checkSnapshotIsNewest(context.cluster(), snapshot, context.snapshots())
                     .ifPresent(warnings::add);

@@ -237,6 +237,46 @@ class UnreachableMembersTest {
                 planRestore(facts, "allow=[\"member-not-in-inventory\", \"api-server-not-in-inventory\"]"));
 
         assertThat(listProbedUrls(plan)).isEqualTo(Map.of("restore", omitted, "verify", omitted));
+        assertThat(plan.warnings()).anyMatch(warning -> warning.next().contains("--etcd-servers"));
+        var wait = (WaitForProbeAction) plan.steps().get(13).actionsOn("cp1").getFirst();
+        assertThat(((LeaseRenewalProbe) wait.probe()).excludedNodes()).contains(List.of("cp2", "cp3"));
+    }
+
+    @Test
+    void probesMembersOfSnapshotIfOnlyHostOfInventoryHasStartedEmpty() throws IOException {
+        var alone = FactEdits.editLiveStatus(status -> FactEdits.copy(
+                status, Map.of("revision", 1L, "members", status.members().subList(0, 1))));
+        var facts = new ClusterFacts(
+                new LinkedHashMap<>(Map.of("cp1", alone.apply(STACKED.of("cp1")))),
+                Map.of("etcd", List.of("cp1"), "kube_control_plane", List.of("cp1")));
+        var urls = List.of("https://10.0.0.1:2380", "https://10.0.0.2:2380", "https://10.0.0.3:2380");
+        var plans = new SamplePlans(directory, facts)
+                .withSnapshot(found -> FactEdits.copy(found, Map.of("peerUrls", urls)));
+
+        var allow = "allow=api-server-not-in-inventory";
+        var probing = SamplePlans.requirePlan(plans.planBundled(RESTORE, plans.snapshotInput(), allow));
+        var allowed = SamplePlans.requirePlan(
+                plans.planBundled(RESTORE, plans.snapshotInput(), allow + ",excluded-member-running"));
+
+        assertThat(listProbedUrls(probing))
+                .isEqualTo(Map.of("restore", urls.subList(1, 3), "verify", urls.subList(1, 3)));
+        assertThat(listProbedUrls(allowed)).isEmpty();
+        assertThat(findProblem(allowed.warnings(), "excluded-member-not-probed").summary())
+                .contains(urls.subList(1, 3));
+    }
+
+    @Test
+    void explainsHowToAllowTwoProblems() throws IOException {
+        var facts = editHost(STACKED, "cp1", FactEdits.withProblem("excluded-member-running"))
+                .withUnreachableHosts(Set.of("cp3"));
+
+        assertThat(planRestore(facts, "allow=excluded-member-running", "allow=cannot-restart"))
+                .isInstanceOfSatisfying(
+                        Planner.PlanningResult.RejectedPlan.class,
+                        rejected -> assertThat(rejected.problems())
+                                .anyMatch(problem -> problem.next().contains("-e allow=CODE,CODE")));
+        assertThat(errors(planRestore(facts, "allow=excluded-member-running,cannot-restart")))
+                .isEmpty();
     }
 
     @Test
