@@ -82,15 +82,16 @@ public record EvidenceCollector(
         onFacts.accept(facts);
         var storedLists = readStoredMemberLists(facts, failures);
         var peerUrls = listPeerUrls(facts, storedLists.values());
-        var services = observed.orElseGet(new ServiceCollector(
-                nodes, facts, (name, e) -> failures.put(name, describeLostHost(name, e)))::collect);
-        var hosts = new ConcurrentHashMap<String, HostEvidence>();
-        var storage = new ConcurrentHashMap<String, MemberStorage>();
         var reached = new LinkedHashMap<>(facts.hosts());
         reached.keySet().removeAll(failures.keySet());
         // The probes use no shell, and wait for timeouts if a peer is down.
         var probing = List.copyOf(reached.values());
         var probes = NodeSet.startAsync(() -> probePeers(probing, peerUrls, failures));
+        var services = observed.orElseGet(new ServiceCollector(
+                nodes, facts, (name, e) -> failures.put(name, describeLostHost(name, e)))::collect);
+        var hosts = new ConcurrentHashMap<String, HostEvidence>();
+        var storage = new ConcurrentHashMap<String, MemberStorage>();
+        reached.keySet().removeAll(failures.keySet());
         var _ = NodeSet.runInParallel(reached.keySet(), name -> {
             var host = facts.of(name);
             try {

@@ -17,6 +17,7 @@ import dev.runbook.etcd.doctor.evidence.ServiceObservation.EndpointRequest;
 import dev.runbook.etcd.doctor.evidence.ServiceObservation.SkippedCheck;
 import dev.runbook.etcd.doctor.evidence.ServiceObservation.Symptom;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -77,12 +78,13 @@ final class HostServiceCollector {
         if (ComponentState.hasStaticPods(host)) {
             components.addFirst(KUBELET);
         }
-        var queries = components.stream().map(this::buildSampleQuery).toList();
-        var results = ServiceQuery.sendAll(node, queries).iterator();
+        var results = splitSamples(buildSampleQuery(components).sendTo(node), components.size())
+                .iterator();
         var samples = new HashMap<String, ProcessSample>();
         for (var component : components) {
             var result = results.next();
-            if (result instanceof HostQueryResult.TextResult(var text)) {
+            if (result instanceof HostQueryResult.TextResult(var text)
+                    && ServiceQuery.findProperty(text, "id").isPresent()) {
                 samples.put(component, addSample(new ProcessSample(host.host(), component, text)));
             } else if (result instanceof HostQueryResult.QueryFailure(var reason) && !component.equals(ETCD)) {
                 skip("the health of " + component, reason);
@@ -94,15 +96,43 @@ final class HostServiceCollector {
         return samples;
     }
 
-    private ServiceQuery buildSampleQuery(String component) {
-        var unit = ComponentState.findUnit(host, component).map(SystemdUnitFacts::unit);
-        var arguments = new ArrayList<>(List.of(component, unit.orElse("")));
+    private ServiceQuery buildSampleQuery(List<String> components) {
         // A member that does not respond yet may still be creating its files.
-        if (host.memberStatus().isPresent()) {
-            host.member()
-                    .ifPresent(own -> arguments.addAll(List.of(own.data().path() + "/member/snap", own.walPath())));
+        var arguments = new ArrayList<>(host.member()
+                .filter(_ -> host.memberStatus().isPresent())
+                .map(own -> List.of(own.data().path() + "/member/snap", own.walPath()))
+                .orElse(List.of("", "")));
+        for (var component : components) {
+            arguments.add(component);
+            arguments.add(ComponentState.findUnit(host, component)
+                    .map(SystemdUnitFacts::unit)
+                    .orElse(""));
         }
-        return new ServiceQuery("doctor_sample_process", arguments);
+        return new ServiceQuery("doctor_sample_processes", arguments);
+    }
+
+    /** Returns one result for each of the components that {@code doctor_sample_processes} was called with. */
+    static List<HostQueryResult> splitSamples(HostQueryResult result, int count) {
+        if (!(result instanceof HostQueryResult.TextResult(var text))) {
+            return Collections.nCopies(count, result);
+        }
+        var fields = text.split("\0", -1);
+        if (fields.length != 2 * count + 1) {
+            return Collections.nCopies(count, new HostQueryResult.QueryFailure("the host's response is incomplete"));
+        }
+        var samples = new ArrayList<HostQueryResult>();
+        for (int index = 0; index < count; index++) {
+            var status = fields[2 * index];
+            var output = fields[2 * index + 1];
+            samples.add(
+                    status.equals("0")
+                            ? new HostQueryResult.TextResult(output)
+                            : new HostQueryResult.QueryFailure(
+                                    output.isEmpty()
+                                            ? "exit status " + status
+                                            : output.lines().toList().getLast()));
+        }
+        return samples;
     }
 
     private ProcessSample addSample(ProcessSample sample) {

@@ -15,7 +15,7 @@ import java.util.Optional;
 record ServiceQuery(String function, List<String> arguments) implements PluginQuery {
     private static final ShellScript SCRIPT = ShellScript.of(ServiceQuery.class, "services.sh");
 
-    /** Exceeds four health checks that time out, so that a slow component is not mistaken for a host that hangs. */
+    /** Far exceeds a health check that times out, so that a slow component is not mistaken for a host that hangs. */
     private static final Duration TIMEOUT = Duration.ofSeconds(75);
 
     @Override
@@ -29,12 +29,7 @@ record ServiceQuery(String function, List<String> arguments) implements PluginQu
     }
 
     HostQueryResult sendTo(HostConnection host) throws NodeUnreachableException {
-        return sendAll(host, List.of(this)).getFirst();
-    }
-
-    static List<HostQueryResult> sendAll(HostConnection host, List<ServiceQuery> queries)
-            throws NodeUnreachableException {
-        return queries.isEmpty() ? List.of() : host.query(List.copyOf(queries), TIMEOUT);
+        return host.query(List.of(this), TIMEOUT).getFirst();
     }
 
     /** Returns the value of the first line {@code name=value} in the output of a function, unless it is empty. */

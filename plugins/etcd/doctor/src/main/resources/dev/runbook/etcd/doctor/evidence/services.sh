@@ -1,19 +1,36 @@
 # Checks whether the components of a control plane do their job (ServiceQuery.java). The requests are sent from the host,
 # so they take the same network path as those of the components, and no credentials leave the host.
 
-# Prints the properties of a component's process, or reports "not found" if the component is not running.
-doctor_sample_process() { # component unit-or-empty [snap-directory wal-directory]
+# Samples all components at the same time, because several health checks time out while etcd is down. Prints the exit
+# status and the output of each sample in the order of the arguments, each followed by a zero byte.
+doctor_sample_processes() { # snap-directory-or-empty wal-directory (component unit-or-empty)...
+    [ $# -ge 4 ] || return 0
+    doctor_snap=$1 doctor_wal=$2 doctor_component=$3 doctor_unit=$4
+    shift 4
+    doctor_sample_processes "$doctor_snap" "$doctor_wal" "$@" | {
+        set +e
+        doctor_sample=$(
+            set -e
+            doctor_sample_process "$doctor_component" "$doctor_unit" "$doctor_snap" "$doctor_wal" </dev/null 2>&1
+        )
+        printf '%s\000%s\000' "$?" "$doctor_sample"
+        cat
+    }
+}
+
+# Prints the properties of a component's process, or nothing if the component is not running.
+doctor_sample_process() { # component unit-or-empty snap-directory-or-empty wal-directory
     doctor_log=
     doctor_restarts=0
     if [ -n "$2" ]; then doctor_find_unit_process "$2"; else doctor_find_process_by_name "$1"; fi
-    doctor_stat=$(cat "/proc/${doctor_pid:-0}/stat" 2>/dev/null) || rb_exit_not_found
+    doctor_stat=$(cat "/proc/${doctor_pid:-0}/stat" 2>/dev/null) || return 0
     # The start time is field 22, in hundredths of a second since the boot (proc_pid_stat(5)).
     doctor_started=$(printf '%s\n' "${doctor_stat##*) }" | cut -d ' ' -f 20)
     # /proc/uptime may be virtualized in a container, so the start of a new process serves as the current time.
     doctor_now=$(cut -d ' ' -f 22 /proc/self/stat)
     printf 'id=%s\nage=%s\nrestarts=%s\n' "$doctor_pid" $(((doctor_now - doctor_started) / 100)) "$doctor_restarts"
     case $1 in
-        etcd) [ $# -lt 4 ] || doctor_list_member_files "$3" "$4" ;;
+        etcd) [ -z "$3" ] || doctor_list_member_files "$3" "$4" ;;
         kube-controller-manager) doctor_sample_controller 10257 ;;
         kube-scheduler) doctor_sample_controller 10259 ;;
         kube-apiserver) doctor_request_secure_health 6443 readyz ;;

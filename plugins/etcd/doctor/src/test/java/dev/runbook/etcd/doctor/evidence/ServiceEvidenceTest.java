@@ -7,12 +7,14 @@ import dev.runbook.etcd.doctor.evidence.ServiceObservation.MemberFileFault;
 import dev.runbook.etcd.doctor.evidence.ServiceObservation.ObservedLease;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -52,6 +54,41 @@ class ServiceEvidenceTest {
         }
         var output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor()).as(output).isZero();
+    }
+
+    /** Each sample waits for the next one to end, so samples that ran one after another would never finish. */
+    @Test
+    @Timeout(60)
+    void samplesComponentsAtTheSameTimeAndKeepsTheirResultsApart(@TempDir Path directory) throws Exception {
+        var script = new ServiceQuery("doctor_sample_processes", List.of())
+                        .call()
+                        .script()
+                        .readText()
+                + """
+
+            set -eu
+            mkfifo first second
+            doctor_sample_process() {
+                case $1 in
+                    running) cat first ;;
+                    failing) cat second; echo id=7 >first; echo 'no answer' >&2; false; echo ignored ;;
+                    stopped) : >second ;;
+                esac
+            }
+            doctor_sample_processes '' '' running '' failing '' stopped ''
+            """;
+        var process = new ProcessBuilder("sh", "-c", script)
+                .directory(directory.toFile())
+                .redirectOutput(directory.resolve("output").toFile())
+                .start();
+        assertThat(process.waitFor()).isZero();
+        var output = new HostQueryResult.TextResult(Files.readString(directory.resolve("output")));
+
+        assertThat(HostServiceCollector.splitSamples(output, 3))
+                .containsExactly(
+                        new HostQueryResult.TextResult("id=7"),
+                        new HostQueryResult.QueryFailure("no answer"),
+                        new HostQueryResult.TextResult(""));
     }
 
     /** kubernetes#135711 */
