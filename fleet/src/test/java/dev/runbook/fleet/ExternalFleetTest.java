@@ -63,15 +63,6 @@ class ExternalFleetTest {
         assertThat(version.requireSuccess("version")).contains("etcd Version: " + DebianSuite.TRIXIE.etcdVersion());
     }
 
-    /** Every test on these hosts therefore shows that runbook needs no Python. */
-    @Test
-    void hasNoPython() {
-        assertThat(fleet.node("etcd2")
-                        .exec("find /usr/bin /usr/local/bin -name 'python*'")
-                        .requireSuccess("search for Python"))
-                .isEmpty();
-    }
-
     @Test
     void logsInToEveryAccountWithStrictHostKeyChecking() throws IOException, InterruptedException {
         for (LoginAccount login : LoginAccount.values()) {

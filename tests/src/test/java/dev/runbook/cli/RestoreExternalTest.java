@@ -82,6 +82,12 @@ class RestoreExternalTest {
 
     private void assertRestoresAndReverts(DebianSuite suite, LoginAccount login) {
         var members = ControlPlanes.external(suite);
+        assertThat(members.fleet()
+                        .node("etcd2")
+                        .exec("find /usr/bin /usr/local/bin -name 'python*'")
+                        .requireSuccess("search for Python"))
+                .as("a restore must work without Python")
+                .isEmpty();
         var program = new CliRunner(directory.resolve("state"));
         members.awaitHealthy();
         var before = members.writeUniqueObject("before");

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -158,20 +159,25 @@ class UnresponsiveHostTest {
 
     @Test
     @Order(2)
-    void concludesNothingFromHostThatRespondsLate() throws InterruptedException {
+    void showsOtherHostsButConcludesNothingUntilLateHostResponds(@TempDir Path directory) throws Exception {
         stopMembers("etcd3");
-        var doctor = new CliRunner(state).startInBackground(buildDoctorArguments(NO_TIMEOUT));
-        awaitAttempt();
-        Thread.sleep(Duration.ofSeconds(8));
-        assertThat(doctor.stdout()).isEmpty();
-        assertThat(countAttempts()).isEqualTo(1);
-        resumeSshd();
+        var answered = Pattern.compile("etcd1 +ok .*running");
+        var arguments = buildDoctorArguments(NO_TIMEOUT);
+        try (var terminal = new ClosableTerminal(new CliRunner(state), directory, arguments, "; echo status=$?.")) {
+            awaitAttempt();
+            Thread.sleep(Duration.ofSeconds(8));
+            terminal.await(
+                    "the table has the answer of etcd1",
+                    () -> answered.matcher(terminal.readScreen()).find());
+            assertThat(terminal.readScreen()).containsPattern("etcd3 +waiting").doesNotContain("Cause ");
+            assertThat(countAttempts()).isEqualTo(1);
+            resumeSshd();
 
-        assertThat(doctor.awaitResult(CliRunner.TIMEOUT)
-                        .expect(ExitCode.CHANGES)
-                        .stdout())
-                .contains("etcd3: etcd is stopped")
-                .doesNotContain("unreachable");
+            terminal.awaitText("status=" + ExitCode.CHANGES.number() + ".");
+            assertThat(terminal.readScreen())
+                    .contains("Cause 1: etcd3: etcd is stopped")
+                    .doesNotContain("unreachable");
+        }
     }
 
     @Test
@@ -287,6 +293,7 @@ class UnresponsiveHostTest {
                 .run(buildArgumentsWithoutThirdHost("restore-lost-quorum", "-y"))
                 .expect(ExitCode.DONE);
 
+        assertThat(result.stdout() + result.stderr()).containsOnlyOnce("skipping this host");
         assertThat(countAttempts()).isPositive();
         assertThat(result.elapsed()).isGreaterThan(DEFAULT_TIMEOUT.multipliedBy(countAttempts()));
         assertThat(cluster.fleet().getValue(first, "key")).contains("kept");

@@ -48,7 +48,17 @@ class PointInTimeStackedTest {
         cluster.awaitHealthy();
         var shell = new OperatorShell(directory);
         shell.expectLargeTransfers();
-        shell.define("HOSTS", String.join(" ", cluster.connectionArguments(LoginAccount.ROOT)));
+        // The keys of the other hosts are unknown, so the command cannot log in to them.
+        var address = fleet.nodes().getFirst().address();
+        var knownHosts = Files.write(
+                directory.resolve("known_hosts"),
+                Files.readAllLines(fleet.directory().resolve("known_hosts")).stream()
+                        .filter(line -> line.contains(address + " "))
+                        .toList());
+        shell.define(
+                "HOST",
+                "root@%s --known-hosts=%s --private-key=%s"
+                        .formatted(address, knownHosts, fleet.directory().resolve("id_ed25519")));
         shell.export("KUBECONFIG", directory.resolve("missing"));
         shell.export("JAVA_TOOL_OPTIONS", "-Djava.io.tmpdir=" + directory);
         fleet.runKubectl("create", "configmap", "tunnel", "--from-literal=key=old")
@@ -62,7 +72,7 @@ class PointInTimeStackedTest {
                 .requireSuccess("change the object")
                 .strip();
 
-        var undone = shell.run("runbook history undo " + revision + " HOSTS");
+        var undone = shell.run("runbook history undo " + revision + " HOST");
 
         assertThat(undone.stdout()).contains("the API server on ");
         assertThat(fleet.runKubectl("get", "configmap", "tunnel", "--output=jsonpath={.data.key}")

@@ -2,17 +2,22 @@ package dev.runbook.cli.terminal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.runbook.cli.testing.CliRunner;
+import dev.runbook.cli.testing.ClosableTerminal;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests the progress display on a pseudo-terminal created by script(1). */
+/** Tests the progress display and the confirmation on a pseudo-terminal created by script(1). */
 @Timeout(60)
 @Tag("slow")
 class PseudoTerminalTest {
@@ -66,6 +71,29 @@ class PseudoTerminalTest {
         var terminal = emulate(output);
         assertThat(terminal.text()).containsExactly("begin", "cp1 responded", "end", "");
         assertThat(terminal.isCursorVisible()).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"no, BAD_INPUT", "yes, DONE"})
+    @Timeout(600) // includes packaging the program
+    void appliesPlanOnlyAfterYes(String answer, ExitCode expected) throws Exception {
+        var file = directory.resolve("changed");
+        var playbook = Files.writeString(directory.resolve("site.yml"), """
+            - hosts: localhost
+              gather_facts: false
+              tasks:
+                - copy: {content: text, dest: %s}
+            """.formatted(file));
+        var runner = new CliRunner(directory.resolve("state"));
+
+        try (var terminal =
+                new ClosableTerminal(runner, directory, List.of("apply", playbook.toString()), "; echo status=$?.")) {
+            terminal.awaitText("[yes/no]");
+            assertThat(file).doesNotExist();
+            terminal.type(answer + "\n");
+            terminal.awaitText("status=" + expected.number() + ".");
+        }
+        assertThat(Files.exists(file)).isEqualTo(expected == ExitCode.DONE);
     }
 
     @Test
