@@ -10,6 +10,7 @@ import dev.runbook.engine.formats.yaml.YamlValue.Scalar;
 import dev.runbook.engine.language.RunbookLoadRequest.InputArgument;
 import dev.runbook.engine.language.inventory.source.InvocationEnvironment;
 import dev.runbook.engine.language.inventory.source.TextFile;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -111,7 +112,7 @@ final class CommandLineValues {
             // Each hint suggests one code, so an operator who follows two of them would alternate between two errors.
             if (name.equals(AllowedProblems.NAME)
                     && replaced instanceof ProvidedValue.RawValue(var earlier, var _)
-                    && !value.contains(earlier)) {
+                    && !Arrays.stream(earlier.split(",", -1)).allMatch(value::contains)) {
                 problems.accept(Problem.onCommandLine(
                                 "invalid-extra-vars",
                                 "`allow` is given more than once, and only the last value counts",

@@ -118,6 +118,10 @@ public final class UnreachableMemberCheck {
         boolean isFromThisCluster = false;
         for (var member : facts.members()) {
             isFromThisCluster |= urls.removeAll(PeerUrls.normalize(member.peerUrls()));
+            if (!PeerUrls.listRemoteHosts(member.peerUrls()).isEmpty()) {
+                // A loopback URL is an earlier address of a member, at which the probing host would find its own.
+                urls.removeIf(url -> PeerUrls.listRemoteHosts(List.of(url)).isEmpty());
+            }
         }
         urls.removeAll(listExcludedPeerUrls(facts));
         return isFromThisCluster && mayHaveUnlistedMembers(facts) ? urls : List.of();

@@ -21,14 +21,16 @@ final class LostQuorumGuard {
     /** Returns the check for a stopped member, if the plan relies on a snapshot that is not older than any member. */
     static Optional<VerifyLogUnchangedAction> createCheck(ClusterFacts cluster, String host, long snapshotRevision) {
         var snapshot = DataFingerprint.ofRevision("", snapshotRevision);
-        return hasLeaderAt(cluster, snapshotRevision)
-                        || streamOwnData(cluster)
-                                .anyMatch(own -> own.fingerprint().isAheadOf(snapshot))
-                ? Optional.empty()
-                : streamOwnData(cluster)
-                        .filter(directory -> directory.host().equals(host))
-                        .findFirst()
-                        .map(directory -> new VerifyLogUnchangedAction(directory.data()));
+        if (hasLeaderAt(cluster, snapshotRevision)
+                || streamOwnData(cluster).anyMatch(own -> own.fingerprint().isAheadOf(snapshot))) {
+            return Optional.empty();
+        }
+        // A member that is behind the snapshot may follow a leader that is behind it too.
+        long minimum = hasLeaderAt(cluster, 0) ? snapshotRevision : 0;
+        return streamOwnData(cluster)
+                .filter(directory -> directory.host().equals(host) && directory.highestRevision() >= minimum)
+                .findFirst()
+                .map(directory -> new VerifyLogUnchangedAction(directory.data()));
     }
 
     /** Returns an error if the cluster regained quorum between the plan that made a snapshot and its restore. */

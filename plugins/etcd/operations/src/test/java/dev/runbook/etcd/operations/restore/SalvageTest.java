@@ -201,9 +201,8 @@ class SalvageTest {
         var source = SamplePlans.requirePlan(planSalvage(facts, "survivor: etcd2"));
         var restore = planRestore(facts);
 
-        assertThat(restore.steps())
-                .flatMap(step -> step.actionsOn("etcd2"))
-                .contains(new VerifyLogUnchangedAction(AHEAD));
+        assertThat(LostQuorumGuard.createCheck(facts, "etcd2", 40)).contains(new VerifyLogUnchangedAction(AHEAD));
+        assertThat(LostQuorumGuard.createCheck(facts, "etcd2", 1000)).isEmpty();
         assertThat(LostQuorumGuard.checkBetween(source, restore)).isEmpty();
         assertThat(LostQuorumGuard.checkBetween(source, planRestore(longer))).isPresent();
     }

@@ -249,7 +249,8 @@ class UnreachableMembersTest {
         var facts = new ClusterFacts(
                 new LinkedHashMap<>(Map.of("cp1", alone.apply(STACKED.of("cp1")))),
                 Map.of("etcd", List.of("cp1"), "kube_control_plane", List.of("cp1")));
-        var urls = List.of("https://10.0.0.1:2380", "https://10.0.0.2:2380", "https://10.0.0.3:2380");
+        var urls = List.of(
+                "https://10.0.0.1:2380", "https://10.0.0.2:2380", "https://10.0.0.3:2380", "http://localhost:2380");
         var plans = new SamplePlans(directory, facts)
                 .withSnapshot(found -> FactEdits.copy(found, Map.of("peerUrls", urls)));
 
