@@ -13,8 +13,8 @@ final class KubeadmConfiguration {
     /** The directory of the patches that kubeadm applies to the static pods. */
     static final String PATCH_DIRECTORY = "/root/kubeadm-patches";
 
-    /** The first Kubernetes minor version in which etcd and the scheduler have readiness probes. */
-    private static final int READINESS_PROBES_MINOR = 31;
+    /** From this version, all patched components are known to have a readiness probe. The scheduler of 1.31.4 has none. */
+    private static final int READINESS_PROBES_MINOR = 33;
 
     /** The first Kubernetes minor version that supports kubeadm's v1beta4 configuration format. */
     private static final int V1BETA4_MINOR = 31;
