@@ -161,7 +161,7 @@ class UnresponsiveHostTest {
     @Order(2)
     void showsOtherHostsButConcludesNothingUntilLateHostResponds(@TempDir Path directory) throws Exception {
         stopMembers("etcd3");
-        var answered = Pattern.compile("etcd1 +ok .*running");
+        var answered = Pattern.compile("etcd1 +ok .*(leader|follower)");
         var arguments = buildDoctorArguments(NO_TIMEOUT);
         try (var terminal = new ClosableTerminal(new CliRunner(state), directory, arguments, "; echo status=$?.")) {
             awaitAttempt();

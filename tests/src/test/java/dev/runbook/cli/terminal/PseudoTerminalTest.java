@@ -84,10 +84,11 @@ class PseudoTerminalTest {
               tasks:
                 - copy: {content: text, dest: %s}
             """.formatted(file));
+        var inventory = Files.writeString(directory.resolve("hosts.ini"), "localhost ansible_connection=local\n");
         var runner = new CliRunner(directory.resolve("state"));
+        var arguments = List.of("apply", playbook.toString(), "-i", inventory.toString());
 
-        try (var terminal =
-                new ClosableTerminal(runner, directory, List.of("apply", playbook.toString()), "; echo status=$?.")) {
+        try (var terminal = new ClosableTerminal(runner, directory, arguments, "; echo status=$?.")) {
             terminal.awaitText("[yes/no]");
             assertThat(file).doesNotExist();
             terminal.type(answer + "\n");
