@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -37,10 +38,15 @@ class QuickStartScriptsTest {
             write(file, "");
         }
         writeScript("src/dist/version", "echo 1.0");
-        writeScript("mvnw", ":");
+        writeScript("mvnw", "mkdir src/target/lib; : >src/target/runbook.jar");
         write("jdk/release", "JAVA_VERSION=\"25\"\n");
         writeScript("jdk/bin/javac", ":");
-        writeScript("jdk/bin/java", "for last; do :; done; echo \"started with $last\"");
+        writeScript("jdk/bin/java", """
+            for last; do
+                case $last in -XX:AOTCacheOutput=*) echo trained >"${last#*=}" ;; esac
+            done
+            echo "started with $last"
+            """);
         writeScript("bin/id", "echo 0");
         writeScript("bin/apt-cache", ":");
         // The failure ends a script before it goes on to configure the real machine.
@@ -73,6 +79,23 @@ class QuickStartScriptsTest {
         var output = run("./runbook list").output();
         assertThat(output.contains(BUILDING)).as(output).isEqualTo(isBuiltAgain);
         assertThat(output).endsWith("started with list\n");
+    }
+
+    @Test
+    void replacesStartupCacheOnlyAfterAnotherBuildHasReplacedJar() throws Exception {
+        var cache = checkout.resolve("src/target/runbook.aot");
+        run("./runbook list");
+        awaitStartupCache();
+        Files.writeString(cache, "old");
+        run("./runbook list");
+        awaitStartupCache();
+        assertThat(cache).hasContent("old");
+
+        Files.setLastModifiedTime(cache, FileTime.from(Instant.EPOCH));
+
+        assertThat(run("./runbook list").output()).isEqualTo("started with list\n");
+        awaitStartupCache();
+        assertThat(cache).hasContent("trained");
     }
 
     @Test
