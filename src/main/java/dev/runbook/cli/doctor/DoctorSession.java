@@ -8,6 +8,7 @@ import dev.runbook.cli.inventory.SudoPasswordProvider;
 import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.terminal.StateDirectory;
 import dev.runbook.cli.terminal.Terminal;
+import dev.runbook.engine.controller.caller.ProgressTracker;
 import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.controller.hosts.LockOwnerName;
 import dev.runbook.engine.formats.ssh.HostConnectionConfig;
@@ -176,10 +177,20 @@ final class DoctorSession implements AutoCloseable {
                 problems.add(FactCollector.describeConnectionFailure(
                         host, new ConnectionFailedException("the host has not responded yet", "")));
             }
+            reportEndsOfAttempts(results.pending(), progress);
             evidence = collector.collect(problems, progress::onHostFinished, onFacts);
         }
         table.show(Diagnoser.summarizeHosts(evidence), attempts.results().pending());
         return evidence;
+    }
+
+    /** The examination of the other hosts can outlast these attempts, and must not appear to wait for them. */
+    private void reportEndsOfAttempts(Set<String> pending, ProgressTracker progress) {
+        var _ = NodeSet.startAsync(() -> attempts.await(host -> {
+            if (pending.contains(host)) {
+                progress.onHostFinished(host);
+            }
+        }));
     }
 
     /** Returns newer evidence if the given evidence shows a state that is about to change. */

@@ -48,14 +48,19 @@ final class HostTable {
 
         draw();
         return new ProgressTracker() {
+            private boolean isClosed;
+
             @Override
-            public void onHostFinished(String host) {
-                markFinished(host);
+            public synchronized void onHostFinished(String host) {
+                if (!isClosed) {
+                    markFinished(host);
+                }
             }
 
             @Override
-            public void close() {
-                // The table stays until the diagnosis replaces it.
+            public synchronized void close() {
+                // The table stays until the diagnosis replaces it. A late host must not draw it again after that.
+                isClosed = true;
             }
         };
     }
