@@ -93,7 +93,7 @@ class QuickStartScriptsTest {
 
         Files.setLastModifiedTime(cache, FileTime.from(Instant.EPOCH));
 
-        assertThat(run("./runbook list").output()).isEqualTo("started with list\n");
+        assertThat(run("unset JAVA_HOME; ./runbook list").output()).isEqualTo("started with list\n");
         awaitStartupCache();
         assertThat(cache).hasContent("trained");
     }
