@@ -158,6 +158,31 @@ class UnresponsiveHostTest {
     }
 
     @Test
+    @Order(1)
+    void showsTimeoutOfHostWhileOtherHostsAreStillExamined(@TempDir Path directory) throws Exception {
+        // The scripts that gather facts call this program.
+        runOn(first, """
+                cat >/usr/local/bin/timeout <<'END'
+                #!/bin/sh
+                while [ -e /usr/local/bin/timeout ]; do sleep 0.1; done
+                exec /usr/bin/timeout "$@"
+                END
+                chmod +x /usr/local/bin/timeout
+                """);
+        var arguments = new ArrayList<>(List.of("doctor", "--duration=0s", "--connect-timeout=5"));
+        arguments.addAll(cluster.connectionArguments(LoginAccount.ROOT));
+        var timedOut = Pattern.compile("etcd3 +failed");
+        try (var terminal = new ClosableTerminal(new CliRunner(state), directory, arguments, "")) {
+            terminal.await(
+                    "the table has the timeout of etcd3",
+                    () -> timedOut.matcher(terminal.readScreen()).find());
+            assertThat(terminal.readScreen()).doesNotContainPattern("etcd1 +(ok|failed)");
+        } finally {
+            runOn(first, "rm /usr/local/bin/timeout");
+        }
+    }
+
+    @Test
     @Order(2)
     void showsOtherHostsButConcludesNothingUntilLateHostResponds(@TempDir Path directory) throws Exception {
         stopMembers("etcd3");
