@@ -770,6 +770,9 @@ class DoctorExternalTest {
     @Test
     @Tag("thorough")
     void doesNotConcludeOutageFromTimeouts() throws IOException {
+        // etcd commits its database every 100 ms. As in a cluster that is in use, the databases have earlier writes in
+        // common, and the last write may be only in the logs.
+        run(etcd1, "sleep 1 && " + ETCDCTL + " put last write");
         cluster.fleet().nodes().forEach(node -> run(node, "systemctl kill -s STOP etcd"));
 
         var report = operator.expectCause("etcd1, etcd2, etcd3: etcd did not answer in time, .*");

@@ -84,11 +84,14 @@ class DoctorStackedTest {
     private static void assertKeepsNodeName(Operator operator, TestClusterNode node) throws IOException {
         node.exec("hostname renamed && systemctl restart kubelet").requireSuccess("rename the host");
         awaitSuccess(node, "ls -d /var/log/pods/kube-system_etcd-renamed_*");
-        // The test hosts have no DNS server that answers, so sudo hangs until the new name is in /etc/hosts.
+        // While Docker's DNS server does not answer, sudo hangs until the new name is in /etc/hosts.
+        node.exec("echo options timeout:30 >>/etc/resolv.conf && iptables -I INPUT -d 127.0.0.11 -j DROP")
+                .requireSuccess("silence the DNS server");
         assertThat(operator.runDoctor().stdout()).contains("/etc/hosts");
         node.exec("echo 127.0.1.1 renamed >>/etc/hosts").requireSuccess("follow the hint");
 
         followFirstCause(operator, "cp2: the host was renamed from cp2 to renamed, but a node cannot change its name");
+        node.exec("iptables -D INPUT -d 127.0.0.11 -j DROP").requireSuccess("let the DNS server answer");
 
         awaitSuccess(node, "! ls -d /var/log/pods/kube-system_etcd-renamed_*");
         operator.expectHealthy();
