@@ -169,7 +169,7 @@ class DoctorExternalTest {
         expectDataAndReuseCluster();
     }
 
-    private static void awaitNoLeader(TestClusterNode node) {
+    static void awaitNoLeader(TestClusterNode node) {
         awaitSuccess(node, ETCDCTL + " endpoint status 2>&1 | grep -q 'no leader'");
     }
 
