@@ -184,7 +184,7 @@ final class DoctorSession implements AutoCloseable {
         return evidence;
     }
 
-    /** The examination of the other hosts can outlast these attempts, and must not appear to wait for them. */
+    /** Marks each pending host as finished when its connection attempt ends, even during the examination. */
     private void reportEndsOfAttempts(Set<String> pending, ProgressTracker progress) {
         var _ = NodeSet.startAsync(() -> attempts.await(host -> {
             if (pending.contains(host)) {

@@ -59,7 +59,7 @@ final class HostTable {
 
             @Override
             public synchronized void close() {
-                // The table stays until the diagnosis replaces it. A late host must not draw it again after that.
+                // The table stays until the diagnosis replaces it, so ignore hosts that finish from now on.
                 isClosed = true;
             }
         };

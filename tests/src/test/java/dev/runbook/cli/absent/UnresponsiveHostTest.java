@@ -160,7 +160,7 @@ class UnresponsiveHostTest {
     @Test
     @Order(1)
     void showsTimeoutOfHostWhileOtherHostsAreStillExamined(@TempDir Path directory) throws Exception {
-        // The scripts that gather facts call this program.
+        // Fact gathering calls timeout(1), so this wrapper pauses the examination of etcd1.
         runOn(first, """
                 cat >/usr/local/bin/timeout <<'END'
                 #!/bin/sh

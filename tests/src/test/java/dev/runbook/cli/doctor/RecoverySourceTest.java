@@ -238,8 +238,7 @@ class RecoverySourceTest {
             ; printf '[Mount]\\nWhat=/dev/missing\\nWhere=/var/lib/etcd/default\\n' \\
                 >/etc/systemd/system/var-lib-etcd-default.mount
             """);
-        // Until etcd1 notices that it is alone, it cannot provide a snapshot, and the restore is refused for that
-        // reason.
+        // Until etcd1 notices that it has no leader, the restore fails earlier, with no-safety-snapshot.
         DoctorExternalTest.awaitNoLeader(etcd1);
 
         assertThat(printedBy(runbook("apply", "restore", "snapshot=" + snapshot).expect(ExitCode.PREFLIGHT)))
