@@ -132,7 +132,7 @@ public final class SshConnector {
         if (credentials.methods().isEmpty()) {
             throw new NodeUnreachableException(
                     node + ": no SSH credentials are available" + describeSkippedKeys(credentials),
-                    "specify a key with ansible_ssh_private_key_file, or load a key into ssh-agent");
+                    "specify a key with --private-key or ansible_ssh_private_key_file, or load a key into ssh-agent");
         }
         LOG.debug(
                 "{}: connecting to {} port {} as {}",
