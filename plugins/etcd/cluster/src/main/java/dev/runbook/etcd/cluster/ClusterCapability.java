@@ -135,6 +135,9 @@ public final class ClusterCapability implements Capability {
                     case ClusterFactRequest.ProbeRequest(var probe) ->
                         probes.computeIfAbsent(each.host(), _ -> new ArrayList<>())
                                 .add(probe);
+                    case ClusterFactRequest.SurvivorRequest(var host) ->
+                        facts = facts.withOnDemandFacts(facts.forSteps()
+                                .withHistory(facts.forSteps().historyOrNone().withSurvivor(host)));
                     case ClusterFactRequest.StoppedMembersRequest _ -> withStoppedMembers = true;
                     case ClusterFactRequest.ExcludedMembersRequest _ -> withExcludedMembers = true;
                 }

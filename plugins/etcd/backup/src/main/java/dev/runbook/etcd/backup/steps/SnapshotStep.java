@@ -22,7 +22,7 @@ import dev.runbook.etcd.cluster.client.MemberDialer;
 import dev.runbook.etcd.cluster.datadir.RestoreDirectoryLayout;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
-import dev.runbook.etcd.cluster.facts.ObservedEtcdCluster;
+import dev.runbook.etcd.cluster.lineage.ClusterSide;
 import dev.runbook.etcd.cluster.model.ControlPlaneFlag;
 import dev.runbook.etcd.cluster.model.ControlPlaneRoles;
 import dev.runbook.etcd.cluster.planning.ActionListBuilder;
@@ -180,7 +180,7 @@ public final class SnapshotStep extends ControlPlaneStep<SnapshotStep.Parameters
         // they are downloaded to the controller.
         boolean keepsOnHost = !context.snapshots().remoteOnlyBackups().isEmpty()
                 && parameters.to().isEmpty()
-                && context.cluster().groupByCluster().size() == 1;
+                && listRespondingSides(context).size() == 1;
         return switch (keepsOnHost ? SaveMethod.NODE : parameters.via()) {
             case TUNNEL -> planSnapshotStreaming(parameters, context, chosen.get());
             case NODE -> planSaveOnHost(parameters, context, chosen.get());
@@ -205,7 +205,7 @@ public final class SnapshotStep extends ControlPlaneStep<SnapshotStep.Parameters
                 .toList();
         if (size / 1_000_000 <= limitMegabytes
                 || copies.size() < 2
-                || context.cluster().groupByCluster().size() > 1
+                || listRespondingSides(context).size() > 1
                 || !context.isStateFlagSetByLaterStep(ControlPlaneFlag.SWITCHED)) {
             return Optional.empty();
         }
@@ -230,15 +230,23 @@ public final class SnapshotStep extends ControlPlaneStep<SnapshotStep.Parameters
 
     /**
      * Chooses the member to take the snapshot from. It must be reachable and have a leader. A follower is preferred,
-     * because a snapshot causes load. If the members form several clusters, uses the largest.
+     * because a snapshot causes load. If the members form several clusters, prefers the current one.
      */
     private static Optional<String> chooseSourceHost(ControlPlaneContext context) {
-        return context.cluster().groupByCluster().stream()
+        return listRespondingSides(context).stream()
                 .flatMap(cluster -> chooseSourceHost(context, cluster).stream())
                 .findFirst();
     }
 
-    private static Optional<String> chooseSourceHost(ControlPlaneContext context, ObservedEtcdCluster cluster) {
+    private static List<ClusterSide> listRespondingSides(ControlPlaneContext context) {
+        var cluster = context.cluster();
+        return cluster.findCurrent().sides().stream()
+                .filter(side -> side.hosts().stream()
+                        .anyMatch(host -> cluster.of(host).memberStatus().isPresent()))
+                .toList();
+    }
+
+    private static Optional<String> chooseSourceHost(ControlPlaneContext context, ClusterSide cluster) {
         return LeastDisruptiveHostSelector.choosePreferredHost(
                 context.stepHosts().stream().filter(cluster.hosts()::contains).toList(),
                 host -> LeastDisruptiveHostSelector.computeHostPriority(
@@ -311,9 +319,9 @@ public final class SnapshotStep extends ControlPlaneStep<SnapshotStep.Parameters
         return planDownload(parameters, context, outputs, target.resolveSibling(name));
     }
 
-    /** Returns whether the members have split, and this host provides the snapshot of a cluster other than the largest. */
+    /** Returns whether the members have split, and this host provides the snapshot of a cluster other than the first. */
     private static boolean isSourceOfOtherCluster(ControlPlaneContext context) {
-        return context.cluster().groupByCluster().stream()
+        return listRespondingSides(context).stream()
                 .skip(1)
                 .anyMatch(cluster -> chooseSourceHost(context, cluster).equals(Optional.of(context.host())));
     }

@@ -77,8 +77,8 @@ public final class ControlPlaneAvailability implements PluginFacts {
 
     /** Returns the member list, preferably from a member that has a leader, or an empty list if no member responded. */
     private static List<MemberStatusResult.ClusterMember> selectPreferredMemberList(ClusterFacts facts) {
-        return facts.memberStatuses()
-                .filter(response -> response.leaderId().isPresent())
+        return facts.listServingHosts().stream()
+                .flatMap(host -> host.memberStatus().stream())
                 .findFirst()
                 .or(() -> facts.memberStatuses().findFirst())
                 .map(MemberStatusResult.ReachableMemberStatus::members)

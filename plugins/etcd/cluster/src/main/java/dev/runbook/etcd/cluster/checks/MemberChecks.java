@@ -1,7 +1,6 @@
 package dev.runbook.etcd.cluster.checks;
 
 import dev.runbook.api.model.Problem;
-import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.engine.runtime.facts.FileFacts;
 import dev.runbook.etcd.cluster.binaries.EtcdServerBinary;
 import dev.runbook.etcd.cluster.datadir.DefragTempFileCheck;
@@ -12,7 +11,6 @@ import dev.runbook.etcd.cluster.facts.MemberConfigSource;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
 import dev.runbook.etcd.cluster.facts.MemberStatusResult;
 import dev.runbook.etcd.cluster.facts.MemberStatusResult.ReachableMemberStatus;
-import dev.runbook.etcd.cluster.facts.ObservedEtcdCluster;
 import dev.runbook.etcd.cluster.facts.PeerUrls;
 import dev.runbook.etcd.cluster.model.ControlPlaneFlag;
 import dev.runbook.etcd.cluster.model.EtcdAlarms;
@@ -28,7 +26,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Pre-flight checks for the etcd member on a host and for the cluster's membership. */
@@ -136,7 +133,7 @@ final class MemberChecks {
                     "compare the output of " + EtcdctlHints.formatCommand(context.facts(), "member list")
                             + " with the member's --initial-advertise-peer-urls"));
         }
-        if (context.cluster().groupByCluster().getFirst().hosts().contains(context.host())
+        if (context.cluster().findCurrent().sides().getFirst().hosts().contains(context.host())
                 && context.cluster().listSeparatedHosts().isEmpty()) {
             PeerUrls.findMismatch(context.facts(), self, status.members()).ifPresent(problems::add);
         }
@@ -162,22 +159,14 @@ final class MemberChecks {
     static List<Problem> findMembershipWarnings(ClusterFacts cluster) {
         var problems = new ArrayList<Problem>();
         cluster.findUnstartedMembers().forEach(peer -> problems.add(createNeverStartedWarning(cluster, peer)));
-        var clusters = cluster.groupByCluster();
-        if (clusters.size() > 1) {
-            var advice = cluster.listSeparatedHosts().isEmpty()
-                    ? "if one host was restored separately, run "
-                            + SuggestedCommand.apply("rejoin")
-                                    .withInputs("member=HOST")
-                                    .inBackticks()
-                    : SuggestedCommand.of("doctor").withInventory().inBackticks() + " compares their data";
+        var answer = cluster.findCurrent();
+        if (answer.sides().size() > 1) {
             problems.add(Problem.onCommandLine(
                             "foreign-members",
-                            "the members belong to " + clusters.size() + " different clusters, each with its own data: "
-                                    + clusters.stream()
-                                            .map(ObservedEtcdCluster::toString)
-                                            .collect(Collectors.joining("; ")),
-                            advice + "; a restore combines all members into one cluster that contains only the"
-                                    + " snapshot data")
+                            "the members belong to " + answer.sides().size()
+                                    + " different clusters, each with its own data: " + answer.describe(),
+                            SuggestedCommands.adviseOnOtherSides(cluster)
+                                    + "; a restore combines all members into one cluster that contains only the snapshot data")
                     .asWarning());
         }
         return problems;

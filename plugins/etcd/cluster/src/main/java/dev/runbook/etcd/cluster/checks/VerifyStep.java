@@ -21,6 +21,7 @@ import dev.runbook.etcd.cluster.components.ServiceRestartChecks;
 import dev.runbook.etcd.cluster.datadir.RestoreDirectoryLayout;
 import dev.runbook.etcd.cluster.discovery.UnreachableMemberCheck;
 import dev.runbook.etcd.cluster.facts.EtcdctlHints;
+import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
 import dev.runbook.etcd.cluster.facts.MemberStatusResult;
 import dev.runbook.etcd.cluster.model.ControlPlaneFlag;
@@ -31,7 +32,6 @@ import dev.runbook.etcd.cluster.model.HashAtRevision;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
 import dev.runbook.etcd.cluster.planning.ControlPlaneStep;
 import dev.runbook.etcd.cluster.planning.MemberDiagnostics;
-import dev.runbook.etcd.cluster.planning.SuggestedCommands;
 import dev.runbook.etcd.cluster.probes.BestEffortConsistencyProbe;
 import dev.runbook.etcd.cluster.probes.KeyExistenceProbe;
 import dev.runbook.etcd.cluster.probes.MemberConsistencyProbe;
@@ -340,26 +340,15 @@ public final class VerifyStep extends ControlPlaneStep<VerifyStep.Parameters> {
             return context.facts()
                     .findMemberStatusIfLeaderKnown()
                     .map(status -> "the member belongs to a different cluster (" + status.clusterId()
-                            + ") than the other members; if it was restored on its own, rejoin it with "
-                            + SuggestedCommands.formatApplyCommand(
-                                    context.cluster(), "rejoin", "member=" + context.host()))
+                            + ") than the other members")
                     .orElse("the member is reachable but has no leader");
         }
 
         /** Returns the hosts whose members respond and have a leader. The list is empty if there is no quorum. */
         private List<String> findHealthyHosts() {
-            var clusters = context.cluster().groupByCluster();
-            // If the etcd members have split into clusters of equal size, do not exclude any host, so that the
-            // verification fails with a cluster ID mismatch.
-            boolean hasLargestCluster =
-                    clusters.size() > 1 && clusters.get(0).hasMoreMembersReportingLeader(clusters.get(1));
-            return context.stepHosts().stream()
-                    .filter(host -> context.cluster()
-                            .of(host)
-                            .findMemberStatusIfLeaderKnown()
-                            .isPresent())
-                    .filter(host ->
-                            !hasLargestCluster || clusters.getFirst().hosts().contains(host))
+            return context.cluster().listServingHosts().stream()
+                    .map(HostFacts::host)
+                    .filter(context.stepHosts()::contains)
                     .toList();
         }
 
@@ -463,7 +452,7 @@ public final class VerifyStep extends ControlPlaneStep<VerifyStep.Parameters> {
          * member ID is unknown, because etcd assigns it during the run.
          */
         private ExpectedMemberState computeExpectedStateAfterJoin(MemberFacts member) {
-            var others = context.cluster().hosts().values().stream()
+            var others = context.cluster().listServingHosts().stream()
                     .filter(host -> !host.member().equals(Optional.of(member)))
                     .flatMap(host -> host.findMemberStatusIfLeaderKnown().stream())
                     .toList();

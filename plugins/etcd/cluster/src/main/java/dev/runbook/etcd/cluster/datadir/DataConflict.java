@@ -29,7 +29,9 @@ public record DataConflict(Directory directory, DataFingerprint others) {
     /** Compares the directories with the running cluster if it has quorum, and otherwise with each other. */
     public static Optional<DataConflict> find(ClusterFacts cluster, boolean hasQuorum) {
         var directories = RecoverySource.listDirectories(cluster);
+        var answer = cluster.findCurrent();
         return directories.stream()
+                .filter(directory -> !directory.ownData() || !answer.isObsolete(directory.host()))
                 .flatMap(directory -> (hasQuorum
                                 ? findWithCluster(directory)
                                 : findWithStoppedMembers(directory, cluster))

@@ -15,6 +15,9 @@ public sealed interface ClusterFactRequest extends FactRequest.PluginRequest {
     /** Requests the data of each member without a leader, and its comparison with the running cluster. */
     record StoppedMembersRequest() implements ClusterFactRequest {}
 
+    /** Makes the side of a host the current cluster, because the operator has chosen that side. */
+    record SurvivorRequest(String host) implements ClusterFactRequest {}
+
     /** Requests the members that run on none of the reachable hosts, and an error for each of them that responds. */
     record ExcludedMembersRequest() implements ClusterFactRequest {}
 }

@@ -6,6 +6,8 @@ import dev.runbook.api.facts.PathFacts;
 import dev.runbook.api.facts.PluginFacts;
 import dev.runbook.api.facts.SystemdUnitFacts;
 import dev.runbook.api.model.PredictedHostState;
+import dev.runbook.etcd.cluster.lineage.CurrentCluster;
+import dev.runbook.etcd.cluster.lineage.ObservedMember;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -165,9 +167,63 @@ public record ClusterFacts(
                 .distinct();
     }
 
-    /** Returns the clusters that the reachable members belong to. There is almost always exactly one. */
-    public List<ObservedEtcdCluster> groupByCluster() {
-        return ObservedEtcdCluster.of(this);
+    /**
+     * Returns which cluster is current. Stopped members count only if their data was read, as for a {@link
+     * ClusterFactRequest.StoppedMembersRequest}. There is almost always exactly one side.
+     */
+    public CurrentCluster findCurrent() {
+        var observed = new ArrayList<ObservedMember>();
+        var records = new ArrayList<>(forSteps.historyOrNone().records());
+        for (var host : hosts.values()) {
+            observe(host).ifPresent(observed::add);
+            host.lineage().ifPresent(lineage -> records.addAll(lineage.records()));
+        }
+        return CurrentCluster.decide(observed, records, forSteps.historyOrNone().survivor());
+    }
+
+    private static Optional<ObservedMember> observe(HostFacts host) {
+        var status = host.memberStatus();
+        var data = host.findOwnData();
+        if (status.isEmpty() && data.isEmpty()) {
+            return Optional.empty();
+        }
+        var peerUrls = PeerUrls.normalize(host.member().orElseThrow().peerUrls());
+        var memberList = new ArrayList<ObservedMember.ListedMember>();
+        for (var entry :
+                status.map(MemberStatusResult.ReachableMemberStatus::members).orElse(List.of())) {
+            memberList.add(new ObservedMember.ListedMember(entry.id(), PeerUrls.normalize(entry.peerUrls())));
+        }
+        boolean isContinued = data.flatMap(
+                        own -> own.cluster().filter(running -> !running.mayLackWritesOf(own.fingerprint())))
+                .isPresent();
+        var lineage = host.lineage().orElse(MemberLineage.NONE);
+        return Optional.of(new ObservedMember(
+                host.host(),
+                host.identity().hostname() + " " + peerUrls,
+                status.isPresent()
+                        ? status.get().clusterId()
+                        : data.orElseThrow().clusterId(),
+                status.isPresent()
+                        ? status.get().memberId()
+                        : data.orElseThrow().memberId(),
+                peerUrls,
+                status.flatMap(MemberStatusResult.ReachableMemberStatus::leaderId),
+                memberList,
+                status.isPresent()
+                        ? status.get().revision()
+                        : data.orElseThrow().fingerprint().highestRevision(),
+                isContinued,
+                lineage.startedEmpty(),
+                lineage.created().map(time -> time.minus(host.clockSkew())),
+                lineage.records()));
+    }
+
+    /** Returns the facts of the hosts whose member has a leader, on the first side that has such members. */
+    public List<HostFacts> listServingHosts() {
+        var serving = findCurrent().listServing();
+        return serving.isEmpty()
+                ? List.of()
+                : serving.getFirst().listServingHosts().stream().map(this::of).toList();
     }
 
     /**

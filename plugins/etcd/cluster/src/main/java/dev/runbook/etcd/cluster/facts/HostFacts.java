@@ -29,6 +29,7 @@ import java.util.Optional;
  * @param paths the paths that a plan may change and that are symbolic links or cannot be modified. Empty if they were
  *     not checked.
  * @param apiServer the host's API server with its effective flags, see {@link ApiServerFacts#of}
+ * @param lineage the origin of the member's data, or empty if it was not read
  */
 public record HostFacts(
         String host,
@@ -45,7 +46,8 @@ public record HostFacts(
         Optional<List<MemberDataOnDisk>> surviving,
         Optional<EncryptionConfigFile> encryption,
         Optional<List<PathFacts>> paths,
-        Optional<ApiServerFacts> apiServer) {
+        Optional<ApiServerFacts> apiServer,
+        Optional<MemberLineage> lineage) {
 
     public HostFacts {
         tools = Map.copyOf(tools);
@@ -87,6 +89,7 @@ public record HostFacts(
                 Optional.empty(),
                 Optional.empty(),
                 paths,
+                Optional.empty(),
                 Optional.empty());
     }
 
@@ -116,7 +119,40 @@ public record HostFacts(
                 Optional.of(found),
                 encryption,
                 paths,
-                apiServer);
+                apiServer,
+                lineage);
+    }
+
+    public HostFacts withLineage(MemberLineage other) {
+        return new HostFacts(
+                host,
+                identity,
+                clockSkew,
+                tools,
+                manifests,
+                units,
+                containers,
+                member,
+                certificates,
+                problems,
+                start,
+                surviving,
+                encryption,
+                paths,
+                apiServer,
+                Optional.of(other));
+    }
+
+    /** Returns the member's own data directory, if it was read and a member could start from it. */
+    public Optional<MemberDataOnDisk.RecoverableData> findOwnData() {
+        for (var found : surviving.orElse(List.of())) {
+            if (found instanceof MemberDataOnDisk.RecoverableData data
+                    && member.filter(own -> own.data().path().equals(data.folder()))
+                            .isPresent()) {
+                return Optional.of(data);
+            }
+        }
+        return Optional.empty();
     }
 
     /** Returns a problem if systemd has left a query unanswered, so that {@link #units} may be incomplete. */
@@ -142,7 +178,8 @@ public record HostFacts(
                 surviving,
                 encryption,
                 paths,
-                apiServer);
+                apiServer,
+                lineage);
     }
 
     public HostFacts withMorePrerequisites(List<StartupPrerequisite> more) {
@@ -163,7 +200,8 @@ public record HostFacts(
                 surviving,
                 encryption,
                 paths,
-                apiServer);
+                apiServer,
+                lineage);
     }
 
     public List<StartupPrerequisite> listUnmetPrerequisites() {

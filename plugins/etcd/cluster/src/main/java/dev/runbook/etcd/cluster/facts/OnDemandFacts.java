@@ -4,6 +4,7 @@ import dev.runbook.api.facts.InspectedPath;
 import dev.runbook.api.facts.InspectedUnit;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Facts that are gathered only if a step needs them.
@@ -20,9 +21,10 @@ public record OnDemandFacts(
         VersionFacts versions,
         List<InspectedPath> paths,
         List<InspectedUnit> units,
-        List<MemberStatusResult.ClusterMember> storedPeers) {
-    public static final OnDemandFacts NONE =
-            new OnDemandFacts(List.of(), List.of(), VersionFacts.NONE, List.of(), List.of(), List.of());
+        List<MemberStatusResult.ClusterMember> storedPeers,
+        Optional<HistoryFacts> history) {
+    public static final OnDemandFacts NONE = new OnDemandFacts(
+            List.of(), List.of(), VersionFacts.NONE, List.of(), List.of(), List.of(), Optional.empty());
 
     public OnDemandFacts {
         directories = List.copyOf(directories);
@@ -33,27 +35,35 @@ public record OnDemandFacts(
     }
 
     public OnDemandFacts withDirectories(List<DirectoryFacts> other) {
-        return new OnDemandFacts(other, certificates, versions, paths, units, storedPeers);
+        return new OnDemandFacts(other, certificates, versions, paths, units, storedPeers, history);
     }
 
     public OnDemandFacts withCertificates(List<CertificateFile> other) {
-        return new OnDemandFacts(directories, other, versions, paths, units, storedPeers);
+        return new OnDemandFacts(directories, other, versions, paths, units, storedPeers, history);
     }
 
     public OnDemandFacts withVersions(VersionFacts other) {
-        return new OnDemandFacts(directories, certificates, other, paths, units, storedPeers);
+        return new OnDemandFacts(directories, certificates, other, paths, units, storedPeers, history);
     }
 
     public OnDemandFacts withPaths(List<InspectedPath> other) {
-        return new OnDemandFacts(directories, certificates, versions, other, units, storedPeers);
+        return new OnDemandFacts(directories, certificates, versions, other, units, storedPeers, history);
     }
 
     public OnDemandFacts withUnits(List<InspectedUnit> other) {
-        return new OnDemandFacts(directories, certificates, versions, paths, other, storedPeers);
+        return new OnDemandFacts(directories, certificates, versions, paths, other, storedPeers, history);
     }
 
     public OnDemandFacts withStoredPeers(List<MemberStatusResult.ClusterMember> other) {
-        return new OnDemandFacts(directories, certificates, versions, paths, units, other);
+        return new OnDemandFacts(directories, certificates, versions, paths, units, other, history);
+    }
+
+    public OnDemandFacts withHistory(HistoryFacts other) {
+        return new OnDemandFacts(directories, certificates, versions, paths, units, storedPeers, Optional.of(other));
+    }
+
+    public HistoryFacts historyOrNone() {
+        return history.orElse(HistoryFacts.NONE);
     }
 
     /**

@@ -7,7 +7,7 @@ import dev.runbook.etcd.cluster.etcdctl.EtcdctlConnection;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
 import dev.runbook.etcd.cluster.facts.MemberStatusResult.ClusterMember;
-import dev.runbook.etcd.cluster.facts.ObservedEtcdCluster;
+import dev.runbook.etcd.cluster.lineage.ClusterSide;
 import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
 import dev.runbook.etcd.cluster.model.EtcdTool;
 import dev.runbook.etcd.core.identity.InitialCluster;
@@ -29,6 +29,9 @@ import java.util.stream.Collectors;
  */
 public record LiveEtcdCluster(
         String id, Optional<String> leader, List<ClusterMember> members, Map<String, HostFacts> serving) {
+    /** The problem code for members that form several clusters. */
+    public static final String SEVERAL_CLUSTERS = "members-in-different-clusters";
+
     /**
      * Plans a step for the cluster that the healthy etcd members belong to. Fails if no member is healthy or the
      * members belong to different clusters.
@@ -43,9 +46,10 @@ public record LiveEtcdCluster(
             ControlPlaneContext context, String excludedHost, Function<LiveEtcdCluster, StepPlan> plan) {
         var serving = new TreeMap<String, HostFacts>();
         var healthyHosts = new ArrayList<String>();
+        var answer = context.cluster().findCurrent();
         for (var host : context.cluster().hosts().values()) {
             var status = host.findMemberStatusIfLeaderKnown();
-            if (status.isPresent() && !host.host().equals(excludedHost)) {
+            if (status.isPresent() && !host.host().equals(excludedHost) && !answer.isObsolete(host.host())) {
                 serving.put(status.get().memberId(), host);
                 healthyHosts.add(host.host());
             }
@@ -57,6 +61,13 @@ public record LiveEtcdCluster(
                     "no member can be queried: " + MemberDiagnostics.describeUnreachableReasons(context),
                     MemberDiagnostics.suggestFix(context)));
         }
+        if (healthyHosts.isEmpty() && answer.listObsolete().stream().anyMatch(ClusterSide::hasLeader)) {
+            return StepPlan.PlanningFailure.createFailure(Problem.onCommandLine(
+                    SEVERAL_CLUSTERS,
+                    "cannot change the member list, because the other members that have a leader are obsolete: "
+                            + answer.describe(),
+                    SuggestedCommands.adviseOnOtherSides(context.cluster())));
+        }
         if (healthyHosts.isEmpty()) {
             return StepPlan.PlanningFailure.createFailure(Problem.onCommandLine(
                     "no-quorum",
@@ -65,15 +76,14 @@ public record LiveEtcdCluster(
                             + "; if a majority of the members is permanently lost, restore with "
                             + SuggestedCommands.formatApplyCommand(context.cluster(), "restore-lost-quorum")));
         }
-        var clusters = context.cluster().groupByCluster().stream()
-                .filter(cluster -> !Collections.disjoint(cluster.hosts(), healthyHosts))
-                .map(ObservedEtcdCluster::toString)
-                .toList();
-        if (clusters.size() > 1) {
+        if (answer.listServing().stream()
+                        .filter(side -> !Collections.disjoint(side.listServingHosts(), healthyHosts))
+                        .count()
+                > 1) {
             return StepPlan.PlanningFailure.createFailure(Problem.onCommandLine(
-                    "members-in-different-clusters",
-                    "the healthy members belong to different clusters: " + String.join("; ", clusters),
-                    "select the hosts of only one cluster, in the inventory or with --limit"));
+                    SEVERAL_CLUSTERS,
+                    "the healthy members belong to different clusters: " + answer.describe(),
+                    SuggestedCommands.adviseOnOtherSides(context.cluster())));
         }
         var first = context.cluster().of(healthyHosts.getFirst()).memberStatus().orElseThrow();
         return plan.apply(new LiveEtcdCluster(first.clusterId(), first.leaderId(), first.members(), serving));

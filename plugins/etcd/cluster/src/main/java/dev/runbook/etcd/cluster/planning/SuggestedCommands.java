@@ -26,6 +26,20 @@ public final class SuggestedCommands {
         return SuggestedCommand.apply(runbook).withInputs(inputs).withUnreachable(new TreeSet<>(cluster.unreachable()));
     }
 
+    /** Returns the hint for members that form several clusters. Its command never drops a side that may be current. */
+    public static String adviseOnOtherSides(ClusterFacts cluster) {
+        var answer = cluster.findCurrent();
+        var obsolete = answer.listObsolete().stream()
+                .flatMap(side -> side.hosts().stream())
+                .toList();
+        if (obsolete.isEmpty() || !answer.sides().getFirst().hasLeader()) {
+            return SuggestedCommand.of("doctor").withInventory().inBackticks()
+                    + " shows the evidence, and how to keep either side";
+        }
+        return "to stop the obsolete members and join them to the current cluster, run "
+                + formatApplyCommand(cluster, "rejoin", "member=" + String.join(",", obsolete));
+    }
+
     /**
      * Returns the command that removes an etcd member. Identifies the member by its host if possible, so that the
      * command also stops etcd there.

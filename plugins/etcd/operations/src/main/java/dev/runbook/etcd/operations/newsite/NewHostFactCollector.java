@@ -369,7 +369,8 @@ final class NewHostFactCollector {
                 Optional.empty(),
                 template.findEncryptionConfig(),
                 facts.paths(),
-                Optional.empty());
+                Optional.empty(),
+                facts.lineage());
     }
 
     private String rewriteManifestWithNewHostAddress(

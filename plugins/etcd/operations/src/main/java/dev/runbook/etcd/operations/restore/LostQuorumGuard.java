@@ -5,9 +5,11 @@ import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.engine.runtime.plan.Plan;
 import dev.runbook.etcd.cluster.datadir.RecoverySource;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
+import dev.runbook.etcd.cluster.lineage.ClusterSide;
 import dev.runbook.etcd.cluster.model.ControlPlaneRoles;
 import dev.runbook.etcd.cluster.wal.VerifyLogUnchangedAction;
 import dev.runbook.etcd.core.copies.DataFingerprint;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -20,36 +22,27 @@ final class LostQuorumGuard {
 
     /** Returns the check for a stopped member, if the plan relies on a snapshot that is not older than any member. */
     static Optional<VerifyLogUnchangedAction> createCheck(ClusterFacts cluster, String host, long snapshotRevision) {
+        var directory =
+                streamOwnData(cluster).filter(own -> own.host().equals(host)).findFirst();
+        if (directory.isEmpty() || hasLeaderAt(cluster, directory.get(), snapshotRevision)) {
+            return Optional.empty();
+        }
         var snapshot = DataFingerprint.ofRevision("", snapshotRevision);
-        if (hasLeaderAt(cluster, snapshotRevision)
-                || streamOwnData(cluster).anyMatch(own -> own.fingerprint().isAheadOf(snapshot))) {
+        if (streamDataOfSameSide(cluster, host)
+                .anyMatch(own -> own.fingerprint().isAheadOf(snapshot))) {
             return Optional.empty();
         }
         // A member that is behind the snapshot may follow a leader that is behind it too.
-        long minimum = hasLeaderAt(cluster, 0) ? snapshotRevision : 0;
-        return streamOwnData(cluster)
-                .filter(directory -> directory.host().equals(host) && directory.highestRevision() >= minimum)
-                .findFirst()
-                .map(directory -> new VerifyLogUnchangedAction(directory.data()));
+        return hasLeaderAt(cluster, directory.get(), 0) && directory.get().highestRevision() < snapshotRevision
+                ? Optional.empty()
+                : Optional.of(new VerifyLogUnchangedAction(directory.get().data()));
     }
 
     /** Returns an error if the cluster regained quorum between the plan that made a snapshot and its restore. */
     static Optional<Problem> checkBetween(Plan source, Plan restore) {
         var before = ClusterFacts.from(source.facts());
         var now = ClusterFacts.from(restore.facts());
-        long revision =
-                streamOwnData(before).mapToLong(RecoverySource::revision).max().orElse(0);
-        boolean hasFirstLeader = hasLeaderAt(now, 0) && !hasLeaderAt(before, 0);
-        boolean hasChanged = hasFirstLeader
-                || hasLeaderAt(now, revision)
-                || streamOwnData(before)
-                        .anyMatch(old -> streamOwnData(now)
-                                .anyMatch(each -> each.host().equals(old.host())
-                                        && !each.fingerprint()
-                                                .log()
-                                                .equals(old.fingerprint().log())));
-        return hasChanged
-                        && !hasLeaderAt(before, revision)
+        return streamOwnData(before).anyMatch(directory -> hasRegainedQuorum(directory, before, now))
                         && restore.steps().stream()
                                 .anyMatch(step -> step.roles().contains(ControlPlaneRoles.RESTORES_DATA))
                 ? Optional.of(Problem.onCommandLine(
@@ -60,10 +53,40 @@ final class LostQuorumGuard {
                 : Optional.empty();
     }
 
-    /** Ignores a leader that is behind the revision. The first kubeadm member leads a new cluster once it has lost its data. */
-    private static boolean hasLeaderAt(ClusterFacts cluster, long revision) {
+    private static boolean hasRegainedQuorum(RecoverySource.Directory old, ClusterFacts before, ClusterFacts now) {
+        long revision = streamDataOfSameSide(before, old.host())
+                .mapToLong(RecoverySource::revision)
+                .max()
+                .orElse(0);
+        if (hasLeaderAt(before, old, revision)) {
+            return false;
+        }
+        return (hasLeaderAt(now, old, 0) && !hasLeaderAt(before, old, 0))
+                || hasLeaderAt(now, old, revision)
+                || streamOwnData(now)
+                        .anyMatch(each -> each.host().equals(old.host())
+                                && !each.fingerprint()
+                                        .log()
+                                        .equals(old.fingerprint().log()));
+    }
+
+    /**
+     * Returns whether the cluster of a directory's member has a leader. A leader of another cluster says nothing about
+     * that member's log, and neither does a leader that is behind the revision, as after a start without data.
+     */
+    private static boolean hasLeaderAt(ClusterFacts cluster, RecoverySource.Directory directory, long revision) {
         return cluster.memberStatuses()
-                .anyMatch(status -> status.leaderId().isPresent() && status.revision() >= revision);
+                .filter(status -> status.leaderId().isPresent() && status.revision() >= revision)
+                .filter(status -> status.clusterId().equals(directory.clusterId()))
+                .anyMatch(status -> status.members().stream()
+                        .anyMatch(entry -> entry.id().equals(directory.data().memberId())));
+    }
+
+    /** Revisions are comparable only within one side. */
+    private static Stream<RecoverySource.Directory> streamDataOfSameSide(ClusterFacts cluster, String host) {
+        var hosts =
+                cluster.findCurrent().findSideOf(host).map(ClusterSide::hosts).orElse(List.of());
+        return streamOwnData(cluster).filter(directory -> hosts.contains(directory.host()));
     }
 
     /** Returns the data of the members without a leader. The log of any other member grows all the time. */

@@ -35,12 +35,18 @@ public final class RestoreCapability implements Capability {
     public Facts gatherRequested(Facts gathered, List<HostFactRequest> requests, FactSources sources)
             throws UnfulfilledRequestException {
         var replays = new LinkedHashSet<ReplayRequest>();
+        var bumps = new LinkedHashSet<RevisionBump.Request>();
         for (var each : requests) {
             if (each.request() instanceof ReplayRequest replay) {
                 replays.add(replay);
+            } else if (each.request() instanceof RevisionBump.Request bump) {
+                bumps.add(bump);
             }
         }
         var facts = RestoreTargets.gather(gathered, requests, sources);
+        for (var bump : bumps) {
+            facts = facts.with(RevisionBump.compareWithCluster(bump, ClusterFacts.from(facts), sources));
+        }
         if (replays.isEmpty()) {
             return facts;
         }

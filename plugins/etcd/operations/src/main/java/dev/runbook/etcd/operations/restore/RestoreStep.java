@@ -26,6 +26,7 @@ import dev.runbook.etcd.cluster.planning.ControlPlaneStep;
 import dev.runbook.etcd.cluster.snapshot.SnapshotFileChecks;
 import dev.runbook.etcd.cluster.snapshot.SnapshotReader;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -112,11 +113,13 @@ public final class RestoreStep extends ControlPlaneStep<RestoreStep.Parameters> 
 
     @Override
     public List<FactRequest> listFactRequests(Parameters parameters, HostFacts host) {
+        var requests = new ArrayList<>(listFactRequests(parameters));
+        requests.add(new RevisionBump.Request(parameters.snapshot()));
         if (parameters.dataDir().isEmpty()
                 && KubeadmConfigUpdate.findCustomDataDirectory(host).isPresent()) {
-            return List.of(new RestoreTargets.ConfigurationRequest(parameters.snapshot()));
+            requests.add(new RestoreTargets.ConfigurationRequest(parameters.snapshot()));
         }
-        return listFactRequests(parameters);
+        return requests;
     }
 
     @Override

@@ -1,8 +1,16 @@
 package dev.runbook.etcd.operations.restore;
 
+import dev.runbook.api.step.FactRequest;
+import dev.runbook.engine.runtime.facts.FactProvider;
 import dev.runbook.etcd.cluster.datadir.RecoverySource;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
+import dev.runbook.etcd.cluster.facts.gather.RunningClusterReader;
+import dev.runbook.etcd.cluster.lineage.ClusterRecord;
+import dev.runbook.etcd.cluster.snapshot.CachingSnapshotReader;
+import dev.runbook.etcd.cluster.snapshot.SnapshotReader;
 import dev.runbook.etcd.core.copies.DataFingerprint;
+import java.nio.file.Path;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
@@ -20,6 +28,9 @@ sealed interface RevisionBump {
     /** The margin, in revisions, if no member reports how far the old cluster got, as the etcd documentation recommends. */
     long MARGIN_FOR_UNKNOWN_REVISION = 1_000_000_000;
 
+    /** Requests the comparison of a snapshot with the running cluster. */
+    record Request(Path snapshot) implements FactRequest.PluginRequest {}
+
     /** A revision bump that is computed from the current revisions of the etcd members. */
     record AutomaticBump() implements RevisionBump {}
 
@@ -32,6 +43,33 @@ sealed interface RevisionBump {
                         "`bump` must be `auto`, `none` or a positive number, not " + revisions);
             }
         }
+    }
+
+    /** Records whether the running cluster has a write in common with the snapshot. Its revision cannot show that. */
+    static ClusterFacts compareWithCluster(Request request, ClusterFacts cluster, FactProvider.FactSources sources) {
+        var snapshots = CachingSnapshotReader.of(sources.files());
+        if (sources.simulated()
+                || cluster.listServingHosts().isEmpty()
+                || !(snapshots.read(request.snapshot())
+                        instanceof SnapshotReader.SnapshotReadResult.ValidSnapshot(var facts))) {
+            return cluster;
+        }
+        var snapshot = new DataFingerprint(
+                "",
+                facts.revision(),
+                facts.revision(),
+                Optional.empty(),
+                Optional.empty(),
+                snapshots.sampleWrites(request.snapshot()));
+        if (snapshot.listWrites().isEmpty()
+                || new RunningClusterReader(sources.fleet(), cluster)
+                        .readFingerprint(snapshot)
+                        .filter(snapshot::sharesWriteWith)
+                        .isPresent()) {
+            return cluster;
+        }
+        return cluster.withOnDemandFacts(cluster.forSteps()
+                .withHistory(cluster.forSteps().historyOrNone().withUnrelatedSnapshot()));
     }
 
     static RevisionBump parse(String text) {
@@ -50,11 +88,12 @@ sealed interface RevisionBump {
     }
 
     /**
-     * Returns whether a responding member has reached the snapshot. A cluster that has started again without its data
+     * Returns whether a responding member continues the snapshot. A cluster that has started again without its data
      * says nothing about the revisions that clients have seen.
      */
     private static boolean isCurrentRevisionKnown(ClusterFacts cluster, long snapshotRevision) {
-        return cluster.highestRevision().orElse(-1) >= snapshotRevision;
+        return cluster.highestRevision().orElse(-1) >= snapshotRevision
+                && !cluster.forSteps().historyOrNone().isUnrelatedToSnapshot();
     }
 
     /** Returns whether a member that does not respond may be ahead of the highest known revision. */
@@ -84,6 +123,14 @@ sealed interface RevisionBump {
                     if (directory.ownData()) {
                         highest = Math.max(highest, directory.highestRevision());
                     }
+                }
+                // The records outlive data that has been lost since.
+                for (var record : cluster.findCurrent().lineage().records()) {
+                    highest = Math.max(
+                            highest,
+                            record.restore()
+                                    .map(ClusterRecord.RestoredRevisions::first)
+                                    .orElse(0L));
                 }
                 yield OptionalLong.of(highest - snapshotRevision + selectMargin(cluster, snapshotRevision));
             }

@@ -68,7 +68,8 @@ final class FactsSecretRedactor {
                 host.paths(),
                 host.apiServer()
                         .map(found ->
-                                new ApiServerFacts(found.starter(), maskFlags(found.flags()), found.hostAddresses())));
+                                new ApiServerFacts(found.starter(), maskFlags(found.flags()), found.hostAddresses())),
+                host.lineage());
     }
 
     private static ManifestDirectory maskSecrets(ManifestDirectory directory) {

@@ -136,7 +136,7 @@ public final class ClusterFactCollector implements FactGatherer {
         if (collected.values().stream().noneMatch(ClusterFactCollector::hasMemberWithLeader)) {
             collected.replaceAll((_, facts) -> addMemberDataOnDisk(fleet, facts));
         }
-        return new ClusterFacts(collected, groups);
+        return new RunningClusterReader(fleet, new ClusterFacts(collected, groups)).addOriginsOfLoneMembers();
     }
 
     private static boolean hasMemberWithLeader(HostFacts host) {

@@ -15,6 +15,9 @@ import dev.runbook.etcd.cluster.facts.ApiServerFacts;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.ManifestDirectory;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
+import dev.runbook.etcd.cluster.facts.MemberLineage;
+import dev.runbook.etcd.cluster.lineage.ClusterRecord;
+import dev.runbook.etcd.cluster.lineage.Lineage;
 import dev.runbook.etcd.cluster.model.KubeadmFiles;
 import dev.runbook.etcd.cluster.model.StartupRequirement;
 import dev.runbook.etcd.core.config.StaticPod;
@@ -124,6 +127,7 @@ public final class HostFactCollector {
         }
         var certificates = new CertificateFactCollector(host, problems).collect(manifests.isPresent(), member);
         problems.addAll(host.listProblems(HostFactCollector::buildHint));
+        var lineage = readLineage(member, problems);
         var needs = new ArrayList<>(start.needs());
         needs.addAll(StartupFactCollector.checkOnHost(host.node(), listRunningUnitsThatAreNotLoaded()));
         return new HostFacts(
@@ -143,7 +147,28 @@ public final class HostFactCollector {
                 Optional.empty(),
                 start.encryption(),
                 Optional.of(host.collectPathFacts()),
-                start.apiServer());
+                start.apiServer(),
+                Optional.of(lineage));
+    }
+
+    private MemberLineage readLineage(Optional<MemberFacts> member, List<Problem> problems) {
+        var text = host.getResult(
+                CachingHostQueryClient.buildTextQuery(ClusterRecord.PATH), HostQueryResult.TextResult.class);
+        var lineage = text.flatMap(found -> Lineage.parse(found.text()));
+        if (text.isPresent() && lineage.isEmpty()) {
+            problems.add(Problem.onHost(
+                            host.node().name(),
+                            "cluster-records-damaged",
+                            ClusterRecord.PATH
+                                    + " is damaged, so this host cannot show which cluster a restore has replaced",
+                            "copy that file from another member's host, or remove the file")
+                    .asWarning());
+        }
+        // The directory has only the entries "snap" and "wal", which etcd creates at its first start.
+        var created = member.flatMap(found -> host.getResult(
+                        new HostQuery.FileStatQuery(found.data().path() + "/member"), HostQueryResult.PathInfo.class))
+                .map(HostQueryResult.PathInfo::modified);
+        return new MemberLineage(lineage.map(Lineage::records).orElse(List.of()), created, false);
     }
 
     public static String buildHint(HostQuery query) {
@@ -166,6 +191,7 @@ public final class HostFactCollector {
         PLAIN_TOOLS.forEach(tool -> queries.add(new HostQuery.BinaryLookupQuery(tool, List.of())));
         buildEtcdBinaryQueries().forEach(queries::add);
         queries.add(CachingHostQueryClient.buildTextQuery(KUBELET_CONFIG));
+        queries.add(CachingHostQueryClient.buildTextQuery(ClusterRecord.PATH));
         listUnitNames().forEach(unit -> queries.addAll(buildUnitQueries(unit)));
         queries.addAll(ManifestFactCollector.buildManifestQueries(KubeadmFiles.MANIFESTS));
         MODIFIED_DIRECTORIES.forEach(directory -> queries.add(new HostQuery.RealPathQuery(directory)));

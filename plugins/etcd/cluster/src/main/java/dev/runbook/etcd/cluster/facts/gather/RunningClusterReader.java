@@ -11,30 +11,15 @@ import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberDataOnDisk;
 import dev.runbook.etcd.cluster.facts.MemberDataOnDisk.DataCopy;
 import dev.runbook.etcd.cluster.facts.MemberDataOnDisk.RecoverableData;
+import dev.runbook.etcd.cluster.facts.MemberLineage;
 import dev.runbook.etcd.core.copies.DataFingerprint;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Reads the evidence with which the members that have a leader are compared, with each other and with other copies. */
 public record RunningClusterReader(NodeSet fleet, ClusterFacts facts) {
-    /** Returns the hosts of the largest cluster that has a leader. A member that runs alone may have that cluster's ID. */
-    private List<HostFacts> listServingHosts() {
-        return facts.hosts().values().stream()
-                .filter(host -> host.findMemberStatusIfLeaderKnown().isPresent())
-                .collect(Collectors.groupingBy(
-                        host -> host.memberStatus()
-                                .map(status -> List.of(
-                                        status.clusterId(), status.members().size() == 1)),
-                        LinkedHashMap::new,
-                        Collectors.toList()))
-                .values()
-                .stream()
-                .max(Comparator.comparingInt(List::size))
-                .orElse(List.of());
-    }
 
     private EtcdMemberClient open(String host) throws NodeUnreachableException, MemberUnreachableException {
         return EtcdMemberClient.open(
@@ -42,24 +27,26 @@ public record RunningClusterReader(NodeSet fleet, ClusterFacts facts) {
     }
 
     public MemberComparison compareMembers() {
-        var hosts = facts.listSeparatedHosts().isEmpty() ? listServingHosts() : facts.listSeparatedHosts();
+        var hosts = facts.listSeparatedHosts().isEmpty() ? facts.listServingHosts() : facts.listSeparatedHosts();
         return MemberComparison.compare(hosts.stream().map(HostFacts::host).toList(), this::open);
     }
 
     /** Returns the cluster's evidence that is comparable with another copy, or empty if no member has a leader. */
     public Optional<DataFingerprint> readFingerprint(DataFingerprint other) {
         // A follower may not have applied the last writes of the other copy yet.
-        return listServingHosts().stream()
+        return facts.listServingHosts().stream()
                 .max(Comparator.comparing(HostFacts::isLeader))
-                .map(host -> {
-                    try (var member = open(host.host())) {
-                        return MemberComparison.readFingerprint(member, other);
-                    } catch (NodeUnreachableException | MemberUnreachableException e) {
-                        // Without samples, the relation of the copies is unknown.
-                        var status = host.memberStatus().orElseThrow();
-                        return DataFingerprint.ofRevision(status.clusterId(), status.revision());
-                    }
-                });
+                .map(host -> readFingerprint(host, other));
+    }
+
+    private DataFingerprint readFingerprint(HostFacts host, DataFingerprint other) {
+        try (var member = open(host.host())) {
+            return MemberComparison.readFingerprint(member, other);
+        } catch (NodeUnreachableException | MemberUnreachableException e) {
+            // Without samples, the relation of the copies is unknown.
+            var status = host.memberStatus().orElseThrow();
+            return DataFingerprint.ofRevision(status.clusterId(), status.revision());
+        }
     }
 
     /**
@@ -67,7 +54,7 @@ public record RunningClusterReader(NodeSet fleet, ClusterFacts facts) {
      * without a leader. If the cluster has never stored a key, it is also the copies next to each data directory.
      */
     public ClusterFacts addDataOutsideCluster() {
-        var serving = listServingHosts();
+        var serving = facts.listServingHosts();
         boolean isEmpty = serving.stream()
                 .allMatch(host -> host.memberStatus().orElseThrow().revision() <= 1);
         var result = facts;
@@ -91,7 +78,48 @@ public record RunningClusterReader(NodeSet fleet, ClusterFacts facts) {
                 result = found.isEmpty() ? result : result.withHost(host.withMemberDataOnDisk(found));
             }
         }
+        return new RunningClusterReader(fleet, result).addOriginsOfLoneMembers();
+    }
+
+    /** Marks each member that runs alone next to other sides, and that has started without the data of any of them. */
+    ClusterFacts addOriginsOfLoneMembers() {
+        var sides = facts.findCurrent().sides();
+        var result = facts;
+        for (var host : facts.hosts().values()) {
+            if (sides.size() > 1
+                    && host.runsAlone()
+                    && host.isLeader()
+                    && host.lineage().isPresent()) {
+                var known = host.lineage().get();
+                result = result.withHost(
+                        host.withLineage(new MemberLineage(known.records(), known.created(), hasStartedEmpty(host))));
+            }
+        }
         return result;
+    }
+
+    private boolean hasStartedEmpty(HostFacts lone) {
+        var status = lone.memberStatus().orElseThrow();
+        for (var other : facts.hosts().values()) {
+            if (other.equals(lone)
+                    || (other.memberStatus().isEmpty() && other.findOwnData().isEmpty())) {
+                continue;
+            }
+            var own = readFingerprint(
+                    lone,
+                    other.findOwnData()
+                            .map(RecoverableData::fingerprint)
+                            .orElse(DataFingerprint.ofRevision("", status.revision())));
+            var others =
+                    other.findOwnData().map(RecoverableData::fingerprint).orElseGet(() -> readFingerprint(other, own));
+            // Each revision takes a log entry, whereas a restored member begins a new log at the snapshot's revision.
+            boolean hasAllEntries =
+                    own.log().filter(log -> own.revision() <= log.index() + 1).isPresent();
+            if (!hasAllEntries || own.writes().isEmpty() || others.writes().isEmpty() || own.sharesWriteWith(others)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /**
@@ -100,7 +128,7 @@ public record RunningClusterReader(NodeSet fleet, ClusterFacts facts) {
      */
     public ClusterFacts addCopiesAheadOfCluster() {
         var result = facts;
-        for (var host : listServingHosts()) {
+        for (var host : facts.listServingHosts()) {
             if (host.surviving().isEmpty() && host.member().isPresent()) {
                 var ahead = findCopiesAhead(host);
                 result = ahead.isEmpty() ? result : result.withHost(host.withMemberDataOnDisk(ahead));

@@ -80,7 +80,8 @@ public enum MemberJoinScenario {
                 host.surviving(),
                 host.encryption(),
                 host.paths(),
-                host.apiServer());
+                host.apiServer(),
+                host.lineage());
     }
 
     private static ManifestDirectory withoutEndpoint(ManifestDirectory directory, String url) {

@@ -102,7 +102,8 @@ public final class QuorumLossScenario {
                 surviving,
                 host.encryption(),
                 host.paths(),
-                host.apiServer());
+                host.apiServer(),
+                host.lineage());
     }
 
     private static MemberDataOnDisk buildSurvivingData(MemberFacts member) {
