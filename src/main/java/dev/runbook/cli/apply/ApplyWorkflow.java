@@ -1,4 +1,7 @@
 package dev.runbook.cli.apply;
+import dev.runbook.etcd.operations.members.RejoinSequence;
+import dev.runbook.etcd.operations.members.Rejoin;
+import dev.runbook.api.model.Problem;
 
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.Probe;
@@ -123,8 +126,14 @@ public final class ApplyWorkflow {
         var engine = new Engine(store, connectors.apply(connections), clock);
 
         var operator = new TerminalOperator(engine, settings, planning);
-        new RunSequence(engine, store, clock, settings.strict(), planning, operator)
-                .apply(new CliHostConnector(connections).attachCredentials(request), run);
+        var runs = new RunSequence(engine, store, clock, settings.strict(), planning, operator);
+ var withCredentials = new CliHostConnector(connections).attachCredentials(request);
+ var rejoin = Rejoin.prepare(engine, withCredentials, planning);
+ if (rejoin.isPresent()) {
+ new RejoinSequence(runs, rejoin.get()).apply();
+ } else {
+ runs.apply(withCredentials, run);
+ }
         return operator.lastExitCode;
     }
 
@@ -165,6 +174,38 @@ public final class ApplyWorkflow {
         }
 
         @Override
+ public boolean confirm(PlanResult planned, List<String> details) throws UsageException, IOException {
+ lastExitCode = printer.handlePlanResult(planned, ready -> {
+ new PlanPrinter(terminal, settings.details()).print(ready.plan(), ready.call(), DowntimeEstimate.of(ready.plan(), store), List::of);
+ terminal.printLines(details);
+ return settings.yes() || terminal.confirm("Continue?") ? ExitCode.DONE : printer.printRunBlockedError("the plan was not confirmed", ExitCode.BAD_INPUT);
+ });
+ return lastExitCode == ExitCode.DONE;
+ }
+
+ @Override
+ public boolean applyConfirmed(PlanResult planned) throws UsageException, IOException {
+ // The result of a refusal says that nothing was changed, which is not true after an earlier run.
+ lastExitCode = planned instanceof PlanResult.PreparedPlan
+ ? printer.handlePlanResult(planned, ready -> execute(engine, ready, DowntimeEstimate.of(ready.plan(), store), settings, false))
+ : ExitCode.PREFLIGHT;
+ return lastExitCode == ExitCode.DONE;
+ }
+
+ @Override
+ public boolean canRetry() {
+ return lastExitCode == ExitCode.PREFLIGHT || lastExitCode == ExitCode.ROLLED_BACK;
+ }
+
+ @Override
+ public void reportUnfinished(Problem problem) {
+ printer.onProblems(List.of(problem));
+ if (lastExitCode != ExitCode.ROLLED_BACK && lastExitCode != ExitCode.INTERRUPTED) {
+ lastExitCode = ExitCode.STUCK;
+ }
+ }
+
+ @Override
         public void announce(String text) {
             terminal.printLines(List.of("", text));
         }

@@ -1,4 +1,5 @@
 package dev.runbook.cli.apply;
+import dev.runbook.etcd.operations.members.Rejoin;
 
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.RunIdentity;
@@ -136,8 +137,10 @@ public final class PlanCommand implements Callable<Integer> {
         var terminal = reporting.terminal();
         var hosts = new CliHostConnector(nodes.connectionOptions());
         var view = new PlanningProgressPrinter(reporting, clock, runProbes, options.target.inventoryCheck());
-        var result =
-                new Engine(store, hosts, clock).plan(hosts.attachCredentials(request), run, completeness.strict, view);
+        var engine = new Engine(store, hosts, clock);
+ var withCredentials = hosts.attachCredentials(request);
+ var rejoin = Rejoin.prepare(engine, withCredentials, view);
+ var result = rejoin.isPresent() ? rejoin.get().firstPlan() : engine.plan(withCredentials, run, completeness.strict, view);
         if (result instanceof PlanResult.MissingInput missing
                 && request.runbook().equals(options.runbook())) {
             return planRunbookThatCreatesMissingInput(reporting, clock, store, missing.source(), missing.file());
@@ -145,6 +148,9 @@ public final class PlanCommand implements Callable<Integer> {
         return view.handlePlanResult(result, ready -> {
             if (file != null) {
                 ready.requireSingleStage("save the plan");
+ if (rejoin.isPresent()) {
+ rejoin.get().requireSingleRun();
+ }
             }
             var impact = new RestoreImpactPreview(ready, false);
             impact.startComparison(terminal, file != null || reporting.isHtmlReportEnabled());
@@ -152,7 +158,8 @@ public final class PlanCommand implements Callable<Integer> {
             new PlanPrinter(terminal, details.isDetailed())
                     .print(ready.plan(), ready.call(), outage, () -> impact.awaitLines(terminal, details.isDetailed()));
             terminal.printLines(FinallySectionRunner.describe(ready.call().supplementaryPlanDataOrEmpty()));
-            terminal.println(view.describeUnchangedHosts());
+            rejoin.ifPresent(found -> terminal.printLines(found.describe()));
+terminal.println(view.describeUnchangedHosts());
             var context = new PlanReportPage.PlanPageContext(
                     ready.call(),
                     outage.forecast(),
@@ -173,7 +180,7 @@ public final class PlanCommand implements Callable<Integer> {
                                 .withTasks(ready.listTasks()),
                         !ready.secrets().values().isEmpty());
             }
-            boolean pending = detailedExitCode && ready.plan().hasChanges();
+            boolean pending = detailedExitCode && (ready.plan().hasChanges() || rejoin.isPresent());
             return pending ? ExitCode.CHANGES : ExitCode.DONE;
         });
     }

@@ -24,7 +24,10 @@ public interface HostConnector {
         return this;
     }
 
-    /** Returns the environment of the commands that a run executes on the controller. */
+    /** Makes the next connection to each host a new attempt, although an attempt has failed a moment ago. */
+default void forgetFailures() {}
+
+/** Returns the environment of the commands that a run executes on the controller. */
     default LocalEnvironment localEnvironment() {
         return LocalEnvironment.INHERITED;
     }

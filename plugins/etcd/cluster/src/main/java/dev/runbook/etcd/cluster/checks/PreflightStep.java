@@ -1,4 +1,5 @@
 package dev.runbook.etcd.cluster.checks;
+import dev.runbook.etcd.cluster.components.SystemdUnitManager;
 
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SuggestedCommand;
@@ -293,7 +294,7 @@ public final class PreflightStep extends ControlPlaneStep<PreflightStep.Paramete
         return facts.manifests().stream()
                 .filter(directory -> !directory.manifests().isEmpty()
                         && !facts.isUnitActive(ControlPlaneComponent.KUBELET_UNIT)
-                        && !isKubeletStartPlanned(context))
+                        && !SystemdUnitManager.isHeldByEarlierRun(facts, ControlPlaneComponent.KUBELET_UNIT) && !isKubeletStartPlanned(context))
                 .map(directory -> Problem.onHost(
                         facts.host(),
                         "kubelet-down",

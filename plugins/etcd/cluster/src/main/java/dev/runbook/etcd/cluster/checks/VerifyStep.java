@@ -1,4 +1,5 @@
 package dev.runbook.etcd.cluster.checks;
+import dev.runbook.etcd.cluster.components.HeldComponents;
 
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.ActionExecutionPhase;
@@ -190,7 +191,10 @@ public final class VerifyStep extends ControlPlaneStep<VerifyStep.Parameters> {
         }
 
         StepPlan plan() {
-            var member = context.facts().member();
+ if (isLeftStopped(context.host())) {
+ return PlannedActions.noOp("not verified, because an earlier run keeps this host stopped until it has rejoined");
+ }
+ var member = context.facts().member();
             boolean readsMetrics = member.isPresent() && !parameters.metrics().isEmpty();
             if (parameters.etcd() || (readsMetrics && parameters.members() == MemberHealthRequirement.QUORUM)) {
                 var problem = rejectOrSkipIfUnverifiable();
@@ -244,7 +248,14 @@ public final class VerifyStep extends ControlPlaneStep<VerifyStep.Parameters> {
                             .build();
         }
 
-        /** Returns false if the step checks an API server, and checks etcd only because that is the default. */
+        /** While one member joins, others may still wait for their turn. Any other run must not succeed without them. */
+ private boolean isLeftStopped(String host) {
+ var held = parameters.apiServer() ? HeldComponents.findApiServerUnit(context.cluster().of(host)) : HeldComponents.findMemberUnit(context.cluster().of(host));
+ return context.isStateFlagSetByEarlierStep(ControlPlaneFlag.SWITCHED)
+ && held.filter(unit -> !context.getPredictedStateOf(host).isUnitRunning(unit)).isPresent();
+ }
+
+ /** Returns false if the step checks an API server, and checks etcd only because that is the default. */
         private boolean needsMember() {
             return !parameters.apiServer()
                     || parameters.version().isPresent()
@@ -420,7 +431,7 @@ public final class VerifyStep extends ControlPlaneStep<VerifyStep.Parameters> {
             }
             // In addition to checking each etcd member separately, compare the members with each other. Do this only
             // once, on the first host.
-            var configured = context.listEtcdMemberHosts();
+            var configured = context.listEtcdMemberHosts().stream().filter(host -> !isLeftStopped(host)).toList();
             if (configured.getFirst().equals(context.host())) {
                 boolean unpredicted =
                         restored.filter(spec -> spec.hash().isEmpty()).isPresent();

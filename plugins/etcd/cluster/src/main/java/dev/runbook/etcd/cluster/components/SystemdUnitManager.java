@@ -1,4 +1,5 @@
 package dev.runbook.etcd.cluster.components;
+import dev.runbook.etcd.cluster.facts.HostFacts;
 
 import static dev.runbook.api.action.ActionExecutionPhase.BACKWARD;
 import static dev.runbook.api.action.ActionExecutionPhase.FORWARD;
@@ -44,6 +45,7 @@ public final class SystemdUnitManager {
     private final SystemdUnitFacts unit;
     private final Duration deadline;
     private final Optional<Duration> grace;
+private final String explanation;
 
     public SystemdUnitManager(ControlPlaneContext context, String unit, Duration deadline) {
         this(context, unit, deadline, Optional.empty());
@@ -55,7 +57,13 @@ public final class SystemdUnitManager {
      * @param grace the time between SIGTERM and SIGKILL, or empty to keep the setting of the unit
      */
     public SystemdUnitManager(ControlPlaneContext context, String unit, Duration deadline, Optional<Duration> grace) {
-        this.context = context;
+ this(context, unit, deadline, grace, ServiceHold.explain(context, unit));
+ }
+
+ /** Creates a manager whose files give a person who finds the unit stopped another explanation than an unfinished run. */
+ public SystemdUnitManager(ControlPlaneContext context, String unit, Duration deadline, Optional<Duration> grace, String explanation) {
+ this.explanation = explanation;
+ this.context = context;
         this.unit = Optional.ofNullable(context.facts().units().get(unit)).orElseThrow();
         this.deadline = deadline;
         this.grace = grace;
@@ -110,19 +118,47 @@ public final class SystemdUnitManager {
             actions.ensureDirectory(unit.dropInDirectory(), RunDirectories.PUBLIC);
         }
         actions.add(new SystemdUnitAction.ReloadUnits(BACKWARD));
-        // Move aside any drop-in from an earlier run that removed the member and left it stopped.
-        listDropIns(unit)
-                .filter(path -> path.endsWith(DROP_IN_NAME))
-                .filter(earlier -> !(actions.predictedHostState().paths().get(earlier) instanceof PathState.AbsentPath))
-                .forEach(earlier -> actions.add(new FileAction.MovePath(
-                        earlier, chooseBackupPath(actions, RunDirectories.getFileName(earlier) + ".earlier"))));
+        moveEarlierDropInsAside(actions);
         actions.createFile(chooseDropInPath(), formatDropIn(), new PathAttributes("0644", 0, 0));
         actions.add(new SystemdUnitAction.ReloadUnits(FORWARD));
     }
 
-    private String formatDropIn() {
+    /** Returns whether an earlier run has left the unit stopped on purpose, as after the removal of a member. */
+ public static boolean isHeldByEarlierRun(HostFacts host, String unit) {
+ var facts = host.units().get(unit);
+ return facts != null && !facts.isActive() && listDropIns(facts).anyMatch(path -> path.endsWith(DROP_IN_NAME));
+ }
+
+ /** Lets a unit start again if an earlier run has left it stopped. */
+ public static void releaseEarlierHold(ControlPlaneContext context, ActionListBuilder actions, String unit) {
+ if (!isHeldByEarlierRun(context.facts(), unit)) {
+ return;
+ }
+ var manager = new SystemdUnitManager(context, unit, Duration.ZERO);
+ if (!manager.listEarlierDropIns(actions).isEmpty()) {
+ actions.ensureDirectory(context.run().resolveRunDirectoryIn("/etc"));
+ actions.add(new SystemdUnitAction.ReloadUnits(BACKWARD));
+ manager.moveEarlierDropInsAside(actions);
+ actions.add(new SystemdUnitAction.ReloadUnits(FORWARD));
+ }
+ }
+
+ private List<String> listEarlierDropIns(ActionListBuilder actions) {
+ return listDropIns(unit)
+ .filter(path -> path.endsWith(DROP_IN_NAME))
+ .filter(path -> actions.predictedHostState().findPathState(path).isEmpty())
+ .toList();
+ }
+
+ private void moveEarlierDropInsAside(ActionListBuilder actions) {
+ for (var earlier : listEarlierDropIns(actions)) {
+ actions.add(new FileAction.MovePath(earlier, chooseBackupPath(actions, RunDirectories.getFileName(earlier) + ".earlier")));
+ }
+ }
+
+ private String formatDropIn() {
         var comment = new StringBuilder("# This unit cannot start while the file below exists.\n");
-        explainHold().lines().forEach(line -> comment.append("# ").append(line).append('\n'));
+        explanation.lines().forEach(line -> comment.append("# ").append(line).append('\n'));
         return comment + """
             [Unit]
             ConditionPathExists=!%s
@@ -141,14 +177,12 @@ public final class SystemdUnitManager {
         return settings.isEmpty() ? "" : "[Service]\n" + settings;
     }
 
-    private String explainHold() {
-        return ServiceHold.explain(context, unit.unit());
-    }
+    
 
     /** Describes the state in which {@link #stop} leaves the unit. */
     public ServiceHold.HeldUnit describeHold() {
         return new ServiceHold.HeldUnit(
-                unit.unit(), getMarkerPathThatPreventsUnitStart(), explainHold(), chooseDropInPath(), formatDropIn());
+                unit.unit(), getMarkerPathThatPreventsUnitStart(), explanation, chooseDropInPath(), formatDropIn());
     }
 
     /**
@@ -165,7 +199,7 @@ public final class SystemdUnitManager {
             }
             actions.add(new SystemdUnitAction.StopUnit(unit.unit()));
         }
-        actions.createFile(getMarkerPathThatPreventsUnitStart(), explainHold(), new PathAttributes("0644", 0, 0));
+        actions.createFile(getMarkerPathThatPreventsUnitStart(), explanation, new PathAttributes("0644", 0, 0));
         actions.addWaitForProbe(new Probe.SystemdUnitInactiveProbe(unit.unit()), deadline);
     }
 

@@ -89,9 +89,10 @@ public sealed interface RecoverySource {
     }
 
     /** Returns the newest source. Data that a restore has replaced is selected only if there is no other data. */
-    static <S extends RecoverySource> Optional<S> selectNewest(List<S> sources, List<RecoverySource> known) {
+    static <S extends RecoverySource> Optional<S> selectNewest(List<S> sources, ClusterFacts cluster) {
+var lineage = cluster.findCurrent().lineage();
         return findNewest(sources.stream()
-                        .filter(source -> !source.isReplacedByRestore(known))
+                        .filter(source -> !lineage.isReplaced(source.clusterId()))
                         .toList())
                 .or(() -> findNewest(sources));
     }
@@ -131,29 +132,7 @@ public sealed interface RecoverySource {
         };
     }
 
-    /**
-     * Returns whether a restore replaced this source's cluster, and data of the new cluster is among the sources. The
-     * revisions of the two clusters cannot be compared, because etcd before 3.4.27 cannot bump the revision.
-     */
-    default boolean isReplacedByRestore(List<? extends RecoverySource> sources) {
-        var retained = sources.stream()
-                .filter(Directory.class::isInstance)
-                .map(Directory.class::cast)
-                .flatMap(directory -> directory.retainedAt().stream().map(_ -> directory))
-                .collect(Collectors.toMap(
-                        Directory::clusterId,
-                        directory -> directory.retainedAt().orElseThrow(),
-                        (first, _) -> first));
-        var replacedAt = retained.get(clusterId());
-        return replacedAt != null
-                && sources.stream()
-                        .filter(other -> other.revision() > 1 && !retained.containsKey(other.clusterId()))
-                        .anyMatch(other -> switch (other) {
-                            case Directory directory -> directory.ownData();
-                            case Snapshot snapshot ->
-                                snapshot.taken().filter(replacedAt::isBefore).isPresent();
-                        });
-    }
+    
 
     /** Returns a warning if a directory has writes that the snapshot lacks. */
     static Optional<Problem> checkSnapshotIsNewest(
@@ -181,8 +160,7 @@ public sealed interface RecoverySource {
         }
         return checkIsNewest(
                 new Snapshot(fingerprint, Optional.empty()),
-                "the snapshot",
-                directories,
+                "the snapshot", directories, cluster,
                 "to recover that data instead, run restore-lost-quorum without `snapshot`, and with ");
     }
 
@@ -217,14 +195,15 @@ public sealed interface RecoverySource {
      * @param hint the start of the hint, to which the options that select the newest directory are appended
      */
     static Optional<Problem> checkIsNewest(
-            RecoverySource selected, String description, List<Directory> directories, String hint) {
+            RecoverySource selected, String description, List<Directory> directories, ClusterFacts cluster, String hint) {
+var lineage = cluster.findCurrent().lineage();
         return findNewest(directories.stream()
                         .filter(other -> other.isNewerThan(selected)
                                 || (other.ownData()
                                         && other.revision() > 1
                                         && other.fingerprint().compareWith(selected.fingerprint())
                                                 == DataRelation.DIVERGED))
-                        .filter(other -> !other.isReplacedByRestore(directories))
+                        .filter(other -> !lineage.isReplaced(other.clusterId()) || directories.stream().allMatch(each -> lineage.isReplaced(each.clusterId())))
                         .toList())
                 .map(newest -> {
                     var options = new ArrayList<String>();

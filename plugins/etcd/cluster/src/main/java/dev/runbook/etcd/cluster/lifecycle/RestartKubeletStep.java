@@ -1,4 +1,5 @@
 package dev.runbook.etcd.cluster.lifecycle;
+import dev.runbook.etcd.cluster.components.SystemdUnitManager;
 
 import static dev.runbook.etcd.cluster.facts.ControlPlaneComponent.KUBELET_UNIT;
 
@@ -31,7 +32,10 @@ public final class RestartKubeletStep extends ControlPlaneStep<RestartKubeletSte
         if (!context.facts().units().containsKey(KUBELET_UNIT)) {
             return context.reportMissingComponent("the kubelet is not installed on this host");
         }
-        return StepPlan.PlannedActions.of(List.of(
+        if (SystemdUnitManager.isHeldByEarlierRun(context.facts(), KUBELET_UNIT) && !context.predictedHostState().isUnitRunning(KUBELET_UNIT)) {
+ return context.reportMissingComponent("an earlier run keeps the kubelet stopped until the member has rejoined");
+ }
+ return StepPlan.PlannedActions.of(List.of(
                 new SystemdUnitAction.RestartUnit(KUBELET_UNIT),
                 new WaitForProbeAction(
                         new Probe.SystemdUnitActiveProbe(KUBELET_UNIT),

@@ -67,7 +67,8 @@ public record ClusterSide(String clusterId, List<ObservedMember> members) {
                         .anyMatch(entry -> !Collections.disjoint(entry.peerUrls(), other.peerUrls()));
     }
 
-    Optional<Instant> findBeginning() {
+    /** Returns the time at which the oldest data directory of the side was initialized, if that is known. */
+public Optional<Instant> findBeginning() {
         return members.stream().flatMap(member -> member.created().stream()).min(Comparator.naturalOrder());
     }
 

@@ -1,4 +1,7 @@
 package dev.runbook.etcd.doctor.diagnosis;
+import java.util.HashMap;
+import dev.runbook.etcd.cluster.lineage.ClusterSide;
+import dev.runbook.etcd.cluster.lineage.CurrentCluster;
 
 import dev.runbook.api.action.ProbeResult;
 import dev.runbook.api.model.MissingMount;
@@ -50,13 +53,7 @@ final class ClusterView {
         UNKNOWN
     }
 
-    /**
-     * What identifies the cluster to which a host's data belongs.
-     *
-     * @param alone whether the member forms a cluster by itself. kubeadm's first member does so if it starts with an
-     *     empty data directory, and then even has the original cluster ID.
-     */
-    private record ClusterIdentity(String id, boolean alone) {}
+    
 
     private static final Pattern REMOVED = Pattern.compile("member has been permanently removed from the cluster");
 
@@ -64,51 +61,27 @@ final class ClusterView {
     private static final Duration MAX_DISPLACED_AGE = Duration.ofDays(1);
 
     private final Evidence evidence;
-    private final Optional<ClusterIdentity> identity;
+    private final CurrentCluster answer;
 
-    ClusterView(Evidence evidence) {
-        this.evidence = evidence;
-        var hostsByCluster = new LinkedHashMap<ClusterIdentity, List<HostFacts>>();
-        for (var host : evidence.facts().hosts().values()) {
-            // A member that was pointed to an empty directory still counts for the cluster whose data it has left.
-            findIdentity(host)
-                    .or(() -> findIdentityOfDataElsewhere(evidence, host))
-                    .ifPresent(found -> hostsByCluster
-                            .computeIfAbsent(found, _ -> new ArrayList<>())
-                            .add(host));
-        }
-        // If the hosts have data from several clusters, assume that the inventory describes the cluster found on the
-        // most hosts, even if its members are down.
-        this.identity = hostsByCluster.entrySet().stream()
-                .max(Comparator.<Map.Entry<ClusterIdentity, List<HostFacts>>>comparingInt(
-                                entry -> entry.getValue().size())
-                        .thenComparing(entry -> !entry.getKey().alone())
-                        .thenComparing(entry -> entry.getValue().stream().anyMatch(HostFacts::isLeader)))
-                .map(Map.Entry::getKey);
-    }
+ ClusterView(Evidence evidence) {
+ this.evidence = evidence;
+ // A member that was pointed to an empty directory still counts for the cluster whose data it has left, unless other
+ // members show that cluster.
+ var displaced = new HashMap<String, MemberDataOnDisk.RecoverableData>();
+ if (evidence.facts().findCurrent().sides().stream().allMatch(ClusterSide::runsAlone)) {
+ evidence.storage().forEach((host, storage) -> {
+ if (!storage.dataElsewhere().isEmpty() && evidence.facts().of(host).memberStatus().isEmpty()) {
+ displaced.put(host, storage.dataElsewhere().getFirst().data());
+ }
+ });
+ }
+ this.answer = evidence.facts().findCurrentWith(displaced);
+ }
 
-    private static Optional<ClusterIdentity> findIdentity(HostFacts host) {
-        return host.memberStatus()
-                .map(status ->
-                        new ClusterIdentity(status.clusterId(), status.members().size() == 1))
-                .or(() -> findRecoverableData(host).map(data -> new ClusterIdentity(data.clusterId(), false)));
-    }
-
-    private static Optional<ClusterIdentity> findIdentityOfDataElsewhere(Evidence evidence, HostFacts host) {
-        var copies = evidence.storage()
-                .getOrDefault(host.host(), MemberStorage.EMPTY)
-                .dataElsewhere();
-        if (copies.isEmpty()) {
-            return Optional.empty();
-        }
-        for (var other : evidence.facts().hosts().values()) {
-            var otherIdentity = findIdentity(other);
-            if (otherIdentity.isPresent() && !otherIdentity.get().alone()) {
-                return Optional.empty();
-            }
-        }
-        return Optional.of(new ClusterIdentity(copies.getFirst().data().clusterId(), false));
-    }
+ /** Returns which cluster is current. The other methods describe its first side. */
+ CurrentCluster answer() {
+ return answer;
+ }
 
     static Optional<MemberDataOnDisk.RecoverableData> findRecoverableData(HostFacts host) {
         return findDataOnDisk(host, MemberDataOnDisk.RecoverableData.class);
@@ -221,14 +194,14 @@ final class ClusterView {
     }
 
     Optional<String> clusterId() {
-        return identity.map(ClusterIdentity::id);
+        return answer.sides().stream().findFirst().map(ClusterSide::clusterId);
     }
 
     /** Returns the hosts whose member belongs to the cluster and responds. */
     List<HostFacts> respondingHosts() {
         return reachableHosts().stream()
                 .filter(host ->
-                        host.memberStatus().isPresent() && findIdentity(host).equals(identity))
+                        host.memberStatus().isPresent() && !belongsToOtherCluster(host))
                 .toList();
     }
 
@@ -283,7 +256,7 @@ final class ClusterView {
         return etcdHosts().stream()
                 .filter(host -> host.isLeader()
                         && belongsToOtherCluster(host)
-                        && findIdentity(host).map(ClusterIdentity::id).equals(clusterId()))
+                        && host.memberStatus().map(ReachableMemberStatus::clusterId).equals(clusterId()))
                 .findFirst();
     }
 
@@ -347,11 +320,16 @@ final class ClusterView {
 
     int countVoters() {
         return members().isEmpty()
-                ? etcdHostNames().size()
+                ? (int) etcdHostNames().stream().filter(host -> !isReplacedByRestore(host)).count()
                 : (int) members().stream().filter(member -> !member.learner()).count();
     }
 
-    int quorumSize() {
+    /** Returns whether a host has the data of a cluster that a restore without that host has replaced. */
+ private boolean isReplacedByRestore(String host) {
+ return answer.isObsolete(host) && answer.reason() instanceof CurrentCluster.Successor(var record) && record.restore().isPresent();
+ }
+
+ int quorumSize() {
         return countVoters() / 2 + 1;
     }
 
@@ -474,7 +452,7 @@ final class ClusterView {
     }
 
     boolean belongsToOtherCluster(HostFacts host) {
-        return findIdentity(host).isPresent() && !findIdentity(host).equals(identity);
+        return (host.memberStatus().isPresent() || findRecoverableData(host).isPresent()) && answer.findSideOf(host.host()).filter(side -> !side.equals(answer.sides().getFirst())).isPresent();
     }
 
     static boolean hasUnreadableData(HostFacts host) {

@@ -1,4 +1,5 @@
 package dev.runbook.etcd.doctor.diagnosis;
+import dev.runbook.etcd.cluster.lineage.CurrentCluster;
 
 import static dev.runbook.etcd.cluster.facts.ControlPlaneComponent.API_SERVER;
 import static dev.runbook.etcd.cluster.facts.ControlPlaneComponent.ETCD;
@@ -221,14 +222,14 @@ public final class Diagnoser {
             }
         }
         new QuorumChecks(cluster, commands).findCause().ifPresent(causes::add);
-        new QuorumChecks(cluster, commands).checkSplit().ifPresent(causes::add);
+        
         causes.addAll(new MembershipChecks(cluster, commands).findCauses());
         var unstarted = new UnstartedMemberChecks(cluster, commands).findCause();
         if (unstarted.filter(UnstartedMemberChecks::offersRestore).isPresent()) {
             causes.removeIf(cause -> cause.kind() == CauseKind.QUORUM_LOST);
         }
         unstarted.ifPresent(causes::add);
-        return new PeerUrlChecks(cluster, commands).explain(causes);
+        return new SideChecks(cluster, commands).explain(new PeerUrlChecks(cluster, commands).explain(causes));
     }
 
     private List<Cause> diagnoseServices(HostFacts host) {
@@ -430,8 +431,7 @@ public final class Diagnoser {
 
     private String describeOutage() {
         if (!cluster.hasQuorum()) {
-            return cluster.findHostThatRemovedPeers().isPresent()
-                    ? "etcd has split into two clusters"
+            return cluster.findHostThatRemovedPeers().isPresent() || (cluster.answer().reason() instanceof CurrentCluster.Successor && !cluster.answer().listServing().isEmpty()) ? "etcd has split into two clusters"
                     : "etcd has no quorum";
         }
         return cluster.alarms().isEmpty()

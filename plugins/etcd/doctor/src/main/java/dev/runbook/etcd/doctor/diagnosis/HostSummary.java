@@ -98,7 +98,7 @@ public record HostSummary(
             return "alone";
         }
         if (cluster.dataStateOf(host) == ClusterView.MemberDataState.FOREIGN) {
-            return "other cluster";
+            return cluster.answer().isObsolete(host.host()) ? "obsolete" : "other cluster";
         }
         return host.isLeader() ? "leader" : "follower";
     }

@@ -53,7 +53,7 @@ record MemberStateChecks(ClusterView cluster, ShellCommandBuilder commands, Host
                 .or(this::checkConfigurationReadable);
     }
 
-    /** Returns whether the member's state follows from a split that {@link QuorumChecks} reports for the whole cluster. */
+    /** Returns whether the member's state follows from a split that {@link SideChecks} reports for the whole cluster. */
     private boolean isPartOfForcedSplit() {
         return cluster.findHostThatRemovedPeers().isPresent();
     }
@@ -148,7 +148,8 @@ record MemberStateChecks(ClusterView cluster, ShellCommandBuilder commands, Host
         }
         var path = host.member().get().data().path();
         return switch (cluster.dataStateOf(host)) {
-            case FOREIGN -> Optional.of(describeForeignMember());
+            // SideChecks reports all such hosts together.
+case FOREIGN -> Optional.empty();
             case DISPLACED -> Optional.of(new DataDirectoryChecks(cluster, commands, host).describeChangedDirectory());
             case MISSING -> Optional.of(isOutsideMemberList() ? describeNonMember() : describeMissingData(path));
             case DAMAGED ->
@@ -194,28 +195,6 @@ record MemberStateChecks(ClusterView cluster, ShellCommandBuilder commands, Host
 
     private Cause describeLostData(String summary, String evidence) {
         return Cause.onHost(CauseKind.MEMBER_DATA_LOST, host, summary, List.of(evidence), buildRejoinStep());
-    }
-
-    private Cause describeForeignMember() {
-        var status = host.memberStatus();
-        var own = status.map(found -> "cluster " + found.clusterId() + " with "
-                        + CountFormatter.format(found.members().size(), "member")
-                        + ", at revision " + found.revision())
-                .orElseGet(() -> "cluster "
-                        + ClusterView.findRecoverableData(host).orElseThrow().clusterId());
-        var evidence = List.of(
-                "The data on the host belongs to " + own + ".",
-                "The other hosts belong to cluster " + cluster.clusterId().orElseThrow()
-                        + cluster.status()
-                                .map(found -> ", at revision " + found.revision())
-                                .orElse("") + ".");
-        var step = status.filter(found -> found.members().size() > 1).isPresent()
-                ? NextStep.createManualStep(
-                        "The other cluster has further members. Check that ansible_host in the inventory names the"
-                                + " right machine.")
-                : buildRejoinStep();
-        return Cause.onHost(
-                CauseKind.FOREIGN_MEMBER, host, "the member belongs to a different cluster", evidence, step);
     }
 
     private Cause describeNonMember() {
@@ -267,15 +246,9 @@ record MemberStateChecks(ClusterView cluster, ShellCommandBuilder commands, Host
      * the cluster lacks. Revisions prove nothing, because both sides of a split count them separately.
      */
     private NextStep buildRejoinStep() {
-        boolean mayHaveOwnWrites = cluster.belongsToOtherCluster(host)
-                || (isOutsideMemberList()
-                        && ClusterView.findRecoverableData(host).isPresent());
-        boolean savesData = mayHaveOwnWrites && host.isLeader();
-        var sequence = new ArrayList<String>();
-        if (savesData) {
-            sequence.add(formatBackupCommand());
-        }
-        // etcd adds no member while another voting member is down, so the other lost members are removed first.
+        boolean mayHaveOwnWrites = isOutsideMemberList() && ClusterView.findRecoverableData(host).isPresent();
+ var sequence = new ArrayList<String>();
+ // etcd adds no member while another voting member is down, so the other lost members are removed first.
         cluster.etcdHosts().stream()
                 .dropWhile(other -> !other.equals(host))
                 .filter(other -> other.equals(host) ? isRejectedByRejoinRunbook() : cluster.hasLostData(other))
@@ -291,8 +264,7 @@ record MemberStateChecks(ClusterView cluster, ShellCommandBuilder commands, Host
                     downtime + ", no data loss; the old files are kept");
         }
         return new NextStep(
-                        action + " " + host.host() + ", which replaces its data with the data of the others."
-                                + (savesData ? " The first command saves its data in a snapshot." : ""),
+                        action + " " + host.host() + ", which replaces its data with the data of the others.",
                         sequence,
                         downtime + "; any writes that only " + host.host()
                                 + " has accepted are lost, but its old files are kept")

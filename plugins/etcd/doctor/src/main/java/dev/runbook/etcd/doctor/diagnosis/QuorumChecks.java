@@ -33,7 +33,7 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
                     + " backup in `runbook backups prune --delete`.";
 
     /** Orders logs as a Raft election does. A longer log from an earlier term may lack acknowledged writes. */
-    private static final Comparator<HostFacts> BY_LOG = Comparator.comparing(
+    static final Comparator<HostFacts> BY_LOG = Comparator.comparing(
             host -> ClusterView.findRecoverableData(host)
                     .flatMap(data -> data.fingerprint().log())
                     .orElse(new LogPosition(0, 0)),
@@ -251,7 +251,7 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
         survivor.ifPresent(found -> options.put(found, buildRestoreFromSurvivorStep(survivors, intact)));
         var copies =
                 directories.stream().filter(directory -> !directory.ownData()).toList();
-        RecoverySource.selectNewest(copies, known)
+        RecoverySource.selectNewest(copies, cluster.facts())
                 .filter(copy -> survivor.map(copy::isNewerThan).orElse(true))
                 .ifPresent(copy -> options.put(copy, buildRestoreFromCopyStep(copy, directories)));
         backup.filter(found ->
@@ -275,7 +275,7 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
             steps.add(buildRestoreFromSurvivorStep(survivors, intact));
         }
         while (!options.isEmpty()) {
-            steps.add(options.remove(RecoverySource.selectNewest(List.copyOf(options.keySet()), known)
+            steps.add(options.remove(RecoverySource.selectNewest(List.copyOf(options.keySet()), cluster.facts())
                     .orElseThrow()));
         }
         if (survivors.isEmpty() && backup.isEmpty()) {
@@ -465,69 +465,6 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
             return List.of(restore);
         }
         return conflict.favorsOthers() ? List.of(rejoin, restore) : List.of(restore, rejoin);
-    }
-
-    /**
-     * Reports a minority of hosts that runs a separate cluster and may have newer data than the other hosts. This
-     * happens if old members return after the cluster was restored without them.
-     */
-    Optional<Cause> checkSplit() {
-        var foreign = cluster.etcdHostsWithData(MemberDataState.FOREIGN);
-        long revision = cluster.status().map(status -> status.revision()).orElse(1L);
-        return foreign.stream()
-                .filter(HostFacts::isLeader)
-                // A cluster that has members on other hosts too is unrelated, and the inventory points to it by
-                // mistake.
-                .filter(host -> host.memberStatus().orElseThrow().members().size() <= foreign.size())
-                .filter(host -> host.memberStatus().orElseThrow().revision() > revision)
-                .findFirst()
-                .or(cluster::findHostThatRemovedPeers)
-                .map(this::describeSplitCluster);
-    }
-
-    private Cause describeSplitCluster(HostFacts leader) {
-        var member = new MemberStateChecks(cluster, commands, leader);
-        var newestOther =
-                cluster.etcdHostsWithData(MemberDataState.INTACT).stream().max(BY_LOG);
-        boolean removedPeers = cluster.findHostThatRemovedPeers().isPresent();
-        var evidence = new ArrayList<>(List.of("The separate cluster is at revision "
-                + leader.memberStatus().orElseThrow().revision() + ", and the other hosts are at "
-                + newestOther
-                        .flatMap(RecoverySource::ofMember)
-                        .map(RecoverySource::describeRevision)
-                        .orElse("an unknown revision")
-                + "."));
-        var steps = new ArrayList<>(List.of(
-                NextStep.createManualStep(
-                        "Decide which data to keep before you change anything, because two clusters cannot be"
-                                + " merged."
-                                + (removedPeers
-                                        ? ""
-                                        : " To keep the data of the other hosts, continue with the next" + " cause.")),
-                member.buildKeepDataStep()));
-        if (removedPeers) {
-            var other = newestOther.orElseThrow();
-            evidence.add("The other members stop because " + leader.host()
-                    + " has removed them, as a start with --force-new-cluster does.");
-            steps.add(NextStep.createRestoreStep(
-                    "To keep the data of the other hosts, save the data of " + leader.host()
-                            + ", and restore the cluster from " + other.host() + ".",
-                    List.of(
-                            member.formatBackupCommand(),
-                            commands.formatApply(
-                                    "restore-lost-quorum",
-                                    "survivor=" + other.host(),
-                                    formatDataDirectoryInput(other))),
-                    SHORT_DOWNTIME + "; writes that only " + leader.host()
-                            + " has accepted are lost, but remain in the snapshot"));
-        }
-        return Cause.onHost(
-                CauseKind.SPLIT_CLUSTER,
-                leader,
-                "the member leads a separate cluster, which may have newer data than the other hosts",
-                evidence,
-                justify(steps, List.of(new PremiseBuilder(cluster).buildSeparateData(leader)))
-                        .toArray(NextStep[]::new));
     }
 
     /** Reports timeouts as what they are, because an overloaded host or controller causes them too. */

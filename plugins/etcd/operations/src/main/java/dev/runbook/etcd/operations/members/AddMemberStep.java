@@ -201,10 +201,15 @@ public final class AddMemberStep extends ControlPlaneStep<AddMemberStep.Paramete
                     "one-member-at-a-time",
                     "members must join one at a time, but this step targets multiple hosts: "
                             + String.join(", ", context.stepHosts()),
-                    "specify one host, and run the runbook again for each additional host"));
+                    "specify one host, or use the shipped runbook rejoin, which runs once for each host"));
         }
-        var former = cluster.findMemberListEntry(member);
-        context.facts()
+        var answer = context.cluster().findCurrent();
+ if (answer.isUnknown()) {
+ problems.add(StopObsoleteStep.createUnknownProblem(context.cluster()));
+ return problems;
+ }
+ var former = cluster.findMemberListEntry(member);
+ context.facts()
                 .findMemberStatusIfLeaderKnown()
                 .flatMap(status -> checkAlreadyRunningMember(context, status, parameters, cluster))
                 .ifPresent(problems::add);
@@ -212,8 +217,7 @@ public final class AddMemberStep extends ControlPlaneStep<AddMemberStep.Paramete
         if (problems.isEmpty()
                 && former.isPresent()
                 && hasMemberData(member)
-                && isMemberStopped(context, member)
-                && DataConflict.find(context.cluster())
+                && isMemberStopped(context, member) && !answer.isObsolete(host) && DataConflict.find(context.cluster())
                         .filter(conflict -> conflict.directory().host().equals(host))
                         .isEmpty()) {
             problems.add(Problem.onHost(
@@ -285,9 +289,7 @@ public final class AddMemberStep extends ControlPlaneStep<AddMemberStep.Paramete
     private static Optional<Problem> checkAlreadyRunningMember(
             ControlPlaneContext context, ReachableMemberStatus status, Parameters parameters, LiveEtcdCluster cluster) {
         var host = context.host();
-        // A member that was started with --force-new-cluster keeps the ID of the cluster that it has left.
-        boolean alone = status.members().size() == 1;
-        if (!alone && status.clusterId().equals(cluster.id())) {
+        if (!context.cluster().findCurrent().isObsolete(host)) {
             return Optional.of(Problem.onHost(
                     host,
                     "member-healthy",
@@ -295,7 +297,8 @@ public final class AddMemberStep extends ControlPlaneStep<AddMemberStep.Paramete
                             + " on this host is already serving requests in the cluster, so it does not need to join",
                     buildRemovalHint(context, cluster)));
         }
-        return alone && parameters.oldData() == ExistingDataPolicy.MOVE
+        boolean alone = status.members().size() == 1;
+return alone && parameters.oldData() == ExistingDataPolicy.MOVE
                 ? Optional.empty()
                 : Optional.of(Problem.onHost(
                         host,
@@ -306,8 +309,7 @@ public final class AddMemberStep extends ControlPlaneStep<AddMemberStep.Paramete
                                         : ", which has "
                                                 + CountFormatter.format(
                                                         status.members().size(), "member")),
-                        "correct ansible_host if it points to the wrong machine; stop etcd on that machine"
-                                + " only if its cluster is no longer needed"));
+                        "correct ansible_host if it points to the wrong machine. Otherwise, " + SuggestedCommands.adviseOnOtherSides(context.cluster())));
     }
 
     /** Checks that the member to replace exists and is down. A healthy member must be stopped first. */

@@ -1,4 +1,7 @@
 package dev.runbook.etcd.operations.members;
+import dev.runbook.api.action.SystemdUnitAction;
+import dev.runbook.etcd.cluster.components.SystemdUnitManager;
+import dev.runbook.etcd.cluster.components.HeldComponents;
 
 import dev.runbook.api.model.PathState;
 import dev.runbook.api.step.Doc;
@@ -57,7 +60,7 @@ public final class UpdateEtcdServersStep extends ControlPlaneStep<UpdateEtcdServ
                 Parameters.class,
                 "Adds or removes a member's URL in the --etcd-servers flag of each API server, and restarts the API"
                         + " servers one at a time. An API server that connects only to the member on its own host, as"
-                        + " in kubeadm clusters, is left unchanged.",
+                        + " in kubeadm clusters, is left unchanged. An API server that `stop-obsolete` has stopped is started if it uses the added member.",
                 StepExecutionRole.ROLLING);
     }
 
@@ -83,6 +86,10 @@ public final class UpdateEtcdServersStep extends ControlPlaneStep<UpdateEtcdServ
                                 .flag(FLAG)
                         : ApiServerFacts.of(context.facts()).flatMap(server -> server.flag(FLAG));
                 var current = EtcdServersFlag.parse(written.orElse(""));
+ var held = HeldComponents.findApiServerUnit(context.facts());
+ if (held.isPresent() && !context.predictedHostState().isUnitRunning(held.get())) {
+ return startIfMemberIsBack(current);
+ }
                 return LiveEtcdCluster.planStepIgnoringMemberOnHost(
                         context,
                         parameters.add().orElse(""),
@@ -92,7 +99,21 @@ public final class UpdateEtcdServersStep extends ControlPlaneStep<UpdateEtcdServ
             }
         }
 
-        /** Returns the current text of the API server's manifest, which an earlier step may have changed. */
+        /** Starts the components that an earlier run has stopped together with their members. */
+ private StepPlan startIfMemberIsBack(EtcdServersFlag servers) {
+ var joined = parameters.add().flatMap(this::findMember).map(EtcdServersPlanner::collectAddresses).orElse(Set.of());
+ if (!servers.containsAnyHost(joined) && !isAddedMemberAlreadyListedAsLocalhost(servers)) {
+ return PlannedActions.noOp("the API server stays stopped until one of its members has rejoined");
+ }
+ var actions = new ActionListBuilder(context.predictedHostState());
+ for (var unit : HeldComponents.listApiUnits(context.facts())) {
+ SystemdUnitManager.releaseEarlierHold(context, actions, unit);
+ actions.add(new SystemdUnitAction.StartUnit(unit));
+ }
+ return PlannedActions.of(actions.toList());
+ }
+
+ /** Returns the current text of the API server's manifest, which an earlier step may have changed. */
         private String readCurrentManifestText(FileFacts manifest) {
             return context.predictedHostState()
                     .findTextFile(manifest.path())

@@ -1,4 +1,5 @@
 package dev.runbook.etcd.operations.restore;
+import dev.runbook.etcd.cluster.lineage.CurrentCluster;
 
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.TransferAction;
@@ -221,8 +222,7 @@ public final class RecoverMemberDataStep extends ControlPlaneStep<RecoverMemberD
             } else {
                 RecoverySource.checkIsNewest(
                                 best.toSource(),
-                                "the selected data on " + best.name(),
-                                known,
+                                "the selected data on " + best.name(), known, context.cluster(),
                                 "to use that data, pass ")
                         .ifPresent(warnings::add);
             }
@@ -511,7 +511,15 @@ public final class RecoverMemberDataStep extends ControlPlaneStep<RecoverMemberD
                 empty.forEach(each ->
                         exclusions.add(new Exclusion(each.host(), each.data().folder() + " has never stored a key")));
             }
-            found.sort(BY_LOG);
+            // A restore has replaced the obsolete data on purpose, however long its log is.
+ var answer = context.cluster().findCurrent();
+ for (var candidate : List.copyOf(found)) {
+ if (parameters.survivor().isEmpty() && candidate.ownData() && answer.isObsolete(candidate.host()) && answer.reason() instanceof CurrentCluster.Successor) {
+ found.remove(candidate);
+ exclusions.add(new Exclusion(candidate.host(), "its data is obsolete, and is used only with -e survivor=" + candidate.host() + ": " + answer.describe()));
+ }
+ }
+ found.sort(BY_LOG);
             var leader = context.cluster()
                     .memberStatuses()
                     .flatMap(status -> status.leaderId().stream())

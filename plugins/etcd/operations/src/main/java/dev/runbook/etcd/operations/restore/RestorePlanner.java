@@ -319,13 +319,9 @@ final class RestorePlanner {
                                 + "; "
                                 + describeFaultTolerance((members - 1) / 2) + " until " + names
                                 + (missing.size() == 1 ? " has" : " have") + " joined",
-                        "keep etcd and the API server on " + names
-                                + " stopped or isolated; when the host is up again, run "
-                                + missing.stream()
-                                        .map(host -> SuggestedCommand.apply("rejoin")
-                                                .withInputs("member=" + host)
-                                                .inBackticks())
-                                        .collect(Collectors.joining(", then ")))
+                        "keep etcd and the API server on " + names + " stopped or isolated, and run "
+ + SuggestedCommand.apply("rejoin").withInputs("member=" + String.join(",", missing), "wait=24h").inBackticks()
+ + ", which stops them as soon as a login works, and joins the members")
                 .asWarning());
         int before = context.cluster().hostsInGroup("etcd").size();
         if (2 * missing.size() > before) {

@@ -1,0 +1,45 @@
+package dev.runbook.etcd.cluster.components;
+import dev.runbook.etcd.cluster.facts.ControlPlaneComponent;
+import java.util.ArrayList;
+import dev.runbook.etcd.cluster.facts.MemberConfigSource;
+import java.util.List;
+import java.util.Optional;
+import dev.runbook.etcd.cluster.facts.HostFacts;
+
+/**
+ * Finds the units through which a finished run keeps a host's components stopped. Static pods are held through the
+ * kubelet, so that their manifests stay in place and still describe the host.
+ */
+public final class HeldComponents {
+    private HeldComponents() {}
+
+    /** Returns the unit without which a host's member cannot start, or empty if the host has no member. */
+    public static Optional<String> findUnitOfMember(HostFacts host) {
+        return host.member().map(member -> switch (member.source()) {
+            case MemberConfigSource.StaticPodSource _ -> ControlPlaneComponent.KUBELET_UNIT;
+            case MemberConfigSource.SystemdUnitSource unit -> unit.unit();
+        });
+    }
+
+    /** Returns the units that start the API server, the controller manager and the scheduler, in that order. */
+    public static List<String> listApiUnits(HostFacts host) {
+        var units = new ArrayList<String>();
+        for (var component : ControlPlaneComponent.findSystemdUnits(host)) {
+            units.add(ControlPlaneComponent.unitName(component));
+        }
+        if (!ControlPlaneComponent.findStaticPods(host).isEmpty()) {
+            units.add(ControlPlaneComponent.KUBELET_UNIT);
+        }
+        return units;
+    }
+
+    /** Returns the unit that keeps the member stopped, if the member is held. */
+    public static Optional<String> findMemberUnit(HostFacts host) {
+        return findUnitOfMember(host).filter(unit -> SystemdUnitManager.isHeldByEarlierRun(host, unit));
+    }
+
+    /** Returns the unit that keeps the API server stopped, if the API server is held. */
+    public static Optional<String> findApiServerUnit(HostFacts host) {
+        return listApiUnits(host).stream().findFirst().filter(unit -> SystemdUnitManager.isHeldByEarlierRun(host, unit));
+    }
+}

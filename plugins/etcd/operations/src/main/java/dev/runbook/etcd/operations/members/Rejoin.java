@@ -1,0 +1,214 @@
+package dev.runbook.etcd.operations.members;
+import java.util.LinkedHashMap;
+import dev.runbook.engine.runtime.text.ControlCharacterEscaper;
+import dev.runbook.engine.language.RunbookLoader;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import dev.runbook.etcd.cluster.facts.HostFacts;
+import dev.runbook.engine.formats.text.Durations;
+import java.util.ArrayList;
+import dev.runbook.engine.formats.text.OutputStyle;
+import dev.runbook.engine.language.RunOptions;
+import dev.runbook.engine.controller.caller.ProgressTracker;
+import dev.runbook.engine.transport.NodeSet;
+import java.util.Optional;
+import dev.runbook.engine.controller.planning.PlanResult;
+import dev.runbook.api.model.Problem;
+import dev.runbook.engine.language.RunbookLoadRequest;
+import dev.runbook.engine.controller.caller.PlanListener;
+import dev.runbook.etcd.cluster.facts.ClusterFacts;
+import dev.runbook.engine.controller.Engine;
+import dev.runbook.engine.language.RunbookLoadResult;
+import java.util.List;
+import dev.runbook.engine.controller.caller.UsageException;
+import dev.runbook.engine.language.inventory.InventoryHost;
+import java.time.Duration;
+import dev.runbook.engine.runtime.plan.Plan;
+import java.nio.file.Files;
+
+/**
+ * The work of a rejoin that is more than the join of one broken member, as the operator sees it before the confirmation.
+ *
+ * @param request the request for the runbook that joins one member
+ * @param members the hosts that still have to join, in order
+ * @param patience how long to wait for hosts that are down
+ * @param hosts the etcd and control plane hosts of the inventory
+ * @param facts the facts from before the confirmation
+ * @param needsStop whether the run that stops the obsolete members has work to do, now or when a host returns
+ * @param firstPlan the plan of the first run, or the reason why there is none. The caller closes it.
+ * @param details what the operator must know in addition to that plan
+ */
+public record Rejoin(
+        RunbookLoadRequest request,
+        List<String> members,
+        Duration patience,
+        List<InventoryHost> hosts,
+        ClusterFacts facts,
+        boolean needsStop,
+        PlanResult firstPlan,
+        List<String> details) {
+    private static final String STOP_RUNBOOK = "parts/stop-obsolete.yml";
+
+    /**
+     * Examines the cluster if a request is for {@code rejoin.yml}.
+     *
+     * @return empty if the request is for another runbook, is invalid, or needs only one ordinary run
+     */
+    public static Optional<Rejoin> prepare(Engine engine, RunbookLoadRequest request, PlanListener listener)
+            throws UsageException {
+        if (!request.runbook().endsWith("rejoin.yml")
+                || !Files.exists(request.environment().resolvePath(request.runbook().resolveSibling(STOP_RUNBOOK).toString()))
+                || request.inventories().isEmpty()
+                || !(new RunbookLoader(engine.catalog()).load(request) instanceof RunbookLoadResult.LoadedRunbook loaded)) {
+            return Optional.empty();
+        }
+        var hosts = new ArrayList<>(loaded.selectHostsOf(loaded.selectedSteps().getFirst()));
+        var members = new ArrayList<>(new LinkedHashSet<>(readMembers(loaded)));
+        var patience = readPatience(loaded);
+        for (var member : members) {
+            if (hosts.stream().noneMatch(host -> host.name().equals(member)) || loaded.unreachable().contains(member)) {
+                throw new UsageException(Problem.onCommandLine("no-such-member",
+                        "the member " + member + " is not an etcd host of this run, or is declared unreachable",
+                        "name hosts of the inventory, and do not exclude them with --limit, --unreachable or `expect: unreachable`"));
+            }
+        }
+        var deferred = new DeferredProblems(listener);
+        var planned = engine.plan(createStopRequest(request, request.limit()), deferred);
+        if (!(planned instanceof PlanResult.PreparedPlan stop)) {
+            deferred.report();
+            var none = new ClusterFacts(new LinkedHashMap<>(), Map.of());
+            return Optional.of(new Rejoin(request, members, patience, hosts, none, true, planned, List.of()));
+        }
+        var facts = ClusterFacts.from(stop.plan().facts());
+        var serving = facts.listServingHosts().stream().map(HostFacts::host).toList();
+        boolean isPlain = members.size() <= 1 && facts.findCurrent().sides().size() <= 1 && facts.hosts().keySet().containsAll(members) && !stop.plan().hasChanges();
+        boolean lacksHost = !patience.isPositive() && !facts.hosts().keySet().containsAll(members) && !stop.plan().hasChanges();
+        if (serving.containsAll(members) || lacksHost || (isPlain && !patience.isPositive())) {
+            stop.close();
+            return Optional.empty();
+        }
+        members.removeIf(member -> serving.contains(member) && !facts.findCurrent().isObsolete(member));
+        boolean needsStop = stop.plan().hasChanges() || !facts.hosts().keySet().containsAll(members);
+        var details = new ArrayList<>(describeSides(stop, facts));
+        details.addAll(describeRuns(members, patience, facts, needsStop));
+        var rejoin = new Rejoin(request, members, patience, hosts, facts, needsStop, stop, details);
+        if (needsStop) {
+            deferred.report();
+            return Optional.of(rejoin);
+        }
+        stop.close();
+        var join = engine.plan(rejoin.createJoinRequest(members.getFirst(), facts), listener);
+        return Optional.of(new Rejoin(request, members, patience, hosts, facts, false, join, details));
+    }
+
+    private static List<String> readMembers(RunbookLoadResult.LoadedRunbook loaded) {
+        return loaded.inputs().get("member") instanceof List<?> names ? names.stream().map(String::valueOf).toList() : List.of();
+    }
+
+    private static Duration readPatience(RunbookLoadResult.LoadedRunbook loaded) {
+        var value = loaded.inputs().get("wait");
+ return value instanceof Duration duration ? duration : Durations.parse(String.valueOf(value)).orElseThrow();
+    }
+
+    /** Keeps the problems of a plan back, because the operator may never see that plan. */
+    static final class DeferredProblems implements PlanListener {
+        private final PlanListener listener;
+        private final List<Problem> problems = new ArrayList<>();
+
+        DeferredProblems(PlanListener listener) {
+            this.listener = listener;
+        }
+
+        @Override
+        public void onProblems(List<Problem> found) {
+            problems.addAll(found);
+        }
+
+        @Override
+        public ProgressTracker onFactGathering(NodeSet fleet) {
+            return listener.onFactGathering(fleet);
+        }
+
+        @Override
+        public void onPlan(Plan plan) {
+            listener.onPlan(plan);
+        }
+
+        List<Problem> problems() {
+            return List.copyOf(problems);
+        }
+
+        void report() {
+            listener.onProblems(problems());
+        }
+    }
+
+    private static List<String> describeSides(PlanResult.PreparedPlan stop, ClusterFacts facts) {
+        var answer = facts.findCurrent();
+        if (answer.sides().size() < 2) {
+            return List.of();
+        }
+        var lines = new ArrayList<String>();
+        lines.add("Which cluster: " + answer.describe() + ".");
+        for (var side : answer.listObsolete()) {
+            if (!side.members().isEmpty()) {
+                lines.addAll(ObsoleteWrites.read(stop.fleet(), facts, side, stop.files()).describe());
+            }
+        }
+        return lines;
+    }
+
+    private static List<String> describeRuns(List<String> members, Duration patience, ClusterFacts facts, boolean needsStop) {
+        var lines = new ArrayList<String>();
+        var down = members.stream().filter(member -> !facts.hosts().containsKey(member)).toList();
+        if (patience.isPositive() && !down.isEmpty()) {
+            lines.add("Wait: up to " + Durations.format(patience) + " for " + String.join(", ", down)
+                    + ", without a lock. Each host is stopped as soon as a login works, and may accept writes until then.");
+            lines.add("  The members join only if they have no writes from before the outage that the current cluster lacks.");
+        }
+        lines.add("Join: " + String.join(", then ", members) + (needsStop || members.size() > 1 ? ", each in a run of its own" : "")
+                + ". A host retains its old data in <data-dir>.runbook-<run>/old.");
+        if (needsStop) {
+            lines.add("  A failed join is rolled back, but does not start the obsolete members again.");
+        }
+        return lines;
+    }
+
+    /** Returns the lines that follow the first plan. */
+    public List<String> describe() {
+        return details.stream().map(line -> ControlCharacterEscaper.escapeLine(line, OutputStyle.PLAIN)).toList();
+    }
+
+    /** Throws unless the first plan is all that has to be done. */
+    public void requireSingleRun() throws UsageException {
+        if (needsStop || members.size() > 1) {
+            throw new UsageException("cannot save the plan, because this rejoin needs several runs; apply it directly");
+        }
+    }
+
+    static RunbookLoadRequest createStopRequest(RunbookLoadRequest request, Optional<String> limit) {
+        return new RunbookLoadRequest(
+                request.runbook().resolveSibling(STOP_RUNBOOK),
+                request.inventories(),
+                request.values(),
+                limit,
+                RunOptions.DEFAULT,
+                request.unreachable(),
+                request.environment(),
+                request.sudoPassword());
+    }
+
+    /** Returns the request for one join. A host that is still down is no obstacle if a restore has excluded it. */
+    RunbookLoadRequest createJoinRequest(String member, ClusterFacts seen) {
+        var down = new ArrayList<String>();
+        request.unreachable().ifPresent(down::add);
+        boolean isComplete = seen.findCurrent().current().filter(side -> side.listMissingMembers().isEmpty()).isPresent();
+        for (var host : hosts) {
+            if (isComplete && !seen.hosts().containsKey(host.name()) && seen.hostsInGroup("etcd").contains(host.name())) {
+                down.add(host.name());
+            }
+        }
+        return request.with(new RunbookLoadRequest.InputArgument("member=" + member, "-e"))
+                .withUnreachableHosts(down.isEmpty() ? Optional.empty() : Optional.of(String.join(",", down)));
+    }
+}

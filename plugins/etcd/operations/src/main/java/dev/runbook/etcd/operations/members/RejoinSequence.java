@@ -1,0 +1,313 @@
+package dev.runbook.etcd.operations.members;
+import java.util.TreeSet;
+import dev.runbook.api.model.SuggestedCommand;
+import java.util.Collections;
+import dev.runbook.engine.transport.ChangedHostKeyException;
+import dev.runbook.engine.runtime.facts.FactCollector;
+import dev.runbook.engine.transport.ShellRefusedException;
+import dev.runbook.api.action.NodeUnreachableException;
+import dev.runbook.engine.transport.UnknownHostKeyException;
+import dev.runbook.etcd.cluster.datadir.RecoverySource;
+import dev.runbook.etcd.operations.restore.ReplacedDataFinder;
+import dev.runbook.etcd.cluster.facts.DataDirectoryFacts;
+import dev.runbook.engine.runtime.text.ControlCharacterEscaper;
+import dev.runbook.etcd.cluster.model.MemberDataLocation;
+import dev.runbook.etcd.cluster.components.HeldComponents;
+import dev.runbook.engine.formats.text.OutputStyle;
+import java.util.stream.Collectors;
+import java.util.HashMap;
+import java.util.ArrayList;
+import java.util.List;
+import dev.runbook.engine.controller.hosts.HostConnector;
+import dev.runbook.engine.controller.caller.UsageException;
+import dev.runbook.engine.language.inventory.InventoryHost;
+import java.time.Duration;
+import dev.runbook.etcd.operations.restore.RunSequence;
+import java.util.Optional;
+import dev.runbook.engine.controller.planning.PlanResult;
+import dev.runbook.api.model.Problem;
+import java.util.Set;
+import java.util.Map;
+import dev.runbook.etcd.cluster.facts.ClusterFacts;
+import dev.runbook.engine.runtime.plan.Plan;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Semaphore;
+import java.io.InterruptedIOException;
+import java.io.IOException;
+
+/**
+ * Performs a {@link Rejoin}: one run stops the obsolete members, and one run joins each member. Every run is planned
+ * from new facts, and no lock is held between the runs.
+ */
+public final class RejoinSequence {
+    private static final String UNFINISHED = "rejoin-unfinished";
+    private static final Duration LOGIN_PAUSE = Duration.ofMillis(250);
+    private static final Duration LONGEST_RETRY_PAUSE = Duration.ofMinutes(1);
+
+    private final RunSequence runs;
+    private final Rejoin rejoin;
+    private final List<String> remaining;
+    private final List<String> stopRuns = new ArrayList<>();
+
+    /** The value for the input {@code data} of a salvage, by host. A join moves the data. */
+    private final Map<String, String> dataLocations = new HashMap<>();
+
+    /** The hosts on which a login has worked. The threads that wait for hosts add to this set. */
+    private final Set<String> reached = ConcurrentHashMap.newKeySet();
+
+    private final Semaphore logins = new Semaphore(0);
+    private List<Problem> reportedProblems = List.of();
+    private ClusterFacts facts;
+
+    public RejoinSequence(RunSequence runs, Rejoin rejoin) {
+        this.runs = runs;
+        this.rejoin = rejoin;
+        this.remaining = new ArrayList<>(rejoin.members());
+        this.facts = rejoin.facts();
+        reached.addAll(facts.hosts().keySet());
+    }
+
+    public void apply() throws UsageException, IOException {
+        if (!runs.operator().confirm(rejoin.firstPlan(), rejoin.describe())) {
+            return;
+        }
+        boolean hasSeenAllMembers = reached.containsAll(remaining);
+        var stopped = stopObsoleteMembers();
+        if (stopped.isEmpty()) {
+            reportUnfinished("the obsolete members were not all stopped, and may accept writes");
+            return;
+        }
+        var writes = new ArrayList<ObsoleteWrites>();
+        try (var plan = stopped.get()) {
+            for (var side : facts.findCurrent().listObsolete()) {
+                if (!side.members().isEmpty()) {
+                    writes.add(ObsoleteWrites.read(plan.fleet(), facts, side, plan.files()));
+                }
+            }
+        }
+        for (var directory : RecoverySource.listDirectories(facts)) {
+            if (directory.ownData()) {
+                dataLocations.put(directory.host(), directory.location());
+            }
+        }
+        var obstacle = hasSeenAllMembers ? Optional.<String>empty() : findReasonToAsk(writes);
+        if (obstacle.isEmpty()) {
+            obstacle = joinMembers();
+        }
+        describeResult(writes).forEach(runs.operator()::announce);
+        obstacle.ifPresent(this::reportUnfinished);
+    }
+
+    /**
+     * Stops the obsolete members on each host as it returns, until all joining hosts are stopped or the time is over.
+     *
+     * @return a plan that finds nothing to stop, with its connections still open, or empty after a failure
+     */
+    private Optional<PlanResult.PreparedPlan> stopObsoleteMembers() throws UsageException, IOException {
+        long deadline = System.nanoTime() + rejoin.patience().toNanos();
+        var watchers = new ArrayList<Thread>();
+        var down = rejoin.hosts().stream().filter(host -> !reached.contains(host.name())).toList();
+        if (rejoin.patience().isPositive() && !down.isEmpty()) {
+            runs.operator().announce("Waiting for " + down.stream().map(InventoryHost::name).collect(Collectors.joining(", ")) + ". Ctrl-C ends the wait.");
+            down.forEach(host -> watchers.add(Thread.startVirtualThread(() -> awaitLogin(host))));
+        }
+        try {
+            var pause = LOGIN_PAUSE;
+            while (true) {
+                var attempt = stopOnReachedHosts();
+                var left = Duration.ofNanos(deadline - System.nanoTime());
+                if (attempt instanceof NothingToStop(var plan)) {
+                    if (!left.isPositive() || facts.hosts().keySet().containsAll(remaining)) {
+                        return Optional.of(plan);
+                    }
+                    plan.close();
+                    // A host that has responded and is missing again may be rebooting.
+                    pause = facts.hosts().keySet().containsAll(reached) ? LOGIN_PAUSE : extend(pause);
+                    awaitNextLogin(pause.equals(LOGIN_PAUSE) ? left : Collections.min(List.of(pause, left)));
+                } else if (attempt instanceof Refused && left.isPositive()) {
+                    pause = extend(pause);
+                    awaitNextLogin(Collections.min(List.of(pause, left)));
+                } else if (!(attempt instanceof Stopped)) {
+                    return Optional.empty();
+                }
+            }
+        } finally {
+            watchers.forEach(Thread::interrupt);
+        }
+    }
+
+    private static Duration extend(Duration pause) {
+        return Collections.min(List.of(pause.multipliedBy(2), LONGEST_RETRY_PAUSE));
+    }
+
+    private sealed interface Attempt {}
+
+    private record NothingToStop(PlanResult.PreparedPlan plan) implements Attempt {}
+
+    private record Stopped() implements Attempt {}
+
+    /** Another attempt may succeed, as on a host that is still booting. */
+    private record Refused() implements Attempt {}
+
+    private record Failed() implements Attempt {}
+
+    private Attempt stopOnReachedHosts() throws UsageException, IOException {
+        logins.drainPermits();
+        // A host that is still down would delay the plan by the timeout of its connection.
+        var request = Rejoin.createStopRequest(rejoin.request(), Optional.of(String.join(",", new TreeSet<>(reached))));
+        var listener = new Rejoin.DeferredProblems(_ -> {});
+        var planned = runs.engine().plan(request, listener);
+        if (!(planned instanceof PlanResult.PreparedPlan plan)) {
+            if (!listener.problems().equals(reportedProblems)) {
+                reportedProblems = listener.problems();
+                runs.listener().onProblems(reportedProblems);
+            }
+            return new Refused();
+        }
+        var now = ClusterFacts.from(plan.plan().facts());
+        if (!isConfirmedClusterCurrent(now)) {
+            plan.close();
+            runs.listener().onNotice("The cluster that you have confirmed as the current one is down or has been replaced.");
+            return now.hosts().keySet().containsAll(rejoin.facts().hosts().keySet()) ? new Failed() : new Refused();
+        }
+        facts = now;
+        if (!plan.plan().hasChanges()) {
+            return new NothingToStop(plan);
+        }
+        var run = plan.plan().run().id();
+        if (runs.operator().applyConfirmed(plan)) {
+            stopRuns.add(run);
+            return new Stopped();
+        }
+        return runs.operator().canRetry() ? new Refused() : new Failed();
+    }
+
+    private boolean isConfirmedClusterCurrent(ClusterFacts now) {
+        var confirmed = rejoin.facts().findCurrent().current();
+        var current = now.findCurrent().current();
+        return confirmed.isPresent()
+                && current.isPresent()
+                && confirmed.get().clusterId().equals(current.get().clusterId())
+                && !Collections.disjoint(confirmed.get().hosts(), current.get().hosts());
+    }
+
+    private void awaitLogin(InventoryHost host) {
+        // A question from the background could take an answer that is meant for another question.
+        var connector = runs.engine().connector().withKnownHostKeysOnly();
+        try {
+            while (!isResponding(connector, host)) {
+                Thread.sleep(LOGIN_PAUSE);
+connector.forgetFailures();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return;
+        }
+        reached.add(host.name());
+        logins.release();
+    }
+
+    /** Also returns true if the host refuses the login. The next plan then reports why, and is repeated less often. */
+    private boolean isResponding(HostConnector connector, InventoryHost host) {
+        try (var fleet = connector.open(List.of(host))) {
+            var _ = FactCollector.collectLoginFacts(fleet.node(host.name()), runs.clock());
+            return true;
+        } catch (UnknownHostKeyException | ChangedHostKeyException | ShellRefusedException | UsageException e) {
+            return true;
+        } catch (NodeUnreachableException e) {
+            return false;
+        }
+    }
+
+    private void awaitNextLogin(Duration limit) throws InterruptedIOException {
+        try {
+            var _ = logins.tryAcquire(limit.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted while waiting for the hosts");
+        }
+    }
+
+    /** Returns why members must not join although the operator has confirmed, which was before their data could be read. */
+    private Optional<String> findReasonToAsk(List<ObsoleteWrites> writes) {
+        if (writes.stream().anyMatch(ObsoleteWrites::mayHaveWritesFromBeforeOutage)) {
+            return Optional.of("the obsolete members stay stopped, because they may have writes from before the outage that the current cluster lacks");
+        }
+        for (var host : facts.hosts().values()) {
+            boolean hasFiles = host.member().filter(member -> member.data().memberPresent() && member.data().walBytes() > 0).isPresent();
+            if (remaining.contains(host.host()) && hasFiles && facts.findCurrent().findSideOf(host.host()).isEmpty()) {
+                return Optional.of("the members stay stopped, because the data on " + host.host() + " cannot be read and compared");
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Returns why a member has not joined, or empty if all have. */
+    private Optional<String> joinMembers() throws UsageException, IOException {
+        for (var member : rejoin.members()) {
+            if (!facts.hosts().containsKey(member)) {
+                continue;
+            }
+            runs.operator().announce("Joining " + member + ".");
+            var planned = runs.plan(rejoin.createJoinRequest(member, facts));
+            if (planned instanceof PlanResult.PreparedPlan ready && !isConfirmedClusterCurrent(ClusterFacts.from(ready.plan().facts()))) {
+                ready.close();
+                return Optional.of("the current cluster has changed since the confirmation");
+            }
+            if (!runs.operator().applyConfirmed(planned)) {
+                return Optional.of("the join of " + member + " has not succeeded");
+            }
+            remaining.remove(member);
+            noteRetainedData(member, ((PlanResult.PreparedPlan) planned).plan());
+        }
+        return remaining.isEmpty() ? Optional.empty() : Optional.of("no login has worked on " + String.join(", ", remaining) + ", whose members may start with their old data");
+    }
+
+    private void noteRetainedData(String member, Plan plan) {
+        var own = facts.of(member).member().orElseThrow();
+ var retained = ReplacedDataFinder.followMoves(plan, member, new MemberDataLocation(own.data().path(), own.walDir().map(DataDirectoryFacts::path)));
+ dataLocations.put(member, member + ":" + retained.dataDirectory() + retained.walDirectory().map(wal -> ":" + wal).orElse(""));
+    }
+
+    private List<String> describeResult(List<ObsoleteWrites> writes) {
+        var lines = new ArrayList<String>();
+        for (var side : writes) {
+            lines.addAll(side.describe());
+            if (!side.isEmpty()) {
+                lines.add("To bring such objects over from the old data:");
+                side.listRecoveryCommands(facts, host -> dataLocations.getOrDefault(host, host)).forEach(command -> lines.add("  " + command));
+            }
+        }
+        var stopped = new ArrayList<String>();
+        for (var host : facts.hosts().values()) {
+            boolean hasJoined = rejoin.members().contains(host.host()) && !remaining.contains(host.host());
+            if (HeldComponents.findMemberUnit(host).isPresent() && !hasJoined) {
+                stopped.add(host.host());
+            }
+        }
+        if (!stopped.isEmpty()) {
+            lines.add("The members on " + String.join(", ", stopped) + " stay stopped, also after a reboot.");
+            if (remaining.isEmpty()) {
+                lines.add("next: " + SuggestedCommand.apply("rejoin").withInputs("member=" + String.join(",", stopped)).inBackticks());
+            }
+            for (var run : stopRuns.reversed()) {
+                lines.add("way back: " + SuggestedCommand.of("revert", run).inBackticks() + " starts the obsolete members again");
+            }
+        } else if (!writes.isEmpty()) {
+            lines.add("next: take a new backup");
+        }
+        return lines.isEmpty() ? lines : List.of(lines.stream().map(line -> ControlCharacterEscaper.escapeLine(line, OutputStyle.PLAIN)).collect(Collectors.joining("\n")));
+    }
+
+    private void reportUnfinished(String reason) {
+        var command = SuggestedCommand.apply("rejoin").withInputs("member=" + String.join(",", remaining));
+        if (!facts.hosts().keySet().containsAll(remaining)) {
+            command = command.withInputs("wait=24h");
+        }
+        if (stopRuns.isEmpty() && rejoin.facts().forSteps().historyOrNone().survivor().isPresent()) {
+            command = command.withInputs("survivor=" + rejoin.facts().forSteps().historyOrNone().survivor().get());
+        }
+        runs.operator().reportUnfinished(Problem.onCommandLine(UNFINISHED, reason, "after you have read the output above, continue with " + command.inBackticks()));
+    }
+}

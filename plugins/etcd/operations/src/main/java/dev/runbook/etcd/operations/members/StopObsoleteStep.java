@@ -1,0 +1,301 @@
+package dev.runbook.etcd.operations.members;
+import java.util.HashSet;
+import dev.runbook.api.action.Probe;
+import java.util.ArrayList;
+import dev.runbook.etcd.cluster.facts.PeerUrls;
+import dev.runbook.etcd.cluster.lineage.ClusterSide;
+import dev.runbook.etcd.cluster.components.HeldComponents;
+import dev.runbook.api.step.StepExecutionRole;
+import dev.runbook.etcd.cluster.facts.ApiServerFacts;
+import dev.runbook.etcd.cluster.components.MemberStopGrace;
+import dev.runbook.etcd.cluster.facts.ClusterFactRequest;
+import dev.runbook.api.model.SuggestedCommand;
+import dev.runbook.etcd.cluster.components.ApiServerAddress;
+import dev.runbook.etcd.cluster.components.ClusterRecords;
+import dev.runbook.etcd.cluster.planning.SuggestedCommands;
+import dev.runbook.api.action.SystemdUnitAction;
+import dev.runbook.etcd.cluster.planning.LiveEtcdCluster;
+import dev.runbook.api.action.ActionExecutionPhase;
+import dev.runbook.etcd.cluster.containers.StopContainers;
+import dev.runbook.etcd.cluster.components.SystemdUnitManager;
+import dev.runbook.etcd.cluster.facts.ControlPlaneComponent;
+import dev.runbook.etcd.cluster.components.EtcdServersFlag;
+import java.util.LinkedHashSet;
+import dev.runbook.etcd.cluster.planning.ActionListBuilder;
+import dev.runbook.api.step.Doc;
+import dev.runbook.api.step.Default;
+import dev.runbook.etcd.cluster.facts.HostFacts;
+import dev.runbook.etcd.cluster.facts.ClusterFacts;
+import dev.runbook.api.step.StepConditions;
+import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
+import dev.runbook.api.step.FactRequest;
+import java.util.List;
+import dev.runbook.api.step.RawStepParameter;
+import java.time.Duration;
+import java.util.Optional;
+import dev.runbook.etcd.cluster.lineage.CurrentCluster;
+import dev.runbook.api.model.Problem;
+import dev.runbook.etcd.cluster.facts.MemberFacts;
+import dev.runbook.api.step.StepPlan;
+import dev.runbook.etcd.cluster.planning.ControlPlaneStep;
+
+import static dev.runbook.etcd.cluster.facts.ControlPlaneComponent.KUBELET_UNIT;
+
+/** Stops the members of every cluster other than the current one, and keeps them stopped after the run. */
+public final class StopObsoleteStep extends ControlPlaneStep<StopObsoleteStep.Parameters> {
+    private static final String NOT_SERVING = "current-cluster-not-serving";
+
+    /** These components are stateless, and each request that they still complete is a lost write. */
+    private static final Duration API_GRACE = Duration.ZERO;
+
+    public record Parameters(
+            @Doc("The hosts whose members are about to rejoin. The step is rejected if all of them serve the current cluster.")
+            List<String> joining,
+
+            @Doc("A host of the cluster to keep. The hosts of that cluster record the choice. By default, the step is rejected"
+                    + " unless the evidence shows which cluster is current.")
+            Optional<String> survivor,
+
+            @Doc("How long `runbook apply rejoin` repeats this step for hosts that are down. The step itself never waits.")
+            @Default("0s")
+            Duration waitFor,
+
+            @Doc("Problem codes to accept.") List<String> allow) {
+        public Parameters {
+            survivor = survivor.filter(host -> !host.isEmpty());
+        }
+    }
+
+    public StopObsoleteStep() {
+        super(
+                "stop-obsolete",
+                Parameters.class,
+                "Stops the members of every cluster that is not the current one, and the control plane components that use"
+                        + " only those members. They stay stopped after a reboot, until they rejoin. Static pods are stopped"
+                        + " together with the kubelet. Hosts that are down are skipped.",
+                StepExecutionRole.DECLARES_OUTAGE);
+    }
+
+    @Override
+    public StepConditions declarePreAndPostconditions(RawStepParameter parameters) {
+        return StepConditions.of(StepConditions.StepCategory.CHANGES);
+    }
+
+    @Override
+    public boolean toleratesUnreachableHosts(RawStepParameter parameters) {
+        return true;
+    }
+
+    @Override
+    public List<FactRequest> listFactRequests(Parameters parameters, HostFacts host) {
+        var requests = new ArrayList<FactRequest>();
+        requests.add(new ClusterFactRequest.StoppedMembersRequest());
+        parameters.survivor().ifPresent(name -> requests.add(new ClusterFactRequest.SurvivorRequest(name)));
+        if (mayHaveReadyApiServer(host)) {
+            requests.add(new ClusterFactRequest.ProbeRequest(ApiServerAddress.of(host).orElseThrow().createReadinessProbe()));
+        }
+        return requests;
+    }
+
+    /** An API server whose member has no leader would answer the probe only after a timeout. */
+    private static boolean mayHaveReadyApiServer(HostFacts host) {
+        return ApiServerAddress.of(host).isPresent()
+                && host.isComponentRunning(ControlPlaneComponent.API_SERVER)
+                && (host.member().isEmpty() || host.findMemberStatusIfLeaderKnown().isPresent());
+    }
+
+    @Override
+    public StepPlan plan(Parameters parameters, ControlPlaneContext context) {
+        var cluster = context.cluster();
+        var answer = cluster.findCurrent();
+        var members = listMembersToStop(parameters, cluster);
+        var problems = findProblems(parameters, cluster, members);
+        var refused = problems.stream()
+                .filter(problem -> !problem.code().equals(NOT_SERVING) || !parameters.allow().contains(NOT_SERVING))
+                .toList();
+        if (!refused.isEmpty()) {
+            return new StepPlan.PlanningFailure(refused);
+        }
+        var actions = new ActionListBuilder(context.predictedHostState());
+        if (!answer.isRecorded() && answer.sides().getFirst().hosts().contains(context.host())) {
+            actions.add(ClusterRecords.write(answer.recordAnswer(context.run().id())));
+        }
+        stop(context, actions, members);
+        return StepPlan.PlannedActions.builder()
+                .actions(actions.toList())
+                .routineNote(Optional.of("nothing to stop").filter(_ -> actions.isEmpty()))
+                .warnings(problems.stream().map(Problem::asWarning).toList())
+                .build();
+    }
+
+    /**
+     * Returns the hosts of the obsolete members. Joining hosts without readable data count too, unless one such host joins
+     * at once, because they could found a cluster before their turn.
+     */
+    private static List<String> listMembersToStop(Parameters parameters, ClusterFacts cluster) {
+        var answer = cluster.findCurrent();
+        boolean joinsLater = parameters.joining().size() > 1 || parameters.waitFor().isPositive();
+        var hosts = new ArrayList<String>();
+        for (var host : cluster.hosts().values()) {
+            var name = host.host();
+            boolean isOutside = joinsLater
+                    && parameters.joining().contains(name)
+                    && answer.findSideOf(name).isEmpty()
+                    && host.member().filter(member -> !isListed(member, cluster)).isPresent();
+            if (answer.isObsolete(name) || isOutside) {
+                hosts.add(name);
+            }
+        }
+        return hosts;
+    }
+
+    private static boolean isListed(MemberFacts member, ClusterFacts cluster) {
+        return cluster.listServingHosts().isEmpty()
+                || member.findInMemberList(cluster.listServingHosts().getFirst().memberStatus().orElseThrow().members())
+                        .isPresent();
+    }
+
+    private static List<Problem> findProblems(Parameters parameters, ClusterFacts cluster, List<String> members) {
+        var answer = cluster.findCurrent();
+        var survivor = parameters.survivor();
+        if (survivor.isPresent() && answer.findSideOf(survivor.get()).isEmpty()) {
+            return List.of(Problem.onCommandLine(
+                    "no-such-member",
+                    "the survivor " + survivor.get() + " is not a reachable host with member data",
+                    "name the inventory host of a member of the cluster to keep"));
+        }
+        if (answer.isUnknown()) {
+            return List.of(createUnknownProblem(cluster));
+        }
+        if (answer.sides().size() < 2) {
+            return List.of();
+        }
+        var current = answer.sides().getFirst();
+        if (current.hosts().containsAll(parameters.joining()) && current.listServingHosts().containsAll(parameters.joining())) {
+            return List.of(Problem.onCommandLine(
+                    "member-healthy",
+                    "a rejoin of " + String.join(", ", parameters.joining()) + " would drop the current data: " + answer.describe(),
+                    SuggestedCommands.adviseOnOtherSides(cluster) + describeChoiceOfObsoleteSide(answer)));
+        }
+        var problems = new ArrayList<Problem>();
+        findUnrelatedCluster(cluster).ifPresent(problems::add);
+        findReasonForOutage(cluster, members).ifPresent(reason -> problems.add(Problem.onCommandLine(
+                NOT_SERVING,
+                "the obsolete cluster may be the only one that works, because " + reason + ": " + answer.describe(),
+                "repair the current cluster first, for which " + SuggestedCommand.of("doctor").withInventory().inBackticks()
+                        + " shows the steps. To stop the obsolete cluster anyway, pass -e allow=" + NOT_SERVING
+                        + describeChoiceOfObsoleteSide(answer))));
+        return problems;
+    }
+
+    private static String describeChoiceOfObsoleteSide(CurrentCluster answer) {
+        return answer.listObsolete().stream()
+                .filter(ClusterSide::hasLeader)
+                .findFirst()
+                .map(side -> ". To keep the data of " + String.join(", ", side.hosts())
+                        + " instead, name the other hosts as members, and pass -e survivor=" + side.listServingHosts().getFirst())
+                .orElse("");
+    }
+
+    static Problem createUnknownProblem(ClusterFacts cluster) {
+        return Problem.onCommandLine(
+                LiveEtcdCluster.SEVERAL_CLUSTERS,
+                "the members form several clusters, and " + cluster.findCurrent().describe(),
+                SuggestedCommands.adviseOnOtherSides(cluster)
+                        + ". The runbook rejoin keeps the side of the host that you name with -e survivor=HOST");
+    }
+
+    /** A mistake in the inventory must not stop a member of somebody else's cluster. */
+    private static Optional<Problem> findUnrelatedCluster(ClusterFacts cluster) {
+        return cluster.findUnrelatedSide().map(side -> Problem.onCommandLine(
+ "cluster-id-mismatch",
+ side.describe() + " also has members on hosts outside the inventory, so it may be an unrelated cluster",
+ "correct ansible_host if it points to the wrong machine. Otherwise, add those hosts to the"
+ + " inventory, or stop etcd on " + String.join(", ", side.hosts()) + " yourself"));
+ }
+
+ /** Returns why clients would be left without a cluster. Only a side that has a leader can be serving any. */
+    private static Optional<String> findReasonForOutage(ClusterFacts cluster, List<String> members) {
+        var answer = cluster.findCurrent();
+        if (!answer.sides().getFirst().hasLeader()) {
+            return Optional.of("the current cluster has no leader");
+        }
+        if (!cluster.hasApiServers() || answer.listObsolete().stream().noneMatch(ClusterSide::hasLeader)) {
+            return Optional.empty();
+        }
+        for (var host : cluster.hosts().values()) {
+            if (mayHaveReadyApiServer(host)
+                    && !usesOnly(host, members, cluster)
+                    && cluster.forSteps().versions()
+                            .findProbeFailure(host.host(), ApiServerAddress.of(host).orElseThrow().createReadinessProbe())
+                            .isEmpty()) {
+                return Optional.empty();
+            }
+        }
+        return Optional.of("no API server of the current cluster is ready");
+    }
+
+    /** Returns whether a host has an API server that reaches no other members than those on the given hosts. */
+    private static boolean usesOnly(HostFacts host, List<String> members, ClusterFacts cluster) {
+        var flag = ApiServerFacts.of(host).flatMap(server -> server.flag("etcd-servers"));
+        if (flag.isEmpty()) {
+            return false;
+        }
+        var addresses = new HashSet<String>();
+        for (var name : members) {
+            var member = cluster.of(name).member().orElseThrow();
+            addresses.addAll(PeerUrls.listRemoteHosts(member.peerUrls()));
+            addresses.addAll(PeerUrls.listRemoteHosts(member.clientUrls()));
+        }
+        return EtcdServersFlag.parse(flag.get()).withoutHosts(addresses).urls().stream()
+                .allMatch(url -> members.contains(host.host()) && EtcdServersFlag.parse(url).containsLoopback());
+    }
+
+    /** Stops the services before it installs their holds, because a reload of systemd can take seconds. */
+    private static void stop(ControlPlaneContext context, ActionListBuilder actions, List<String> members) {
+        var host = context.facts();
+        var memberUnit = HeldComponents.findUnitOfMember(host).filter(_ -> members.contains(host.host()));
+        var units = new LinkedHashSet<String>();
+        if (usesOnly(host, members, context.cluster())) {
+            units.addAll(HeldComponents.listApiUnits(host));
+        }
+        memberUnit.ifPresent(units::add);
+        units.retainAll(host.units().keySet());
+        units.removeIf(unit -> SystemdUnitManager.isHeldByEarlierRun(host, unit));
+        var deadline = context.timeoutOrDefault(Duration.ofMinutes(2));
+        for (var unit : units) {
+            // A host that is booting may start the unit at any moment, whatever the facts say.
+            actions.add(new SystemdUnitAction.StopUnit(unit));
+            if (unit.equals(KUBELET_UNIT)) {
+                stopPods(context, actions, memberUnit.equals(Optional.of(KUBELET_UNIT)));
+            }
+        }
+        for (var unit : units) {
+            new SystemdUnitManager(context, unit, deadline, Optional.empty(), explain(context, unit)).stop(actions);
+        }
+        if (memberUnit.filter(units::contains).isPresent()) {
+            actions.addWaitForProbe(new Probe.FileUnlockedProbe(host.member().orElseThrow().databasePath()), deadline);
+        }
+    }
+
+    private static void stopPods(ControlPlaneContext context, ActionListBuilder actions, boolean includesMember) {
+        var pods = ControlPlaneComponent.findStaticPods(context.facts());
+        if (!pods.isEmpty()) {
+            actions.add(new StopContainers(KUBELET_UNIT, pods, API_GRACE, ActionExecutionPhase.FORWARD));
+        }
+        if (includesMember) {
+            var grace = MemberStopGrace.findForRetainedData(context).orElse(Duration.ofSeconds(30));
+            actions.add(new StopContainers(KUBELET_UNIT, List.of(ControlPlaneComponent.ETCD), grace, ActionExecutionPhase.FORWARD));
+        }
+    }
+
+    private static String explain(ControlPlaneContext context, String unit) {
+        // The reader's machine has its own inventory and connection options.
+        var doctor = SuggestedCommand.of("doctor", "-i", "INVENTORY").format(SuggestedCommand.Invocation.NONE);
+        return """
+                Run %s of runbook has stopped %s, because it would serve the data of a cluster that has been replaced.
+                Do not start it by hand. This command prints how the host rejoins the current cluster:
+                  %s
+                """.formatted(context.run().id(), unit, doctor);
+    }
+}
