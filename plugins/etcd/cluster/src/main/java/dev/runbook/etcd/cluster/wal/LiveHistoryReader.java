@@ -148,7 +148,7 @@ final class LiveHistoryReader {
         if (source.isPresent() && !logs.isEmpty()) {
             try {
                 var name = nameDatabase(logs.getFirst());
-                var bytes = cache.write(name, target -> streamDatabase(source.get(), target));
+                var bytes = cache.write(name, target -> streamDatabase(fleet, source.get(), target));
                 database = Optional.of(scan(logs.getFirst(), bytes));
                 sources.put(name, bytes);
             } catch (IOException | InvalidSnapshotException e) {
@@ -215,7 +215,7 @@ final class LiveHistoryReader {
                 name -> Optional.of(cache.directory().resolve(nameFile(log, name))));
     }
 
-    private void streamDatabase(HostFacts host, OutputStream target) throws IOException {
+    static void streamDatabase(NodeSet fleet, HostFacts host, OutputStream target) throws IOException {
         var member = host.member().orElseThrow();
         try {
             fleet.node(host.host())

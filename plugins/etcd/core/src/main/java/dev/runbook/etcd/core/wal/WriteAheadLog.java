@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * The Raft entries in the WAL segments of one member. The entries stay in the segments, which are usually mapped files,
@@ -18,6 +19,7 @@ import java.util.Optional;
  */
 public final class WriteAheadLog {
     private static final int OFFSET_BITS = 40;
+    private static final Pattern MEMBER_ATTRIBUTES = Pattern.compile("/0/members/([0-9a-f]+)/attributes");
 
     /** The number of entries that are compared where two logs meet. One is too few, because an election adds an empty entry. */
     private static final int COMPARED_ENTRIES = 100;
@@ -246,6 +248,22 @@ public final class WriteAheadLog {
 
         public WalRequest getRequest(long index) {
             return WalRequest.parse(getPayload(index));
+        }
+
+        /**
+         * Returns the hexadecimal ID of the member that publishes its attributes in an entry, as every member does when it
+         * starts. Before etcd 3.6, that is a v2 request (etcd: server/etcdserver/server.go, publish and publishV3).
+         */
+        public Optional<String> findStartedMember(long index) {
+            if (!(getRequest(index) instanceof WalRequest.Ignored)) {
+                return Optional.empty();
+            }
+            var request = new ProtobufView(getPayload(index));
+            long id = request.getMessage(1301).getLong(1);
+            var path = MEMBER_ATTRIBUTES.matcher(WalRequest.toKey(request.getBytes(3)));
+            return path.matches()
+                    ? Optional.of(path.group(1))
+                    : Optional.of(Long.toHexString(id)).filter(_ -> id != 0);
         }
 
         /** Returns the RequestHeader of an entry, which names the user that sent the request. */
