@@ -184,6 +184,18 @@ public record CurrentCluster(List<ClusterSide> sides, Reason reason, Lineage lin
         return listObsolete().stream().anyMatch(side -> side.hosts().contains(name));
     }
 
+    /**
+     * Returns whether the records say that a log or a backup is from an obsolete history. Its member need not exist any
+     * longer.
+     */
+    public boolean isReplaced(String name, String clusterId, String memberId) {
+        var writer = ObservedMember.ofStatus(name, clusterId, memberId, List.of(), Optional.empty(), List.of(), 0);
+        boolean mayBeCurrent = sides.stream()
+                .anyMatch(side ->
+                        side.clusterId().equals(clusterId) && !listObsolete().contains(side));
+        return lineage.hasDiscarded(writer) || (lineage.isReplaced(clusterId) && !mayBeCurrent);
+    }
+
     public Optional<ClusterSide> findSideOf(String name) {
         return sides.stream().filter(side -> side.hosts().contains(name)).findFirst();
     }
