@@ -118,11 +118,13 @@ public final class DiscoveredInventories {
                         terminal.printNote("The cluster has a leader and does not list these hosts as members."
                                 + " The following result does not cover them.");
                         inventories.set(index, save(terminal, cluster, runsRunbook));
-                    } else if (command.name().equals("doctor") && DiscoveredCluster.isDiagnosableDespite(conflicts)) {
-                        // A diagnosis changes nothing, and needs both sides of a split to tell which side has the data.
+                    } else if (selectsSideItself(command, conflicts)
+                            && DiscoveredCluster.isDiagnosableDespite(conflicts)) {
+                        // These commands need both sides of a split to tell which side is current.
                         var file = cluster.saveAllHosts(conflicts);
                         printAsWarnings(terminal, conflicts);
-                        terminal.printNote("The diagnosis includes these hosts. Saved the inventory as " + file);
+                        terminal.printNote((command.name().equals("doctor") ? "The diagnosis" : "The command")
+                                + " includes these hosts. Saved the inventory as " + file);
                         inventories.set(index, file);
                     } else {
                         terminal.printProblems(cluster.explainRefusal(conflicts));
@@ -181,6 +183,12 @@ public final class DiscoveredInventories {
                     new RepeatedCommand(environment, command, inventory.toString()));
             Mixins.find(command, InventoryOptions.class).ifPresent(options -> options.addCheck(check));
         }
+    }
+
+    private static boolean selectsSideItself(CommandSpec command, List<MembershipConflict> conflicts) {
+        return command.name().equals("doctor")
+                || (Set.of("history", "undo", "undelete").contains(command.name())
+                        && conflicts.stream().anyMatch(conflict -> conflict.kind() == MembershipConflict.Kind.SPLIT));
     }
 
     private static boolean onlyReadsCluster(CommandSpec command) {

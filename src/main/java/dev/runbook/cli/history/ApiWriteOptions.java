@@ -11,8 +11,13 @@ import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.transport.shell.PemFileReader;
 import dev.runbook.engine.transport.shell.RemoteShellNode;
 import dev.runbook.etcd.backup.catalog.BackupJsonOutput;
+import dev.runbook.etcd.cluster.components.EtcdServersFlag;
 import dev.runbook.etcd.cluster.facts.ApiServerFacts;
+import dev.runbook.etcd.cluster.facts.ClusterFacts;
+import dev.runbook.etcd.cluster.facts.HostFacts;
+import dev.runbook.etcd.cluster.facts.PeerUrls;
 import dev.runbook.etcd.cluster.model.KubeadmFiles;
+import dev.runbook.etcd.cluster.planning.SuggestedCommands;
 import dev.runbook.etcd.objects.undelete.ApiClient;
 import dev.runbook.etcd.objects.undelete.Kubeconfig;
 import dev.runbook.etcd.objects.undelete.ObjectResult;
@@ -24,6 +29,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -93,6 +99,16 @@ final class ApiWriteOptions {
                                                 + ", and no host has a usable super-admin.conf; add the host on which the cluster was created to the inventory, or pass --kubeconfig with the credentials of another administrator"));
             }
         }
+        if (session.isPresent() && hasObsoleteApiServer(session.get().facts())) {
+            if (kubeconfig == null && context == null) {
+                throw new UsageException(
+                        "no API server that uses only the current etcd cluster could be reached, and the default kubeconfig may lead to the obsolete one; pass --kubeconfig with a file that names such an API server. Alternatively, "
+                                + SuggestedCommands.adviseOnOtherSides(
+                                        session.get().facts()));
+            }
+            terminal.printNote(
+                    "warning: some API servers use the obsolete etcd cluster. Check that your kubeconfig leads to none of them.");
+        }
         return ApiClient.create(new Kubeconfig(
                 Optional.ofNullable(kubeconfig),
                 Optional.ofNullable(context),
@@ -101,9 +117,36 @@ final class ApiWriteOptions {
                 terminal.environment().err()));
     }
 
+    private static boolean hasObsoleteApiServer(ClusterFacts cluster) {
+        return cluster.hosts().values().stream().anyMatch(host -> usesObsoleteMember(cluster, host));
+    }
+
+    /** An API server that lists members of both sides spreads its writes over both. */
+    private static boolean usesObsoleteMember(ClusterFacts cluster, HostFacts host) {
+        var server = ApiServerFacts.of(host);
+        if (server.isEmpty()) {
+            return false;
+        }
+        var endpoints = EtcdServersFlag.parse(server.get().flag("etcd-servers").orElse(""));
+        var answer = cluster.findCurrent();
+        for (var other : cluster.hosts().values()) {
+            if (!answer.isObsolete(other.host()) || other.memberStatus().isEmpty()) {
+                continue;
+            }
+            var member = other.member().orElseThrow();
+            var addresses = new HashSet<>(PeerUrls.listRemoteHosts(member.clientUrls()));
+            addresses.addAll(PeerUrls.listRemoteHosts(member.peerUrls()));
+            if (other.equals(host) || endpoints.containsAnyHost(addresses)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     private static Optional<ApiClient> connectToAnyHost(Terminal terminal, ClusterSession session, String file) {
         for (var host : session.facts().hosts().values()) {
             var client = ApiServerFacts.of(host)
+                    .filter(_ -> !usesObsoleteMember(session.facts(), host))
                     .flatMap(server -> connectOverSsh(terminal, session.fleet().node(host.host()), server, file));
             if (client.isPresent()) {
                 return client;

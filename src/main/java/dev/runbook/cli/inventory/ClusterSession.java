@@ -12,6 +12,8 @@ import dev.runbook.engine.transport.NodeSet;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.gather.ClusterFactCollector;
+import dev.runbook.etcd.cluster.facts.gather.RunningClusterReader;
+import dev.runbook.etcd.cluster.planning.SuggestedCommands;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -113,7 +115,34 @@ public record ClusterSession(NodeSet fleet, ClusterFacts facts) implements AutoC
             terminal.printProblems(unreachable.stream().map(Problem::asWarning).toList());
             terminal.printNote("Continuing with " + String.join(", ", facts.keySet()) + ".");
         }
-        return new ClusterSession(fleet, new ClusterFacts(facts, Map.of()));
+        try {
+            return new ClusterSession(fleet, selectSide(terminal, fleet, new ClusterFacts(facts, Map.of())));
+        } catch (UsageException e) {
+            fleet.close();
+            throw e;
+        }
+    }
+
+    /** Returns facts in which the current cluster is known. If no record decides, the only side that serves is used. */
+    private static ClusterFacts selectSide(Terminal terminal, NodeSet fleet, ClusterFacts gathered)
+            throws UsageException {
+        if (gathered.findCurrent().sides().size() < 2) {
+            return gathered;
+        }
+        var facts = new RunningClusterReader(fleet, gathered).addDataOutsideCluster();
+        var answer = facts.findCurrent();
+        if (answer.sides().size() < 2) {
+            return facts;
+        }
+        var used = answer.isUnknown() ? answer.listServing() : answer.sides().subList(0, 1);
+        if (used.size() != 1 || used.getFirst().members().isEmpty()) {
+            throw new UsageException(answer.describe() + "; " + SuggestedCommands.adviseOnOtherSides(facts));
+        }
+        var hosts = used.getFirst().hosts();
+        terminal.printNote(
+                "warning: " + answer.describe() + ". Using only the data on " + String.join(", ", hosts) + ".");
+        return facts.withOnDemandFacts(
+                facts.forSteps().withHistory(facts.forSteps().historyOrNone().withSurvivor(hosts.getFirst())));
     }
 
     private static ClusterFactCollector.CollectionResult gatherFacts(NodeSet fleet, String host, Clock clock) {

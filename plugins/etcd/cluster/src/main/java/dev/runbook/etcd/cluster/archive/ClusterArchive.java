@@ -11,6 +11,7 @@ import dev.runbook.engine.transport.shell.NodeFileReader;
 import dev.runbook.engine.transport.shell.RemoteShellNode;
 import dev.runbook.engine.transport.shell.wire.ShellDisconnectedException;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
+import dev.runbook.etcd.cluster.lineage.CurrentCluster;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -33,7 +34,7 @@ public final class ClusterArchive {
     private final List<Timeline> timelines;
 
     /** Lists the archives in the given directories, by host. */
-    public ClusterArchive(NodeSet fleet, Map<String, String> directories) {
+    public ClusterArchive(NodeSet fleet, Map<String, String> directories, CurrentCluster members) {
         this.fleet = fleet;
         var logs = new ArrayList<ArchivedLog>();
         var results = NodeSet.runInParallel(
@@ -48,7 +49,7 @@ public final class ClusterArchive {
                 logs.addAll(archive.logs());
             }
         });
-        timelines = Timeline.group(logs);
+        timelines = Timeline.group(logs, members);
     }
 
     /** Lists the archives on the hosts on which a member is configured, with one query for each host. */
@@ -59,7 +60,7 @@ public final class ClusterArchive {
                 directories.put(host.host(), DIRECTORY);
             }
         }
-        return new ClusterArchive(fleet, directories);
+        return new ClusterArchive(fleet, directories, cluster.findCurrent());
     }
 
     private static HostQueryResult query(Node node, String directory) {
@@ -84,7 +85,7 @@ public final class ClusterArchive {
         return List.copyOf(failures);
     }
 
-    /** Returns the timelines. The one with the highest revision comes first. */
+    /** Returns the timelines. The one that began last comes first. */
     public List<Timeline> timelines() {
         return timelines;
     }

@@ -8,11 +8,21 @@ import java.time.Instant;
  *
  * @param start the time of the first snapshot
  * @param end the time at which an archiver last saw the log continue
- * @param rolledBack whether the cluster has returned to the data from before this period
+ * @param standing the standing of the period's history. Only its last period is current or undecided.
  */
-public record RecoverableWindow(long firstRevision, long lastRevision, Instant start, Instant end, boolean rolledBack) {
+public record RecoverableWindow(
+        long firstRevision,
+        long lastRevision,
+        Instant start,
+        Instant end,
+        String clusterId,
+        Timeline.Standing standing) {
     /** A time is located between two Lease renewals, and an API server renews its Lease every 10 seconds. */
     static final Duration TIME_MARGIN = Duration.ofSeconds(15);
+
+    RecoverableWindow withStanding(Timeline.Standing other) {
+        return new RecoverableWindow(firstRevision, lastRevision, start, end, clusterId, other);
+    }
 
     /** Describes the window with times that a restore accepts. */
     public String describe() {
@@ -20,6 +30,10 @@ public record RecoverableWindow(long firstRevision, long lastRevision, Instant s
         var last = end.minus(TIME_MARGIN);
         return "revisions " + firstRevision + " to " + lastRevision
                 + (first.isAfter(last) ? "" : " (" + first + " to " + last + ")")
-                + (rolledBack ? " of a history that was rolled back" : "");
+                + switch (standing) {
+                    case ROLLED_BACK -> " of a history that was rolled back";
+                    case OBSOLETE -> " of a cluster that was replaced";
+                    case CURRENT, UNDECIDED, OTHER -> "";
+                };
     }
 }

@@ -1,5 +1,8 @@
 package dev.runbook.etcd.cluster.archive;
 
+import dev.runbook.etcd.cluster.lineage.CurrentCluster;
+import dev.runbook.etcd.cluster.lineage.Lineage;
+import dev.runbook.etcd.cluster.lineage.ObservedMember;
 import dev.runbook.etcd.core.history.RecoveryTarget;
 import dev.runbook.etcd.core.wal.WriteAheadLog;
 import java.io.IOException;
@@ -8,6 +11,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -24,48 +28,170 @@ public final class Timeline {
         WriteAheadLog.Segment load(ArchivedFile.Segment segment) throws IOException;
     }
 
+    /** What a timeline means for the question which cluster is current. */
+    public enum Standing {
+        CURRENT,
+        /** One of several timelines of which only the operator can choose the current one. */
+        UNDECIDED,
+        /** Another cluster has replaced this one, although its members may still run. */
+        OBSOLETE,
+        /** The members have returned from this history to an earlier one. */
+        ROLLED_BACK,
+        OTHER
+    }
+
+    /** The value of {@link #side} for the logs of obsolete members. */
+    private static final int OBSOLETE_SIDE = -1;
+
     private final List<ArchivedLog> logs = new ArrayList<>();
     private final List<ArchiveMark> marks = new ArrayList<>();
-    private boolean rolledBack;
 
-    private Timeline() {}
+    /** Keeps apart the clusters that have one ID, as after {@code --force-new-cluster}. */
+    private final int side;
 
-    /** Groups logs by their history. The timeline with the highest revision comes first. */
-    static List<Timeline> group(List<ArchivedLog> logs) {
+    private Standing standing = Standing.OTHER;
+    private boolean inUse;
+
+    private Timeline(int side) {
+        this.side = side;
+    }
+
+    /**
+     * Groups logs by their history. The timeline that began last comes first.
+     *
+     * @param members the answer for the data that the members have now
+     */
+    static List<Timeline> group(List<ArchivedLog> logs, CurrentCluster members) {
         var timelines = new ArrayList<Timeline>();
         var oldestFirst = new ArrayList<>(logs);
         oldestFirst.sort(Comparator.comparing(log -> log.marks().getFirst().time()));
         for (var log : oldestFirst) {
+            boolean isInUse = log.equals(listNewestFirst(logs, log.host()).getFirst());
+            int side = findSide(log, isInUse, members);
             var timeline = timelines.stream()
-                    .filter(candidate -> candidate.canInclude(log))
+                    .filter(candidate -> candidate.side == side && candidate.canInclude(log))
                     .min(Comparator.comparingLong(
                             candidate -> candidate.measureDistance(log.marks().getFirst())))
-                    .orElseGet(Timeline::new);
+                    .orElseGet(() -> new Timeline(side));
             if (timeline.logs.isEmpty()) {
-                timelines.add(timeline);
+                timelines.addFirst(timeline);
             }
+            timeline.inUse |= isInUse;
             timeline.logs.add(log);
             timeline.marks.addAll(log.marks());
             timeline.marks.sort(Comparator.comparingLong(ArchiveMark::index).thenComparing(ArchiveMark::time));
         }
-        for (var timeline : timelines) {
-            timeline.rolledBack = timelines.stream().anyMatch(other -> other.surrounds(timeline));
-        }
-        timelines.sort(Comparator.comparingLong(Timeline::lastRevision).reversed());
+        assignStandings(timelines, listLastLogs(logs, members.lineage()), members.lineage());
         return List.copyOf(timelines);
     }
 
-    private boolean surrounds(Timeline other) {
-        return marks.getFirst().time().isBefore(other.marks.getFirst().time())
-                && lastTime().isAfter(other.lastTime());
+    /** Orders the logs of one host, so that only its own clock matters. */
+    private static List<ArchivedLog> listNewestFirst(List<ArchivedLog> logs, String host) {
+        return logs.stream()
+                .filter(log -> log.host().equals(host))
+                .sorted(Comparator.comparing(log -> log.marks().getLast().time()))
+                .toList()
+                .reversed();
     }
 
-    /**
-     * Returns whether the cluster has returned from this history to an earlier one. A restore raises the revision, so such
-     * a timeline usually has the highest revision without having the newest data.
-     */
-    public boolean isRolledBack() {
-        return rolledBack;
+    private static int findSide(ArchivedLog log, boolean isInUse, CurrentCluster members) {
+        var clusterId = Long.toHexString(log.marks().getFirst().clusterId());
+        var sameId = members.sides().stream()
+                .filter(side -> side.clusterId().equals(clusterId))
+                .toList();
+        var own = members.findSideOf(log.host()).filter(side -> isInUse && sameId.contains(side));
+        if ((own.isPresent() && members.isObsolete(log.host()))
+                || members.isReplaced(
+                        log.host(),
+                        clusterId,
+                        Long.toHexString(log.marks().getFirst().memberId()))) {
+            return OBSOLETE_SIDE;
+        }
+        return own.map(sameId::indexOf).orElse(0);
+    }
+
+    /** Returns the log that each host has used last, and those that the host has lost since its last restore. */
+    private static List<ArchivedLog> listLastLogs(List<ArchivedLog> logs, Lineage lineage) {
+        var last = new ArrayList<ArchivedLog>();
+        for (var host : logs.stream().map(ArchivedLog::host).distinct().toList()) {
+            var own = listNewestFirst(logs, host);
+            last.add(own.getFirst());
+            for (var log : own.subList(1, own.size())) {
+                long next = last.getLast().marks().getFirst().clusterId();
+                boolean isRestored = next != log.marks().getFirst().clusterId()
+                        && lineage.records().stream()
+                                .anyMatch(record -> record.cluster().equals(Long.toHexString(next)));
+                if (log.lostAt().isEmpty() || isRestored) {
+                    break;
+                }
+                last.add(log);
+            }
+        }
+        return last;
+    }
+
+    /** Presents each timeline that a host has not given up as a cluster, because the members may have no data left. */
+    private static void assignStandings(List<Timeline> newestFirst, List<ArchivedLog> lastLogs, Lineage lineage) {
+        var candidates = new LinkedHashMap<ObservedMember, Timeline>();
+        boolean isEarlierInUse = false;
+        for (var timeline : newestFirst.reversed()) {
+            if (timeline.side == OBSOLETE_SIDE) {
+                timeline.standing = Standing.OBSOLETE;
+            } else if (!Collections.disjoint(timeline.logs, lastLogs)) {
+                candidates.put(timeline.toMember("timeline " + candidates.size()), timeline);
+                isEarlierInUse |= timeline.inUse;
+            } else if (isEarlierInUse) {
+                timeline.standing = Standing.ROLLED_BACK;
+            }
+        }
+        var answer = CurrentCluster.decide(List.copyOf(candidates.keySet()), lineage.records(), Optional.empty());
+        candidates.forEach((member, timeline) -> {
+            if (answer.isUnknown()) {
+                timeline.standing = Standing.UNDECIDED;
+            } else if (answer.sides().getFirst().members().contains(member)) {
+                timeline.standing = Standing.CURRENT;
+            }
+        });
+    }
+
+    private ObservedMember toMember(String identity) {
+        var hosts = hosts();
+        var first = marks.getFirst();
+        var id = Long.toHexString(first.memberId());
+        // Each revision takes a log entry, unless a restore has supplied the revision.
+        boolean startedEmpty = hosts.size() == 1 && first.revision() <= first.index() + 1;
+        return new ObservedMember(
+                hosts.getFirst(),
+                identity,
+                Long.toHexString(clusterId()),
+                id,
+                hosts,
+                Optional.empty(),
+                List.of(new ObservedMember.ListedMember(id, hosts)),
+                lastRevision(),
+                false,
+                startedEmpty,
+                Optional.of(first.time()),
+                List.of());
+    }
+
+    private List<String> hosts() {
+        return logs.stream().map(ArchivedLog::host).distinct().sorted().toList();
+    }
+
+    public Standing standing() {
+        return standing;
+    }
+
+    /** Returns whether this is the history that some host has archived last, and is not obsolete. */
+    public boolean isInUse() {
+        return inUse && standing != Standing.OBSOLETE;
+    }
+
+    /** Describes the timeline, such as {@code cluster 8f3a (cp2, cp3, revision 52 at 2026-03-01T03:12:40Z)}. */
+    public String describe() {
+        return "cluster " + Long.toHexString(clusterId()) + " (" + String.join(", ", hosts()) + ", revision "
+                + lastRevision() + " at " + lastTime() + ")";
     }
 
     /** An erased member comes back with its old IDs, but within one history a member never goes backwards. */
@@ -215,9 +341,9 @@ public final class Timeline {
      * has none and is read, and so are the segments in which the marks of no member rule out a gap.
      */
     public List<RecoverableWindow> findWindows(SegmentLoader loader, Consumer<String> failures) {
-        var checked = new Timeline();
+        var checked = new Timeline(side);
         checked.marks.addAll(marks);
-        checked.rolledBack = rolledBack;
+        checked.standing = standing;
         for (var log : logs) {
             checked.logs.add(log.without(log.unchecked()));
             if (!log.unchecked().isEmpty()) {
@@ -242,8 +368,17 @@ public final class Timeline {
             }
             for (var mark : marks.reversed()) {
                 if (mark.index() <= reach && mark.revision() >= snapshot.revision()) {
+                    // Only the last window leads to the end of the history.
+                    if (standing == Standing.CURRENT || standing == Standing.UNDECIDED) {
+                        windows.replaceAll(earlier -> earlier.withStanding(Standing.OTHER));
+                    }
                     windows.add(new RecoverableWindow(
-                            snapshot.revision(), mark.revision(), snapshot.time(), mark.time(), rolledBack));
+                            snapshot.revision(),
+                            mark.revision(),
+                            snapshot.time(),
+                            mark.time(),
+                            Long.toHexString(clusterId()),
+                            standing));
                     break;
                 }
             }

@@ -109,7 +109,9 @@ public final class SnapshotClusterComparator {
             Consumer<KeyChange> changes,
             DiffCompletionCallback finisher)
             throws InvalidSnapshotException {
+        var answer = facts.findCurrent();
         var newest = facts.hosts().entrySet().stream()
+                .filter(entry -> !answer.isObsolete(entry.getKey()))
                 .flatMap(entry -> entry.getValue().memberStatus().stream()
                         .map(status -> new ReachableMember(entry.getKey(), status)))
                 .max(Comparator.comparingLong(

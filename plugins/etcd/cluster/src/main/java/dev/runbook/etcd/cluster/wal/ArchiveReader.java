@@ -5,6 +5,7 @@ import dev.runbook.etcd.cluster.archive.ArchivedFile;
 import dev.runbook.etcd.cluster.archive.ClusterArchive;
 import dev.runbook.etcd.cluster.archive.RecoverableWindow;
 import dev.runbook.etcd.cluster.archive.Timeline;
+import dev.runbook.etcd.cluster.archive.Timeline.Standing;
 import dev.runbook.etcd.cluster.snapshot.CachingSnapshotReader;
 import dev.runbook.etcd.cluster.snapshot.SnapshotReader;
 import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
@@ -29,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Finds points in time in the archive. Downloads each segment at most once, and leaves no copy of it. Not thread-safe. */
 public final class ArchiveReader {
@@ -92,9 +94,7 @@ public final class ArchiveReader {
         reportDamage();
         var refusals = new ArrayList<UnreachablePointException>();
         for (var timeline : selectTimelines(target)) {
-            if (target instanceof RecoveryTarget.Latest) {
-                reportLaterHistories(timeline);
-            }
+            reportLaterHistories(timeline, target);
             for (var origin : listSnapshotsBefore(timeline, target)) {
                 try {
                     var file = files.create();
@@ -134,36 +134,72 @@ public final class ArchiveReader {
         }
     }
 
-    /** Returns the timelines to try. The latest point is that with the most revisions, because etcd may have come back empty. */
-    private List<Timeline> selectTimelines(RecoveryTarget target) {
+    /** Returns the timelines to try. */
+    private List<Timeline> selectTimelines(RecoveryTarget target) throws UnreachablePointException {
         var begun = archive.timelines().stream()
                 .filter(timeline -> !listSnapshotsBefore(timeline, target).isEmpty())
                 .toList();
         return switch (target) {
-            case RecoveryTarget.Latest _, RecoveryTarget.TimeWithoutOffset _ ->
-                begun.stream()
-                        .filter(timeline -> !timeline.isRolledBack())
-                        .limit(1)
-                        .toList();
-            case RecoveryTarget.Revision revision -> selectNewestFirst(begun, revision);
-            case RecoveryTarget.Time _ ->
-                begun.stream()
-                        .filter(timeline -> timeline.findIndexAfter(target).isPresent())
-                        .findFirst()
-                        .map(List::of)
-                        .orElse(begun);
+            case RecoveryTarget.Latest _, RecoveryTarget.TimeWithoutOffset _ -> selectCurrent(begun);
+            case RecoveryTarget.Revision revision -> selectByRevision(begun, revision);
+            case RecoveryTarget.Time _ -> selectByTime(begun, target);
         };
     }
 
+    private List<Timeline> selectCurrent(List<Timeline> timelines) throws UnreachablePointException {
+        var undecided = filter(archive.timelines(), Standing.UNDECIDED);
+        if (!undecided.isEmpty()) {
+            throw new UnreachablePointException(
+                    Reason.NO_MATCHING_LOG,
+                    "the latest write is unknown, because no record shows whether "
+                            + undecided.stream().map(Timeline::describe).collect(Collectors.joining(" or "))
+                            + " is current",
+                    "to choose a history, pass "
+                            + undecided.stream()
+                                    .map(each -> "-e until=" + each.lastRevision())
+                                    .collect(Collectors.joining(" or "))
+                            + ". The plan shows the last change that is kept");
+        }
+        var current = filter(timelines, Standing.CURRENT);
+        if (current.isEmpty() && !filter(timelines, Standing.OBSOLETE).isEmpty()) {
+            failures.add("the current cluster has not archived a snapshot");
+        }
+        return current;
+    }
+
+    private static List<Timeline> filter(List<Timeline> timelines, Standing standing) {
+        return timelines.stream()
+                .filter(timeline -> timeline.standing() == standing)
+                .toList();
+    }
+
+    /** Obsolete members that have returned archive the same times as the current cluster. */
+    private static List<Timeline> selectByTime(List<Timeline> begun, RecoveryTarget time) {
+        var timelines = new ArrayList<>(begun);
+        if (!filter(begun, Standing.CURRENT).isEmpty()) {
+            timelines.removeAll(filter(begun, Standing.OBSOLETE));
+        }
+        return timelines.stream()
+                .filter(timeline -> timeline.findIndexAfter(time).isPresent())
+                .findFirst()
+                .map(List::of)
+                .orElse(timelines);
+    }
+
     /**
-     * Several histories can have the same revision. As in {@code history}, the number then refers to the one that was in use
-     * last, even if no archiver has seen the revision there yet.
+     * Several histories can have the same revision. As in {@code history}, the number then refers to the one that is in use,
+     * even if no archiver has seen the revision there yet. The last revision of an undecided history selects that history.
      */
-    private static List<Timeline> selectNewestFirst(List<Timeline> timelines, RecoveryTarget.Revision revision) {
-        var newestFirst = new ArrayList<>(timelines);
-        newestFirst.sort(Comparator.comparing(Timeline::lastTime).reversed());
+    private static List<Timeline> selectByRevision(List<Timeline> timelines, RecoveryTarget.Revision revision) {
+        var ordered = new ArrayList<>(timelines);
+        ordered.sort(Comparator.comparing((Timeline each) -> each.standing() == Standing.UNDECIDED
+                        && revision.equals(new RecoveryTarget.Revision(each.lastRevision())))
+                .thenComparing(Timeline::isInUse)
+                .thenComparing(each -> each.standing() == Standing.CURRENT)
+                .thenComparing(Timeline::lastTime)
+                .reversed());
         var selected = new ArrayList<Timeline>();
-        for (var timeline : newestFirst) {
+        for (var timeline : ordered) {
             selected.add(timeline);
             if (timeline.findIndexAfter(revision).isPresent()) {
                 break;
@@ -172,13 +208,17 @@ public final class ArchiveReader {
         return selected;
     }
 
-    /** The archive does not show whether a lower revision comes from a loss of data or from a restore with another tool. */
-    private void reportLaterHistories(Timeline used) {
+    private void reportLaterHistories(Timeline used, RecoveryTarget target) {
         for (var other : archive.timelines()) {
-            if (other.lastTime().isAfter(used.lastTime()) && other.lastRevision() < used.lastRevision()) {
-                failures.add("a later history with fewer revisions was in use until " + other.lastTime()
-                        + ". If the cluster was restored or rebuilt on purpose, keep that history with -e until="
+            if (other.equals(used) || !other.isInUse()) {
+                continue;
+            }
+            if (target instanceof RecoveryTarget.Latest) {
+                failures.add("a later history that started empty was in use until " + other.lastTime()
+                        + ". If the cluster was rebuilt on purpose, keep that history with -e until="
                         + other.lastRevision());
+            } else if (used.standing() == Standing.UNDECIDED) {
+                failures.add("this point is from " + used.describe() + ", but " + other.describe() + " may be current");
             }
         }
     }
@@ -229,9 +269,7 @@ public final class ArchiveReader {
     }
 
     private boolean isCurrent(Timeline timeline) {
-        return liveLogs.stream().anyMatch(log -> log.clusterId() == timeline.clusterId())
-                && archive.timelines().stream()
-                        .noneMatch(other -> other.lastTime().isAfter(timeline.lastTime()));
+        return timeline.isInUse() && liveLogs.stream().anyMatch(log -> log.clusterId() == timeline.clusterId());
     }
 
     private UnreachablePointException explainRefusal(List<UnreachablePointException> refusals) {

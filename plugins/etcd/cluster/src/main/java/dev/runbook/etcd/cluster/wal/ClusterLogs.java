@@ -8,6 +8,7 @@ import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
 import dev.runbook.etcd.cluster.facts.gather.DataCopyFinder;
+import dev.runbook.etcd.cluster.lineage.CurrentCluster;
 import dev.runbook.etcd.cluster.snapshot.BackupResolver;
 import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.core.history.MemberLog;
@@ -29,6 +30,7 @@ import java.util.stream.Stream;
 public final class ClusterLogs {
     private final NodeSet fleet;
     private final ClusterFacts cluster;
+    private final CurrentCluster answer;
     private final Map<MemberLog, WalReach> logs = new LinkedHashMap<>();
     private final List<String> failures = new ArrayList<>();
     private final ClusterArchive archive;
@@ -38,6 +40,7 @@ public final class ClusterLogs {
     public ClusterLogs(NodeSet fleet, ClusterFacts cluster) {
         this.fleet = fleet;
         this.cluster = cluster;
+        answer = cluster.findCurrent();
         for (var host : cluster.hosts().values()) {
             host.member().ifPresent(member -> addLogs(host, member));
         }
@@ -57,7 +60,10 @@ public final class ClusterLogs {
     }
 
     private int countMembers() {
-        return Math.max(cluster.hostsInGroup("etcd").size(), cluster.members().size());
+        int obsolete = answer.listObsolete().stream()
+                .mapToInt(side -> side.members().size())
+                .sum();
+        return Math.max(cluster.hostsInGroup("etcd").size(), cluster.members().size()) - obsolete;
     }
 
     private void addLogs(HostFacts host, MemberFacts member) {
@@ -77,14 +83,21 @@ public final class ClusterLogs {
         var wal = new RemoteWal(fleet.node(host.host()), directory);
         var reach = wal.readReach();
         if (reach.isPresent()) {
-            var revision = host.isLeader() && copy.isEmpty()
+            // The log of an obsolete member is treated like a retained log, even while that member runs.
+            boolean isObsolete = answer.isObsolete(host.host())
+                    || answer.isReplaced(
+                            host.host(),
+                            Long.toHexString(reach.get().clusterId()),
+                            Long.toHexString(reach.get().memberId()));
+            var label = copy.or(() -> Optional.of("obsolete").filter(_ -> isObsolete));
+            var revision = host.isLeader() && label.isEmpty()
                     ? OptionalLong.of(host.memberStatus().orElseThrow().revision())
                     : OptionalLong.empty();
             logs.put(
                     new MemberLog(
                             host.host(),
                             directory,
-                            copy,
+                            label,
                             reach.get().memberId(),
                             reach.get().clusterId(),
                             revision,

@@ -68,7 +68,9 @@ final class LiveHistoryReader {
         this.cluster = cluster;
         this.cache = cache;
         this.failures = failures;
+        var answer = cluster.findCurrent();
         source = cluster.hosts().values().stream()
+                .filter(host -> !answer.isObsolete(host.host()))
                 .filter(host -> host.memberStatus().isPresent() && !fleet.isSimulated())
                 .max(Comparator.comparingLong((HostFacts host) ->
                                 host.memberStatus().orElseThrow().revision())

@@ -15,6 +15,8 @@ import dev.runbook.etcd.cluster.archive.ArchivedFile;
 import dev.runbook.etcd.cluster.archive.ArchiverStatus;
 import dev.runbook.etcd.cluster.archive.ClusterArchive;
 import dev.runbook.etcd.cluster.archive.RecoverableWindow;
+import dev.runbook.etcd.cluster.archive.Timeline;
+import dev.runbook.etcd.cluster.lineage.CurrentCluster;
 import dev.runbook.etcd.cluster.snapshot.CachingSnapshotReader;
 import dev.runbook.etcd.core.client.LocalEtcd;
 import dev.runbook.etcd.core.history.RecoveryTarget;
@@ -36,6 +38,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.Executors;
@@ -233,7 +236,9 @@ class ArchivedWeekTest {
         long revision = put("after", "the rollback");
         a.archive(now.plusSeconds(180), "");
 
-        assertThat(findWindows(a)).extracting(RecoverableWindow::rolledBack).containsExactly(false, true);
+        assertThat(findWindows(a))
+                .extracting(RecoverableWindow::standing)
+                .containsExactly(Timeline.Standing.CURRENT, Timeline.Standing.ROLLED_BACK);
         assertThat(assertReplays(new RecoveryTarget.Revision(revision), revision))
                 .singleElement()
                 .asString()
@@ -243,7 +248,7 @@ class ArchivedWeekTest {
                         UnreachablePointException.class,
                         refusal -> assertThat(refusal.hint()).endsWith("until=" + revision));
         a.archive(now.plus(Duration.ofDays(8)), "");
-        assertThat(findWindows(a)).extracting(RecoverableWindow::rolledBack).containsExactly(false);
+        assertThat(findWindows(a)).extracting(RecoverableWindow::standing).containsExactly(Timeline.Standing.CURRENT);
     }
 
     /** Writes the segments of a day, and returns the revision of a Lease renewal with the new time. */
@@ -414,7 +419,7 @@ class ArchivedWeekTest {
         assertThat(findWindows(a)).containsAll(before).hasSize(before.size() + 1);
         assertReplays(revision);
         assertThatThrownBy(() -> findPoint(new ArchiveReader(list(a)), new RecoveryTarget.Latest()))
-                .hasMessageContaining("a later history with fewer revisions was in use until " + now);
+                .hasMessageContaining("a later history that started empty was in use until " + now);
     }
 
     /** Nothing shows whether the database of a stopped member is readable, so the archive may be its only copy. */
@@ -565,7 +570,7 @@ class ArchivedWeekTest {
         for (var host : sources) {
             directories.put(host.name, host.archive.toString());
         }
-        return new ClusterArchive(nodes, directories);
+        return new ClusterArchive(nodes, directories, CurrentCluster.decide(List.of(), List.of(), Optional.empty()));
     }
 
     private void startMembers(String token) throws Exception {

@@ -13,6 +13,7 @@ import dev.runbook.etcd.cluster.archive.ArchiverStatus;
 import dev.runbook.etcd.cluster.archive.ArchiverStatus.FailureKind;
 import dev.runbook.etcd.cluster.archive.ClusterArchive;
 import dev.runbook.etcd.cluster.archive.RecoverableWindow;
+import dev.runbook.etcd.cluster.lineage.CurrentCluster;
 import dev.runbook.etcd.cluster.snapshot.CachingSnapshotReader;
 import dev.runbook.etcd.core.client.LocalEtcd;
 import dev.runbook.etcd.core.history.RecoveryTarget;
@@ -25,6 +26,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -413,6 +415,9 @@ class ArchiverTest {
     }
 
     private ClusterArchive list() {
-        return new ClusterArchive(nodes, Map.of("a", host.archive.toString()));
+        return new ClusterArchive(
+                nodes,
+                Map.of("a", host.archive.toString()),
+                CurrentCluster.decide(List.of(), List.of(), Optional.empty()));
     }
 }

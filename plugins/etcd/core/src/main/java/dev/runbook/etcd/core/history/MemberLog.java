@@ -8,8 +8,8 @@ import java.util.OptionalLong;
 /**
  * A write-ahead log on a host, which is read on demand.
  *
- * @param copy empty if the host's member uses the log. Otherwise, a label that the copies from the same event share,
- *     such as the ID of the run that retained them.
+ * @param copy empty if a member that is not obsolete uses the log. Otherwise, a label that the copies from the same
+ *     event share, such as the ID of the run that retained them.
  * @param leaderRevision the member's current revision, if the member is the leader and uses this log
  */
 public record MemberLog(

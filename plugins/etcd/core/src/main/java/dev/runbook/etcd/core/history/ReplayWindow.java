@@ -199,7 +199,7 @@ public final class ReplayWindow implements ChangeHistory {
             throw refuse(
                     Reason.OUTSIDE_WINDOW,
                     "the latest write cannot be reached, because only the log in " + source.name()
-                            + " continues the snapshot, and no member uses that log any longer",
+                            + " continues the snapshot, and no member of the current cluster uses that log",
                     hint);
         }
         if (end == End.INCOMPLETE) {

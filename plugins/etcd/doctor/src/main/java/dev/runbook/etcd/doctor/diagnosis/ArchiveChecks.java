@@ -5,13 +5,12 @@ import dev.runbook.etcd.cluster.archive.ArchiveLoss;
 import dev.runbook.etcd.cluster.archive.ArchiverStatus;
 import dev.runbook.etcd.cluster.archive.ClusterArchive;
 import dev.runbook.etcd.cluster.archive.RecoverableWindow;
+import dev.runbook.etcd.cluster.archive.Timeline;
 import dev.runbook.etcd.cluster.datadir.RecoverySource;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.doctor.evidence.ArchiveEvidence;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -166,34 +165,35 @@ record ArchiveChecks(ClusterView cluster, ShellCommandBuilder commands) {
     }
 
     /**
-     * Returns the restores from the archive, if the archive has a higher revision than every other known copy. If the
-     * revision has gone back, only the user knows whether the later history is the wanted one, so both are offered.
+     * Returns the restore of the current history from the archive, unless another copy of that cluster has come as far. If
+     * only the user knows which history is the wanted one, each is offered.
      */
     List<NextStep> buildRestoreSteps(List<RecoverySource> known, String downtime) {
-        var windows = archive().windows().stream()
-                .filter(window -> !window.rolledBack())
+        var windows = archive().windows();
+        var undecided = windows.stream()
+                .filter(window -> window.standing() == Timeline.Standing.UNDECIDED)
                 .toList();
-        if (windows.isEmpty()) {
-            return List.of();
+        var steps = new ArrayList<NextStep>();
+        for (var window : undecided) {
+            steps.add(buildRestoreStep(
+                    "The continuous backup has several histories, and no record shows which is current. "
+                            + (steps.isEmpty()
+                                    ? "If etcd lost its data by accident, restore the history that began first."
+                                    : "If the cluster was restored or rebuilt on purpose before " + window.start()
+                                            + ", restore that history instead."),
+                    window,
+                    downtime));
         }
-        var highest = Collections.max(windows, Comparator.comparingLong(RecoverableWindow::lastRevision));
-        if (known.stream().anyMatch(source -> source.revision() >= highest.lastRevision())) {
-            return List.of();
-        }
-        var newest = Collections.max(windows, Comparator.comparing(RecoverableWindow::end));
-        if (newest.lastRevision() == highest.lastRevision()) {
-            return List.of(buildRestoreStep("Restore the cluster from the continuous backup.", highest, downtime));
-        }
-        return List.of(
-                buildRestoreStep(
-                        "The continuous backup has two histories, because the revision went back after " + highest.end()
-                                + ". If etcd lost its data then, restore the earlier history.",
-                        highest,
-                        downtime),
-                buildRestoreStep(
-                        "If the cluster was restored or rebuilt on purpose then, restore the later history instead.",
-                        newest,
-                        downtime));
+        windows.stream()
+                .filter(window -> window.standing() == Timeline.Standing.CURRENT)
+                .filter(window -> known.stream().noneMatch(source -> hasEndOf(source, window)))
+                .forEach(window -> steps.add(
+                        buildRestoreStep("Restore the cluster from the continuous backup.", window, downtime)));
+        return steps;
+    }
+
+    private static boolean hasEndOf(RecoverySource source, RecoverableWindow window) {
+        return source.clusterId().equals(window.clusterId()) && source.revision() >= window.lastRevision();
     }
 
     private NextStep buildRestoreStep(String description, RecoverableWindow window, String downtime) {

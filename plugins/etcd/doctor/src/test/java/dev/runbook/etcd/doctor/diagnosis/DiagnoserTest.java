@@ -10,6 +10,7 @@ import dev.runbook.engine.runtime.facts.FactCollector;
 import dev.runbook.etcd.cluster.archive.ArchiveLoss;
 import dev.runbook.etcd.cluster.archive.ArchiverStatus;
 import dev.runbook.etcd.cluster.archive.RecoverableWindow;
+import dev.runbook.etcd.cluster.archive.Timeline;
 import dev.runbook.etcd.cluster.facts.ApiServerFacts;
 import dev.runbook.etcd.cluster.facts.FactEdits;
 import dev.runbook.etcd.cluster.facts.MemberDataOnDisk;
@@ -954,7 +955,12 @@ class DiagnoserTest {
     @Test
     void reportsWindowOfContinuousBackupAndHostsOnWhichItHasStalled() {
         var window = new RecoverableWindow(
-                10, 90, Instant.parse("2026-03-01T00:00:00Z"), Instant.parse("2026-03-08T00:00:00Z"), false);
+                10,
+                90,
+                Instant.parse("2026-03-01T00:00:00Z"),
+                Instant.parse("2026-03-08T00:00:00Z"),
+                "c1",
+                Timeline.Standing.CURRENT);
         var archivers = List.of(
                 createArchiver("cp1", Duration.ofMinutes(1), Optional.empty()),
                 createArchiver("cp2", Duration.ofHours(2), Optional.empty()),
@@ -1045,8 +1051,15 @@ class DiagnoserTest {
     void offersBothArchivedHistoriesIfTheRevisionWentBack() {
         var restored = Instant.parse("2026-03-05T00:00:00Z");
         var windows = List.of(
-                new RecoverableWindow(10, 900, restored.minusSeconds(9000), restored, false),
-                new RecoverableWindow(20, 70, restored.plusSeconds(60), restored.plusSeconds(9000), false));
+                new RecoverableWindow(
+                        10, 900, restored.minusSeconds(9000), restored, "c1", Timeline.Standing.UNDECIDED),
+                new RecoverableWindow(
+                        20,
+                        70,
+                        restored.plusSeconds(60),
+                        restored.plusSeconds(9000),
+                        "c1",
+                        Timeline.Standing.UNDECIDED));
         var cluster = stacked().withArchive(new ArchiveEvidence(List.of(), windows, List.of()));
         for (var host : List.of("cp1", "cp2", "cp3")) {
             cluster.stopMember(host).eraseData(host);

@@ -81,7 +81,8 @@ public final class ClusterHistory {
         keepEndangeredValues();
         // A cluster that was erased repeats its ID.
         var current = archive.timelines().stream()
-                .filter(timeline -> timeline.clusterId() == history.clusterId().value())
+                .filter(timeline -> timeline.clusterId() == history.clusterId().value()
+                        && timeline.standing() != Timeline.Standing.OBSOLETE)
                 .max(Comparator.comparing(ClusterHistory::findLastWrite));
         for (var timeline : archive.timelines()) {
             boolean isCurrent = current.equals(Optional.of(timeline));

@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.runbook.engine.transport.NodeSet;
 import dev.runbook.etcd.cluster.archive.ClusterArchive;
+import dev.runbook.etcd.cluster.lineage.CurrentCluster;
 import dev.runbook.etcd.cluster.wal.HistoryCache;
 import dev.runbook.etcd.cluster.wal.LiveHistory;
 import dev.runbook.etcd.core.client.LocalEtcd;
@@ -281,7 +282,10 @@ class RecordedHistoryTest {
         var live = new InferredHistory(purgeBefore(logStart, readLog().lastSpan()), Optional.of(database.read()));
         return new ClusterHistory(
                 new LiveHistory(live, new ClusterId(1)),
-                new ClusterArchive(new NodeSet(new TreeMap<>()), Map.of()),
+                new ClusterArchive(
+                        new NodeSet(new TreeMap<>()),
+                        Map.of(),
+                        CurrentCluster.decide(List.of(), List.of(), Optional.empty())),
                 new HistoryCache(directory.resolve("cache")),
                 directory.resolve(controller),
                 _ -> {});

@@ -12,6 +12,7 @@ import dev.runbook.etcd.cluster.client.EtcdMemberClient;
 import dev.runbook.etcd.cluster.client.MemberUnreachableException;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.HostFacts;
+import dev.runbook.etcd.cluster.planning.SuggestedCommands;
 import dev.runbook.etcd.cluster.snapshot.BackupResolver;
 import dev.runbook.etcd.cluster.snapshot.CachingSnapshotReader;
 import dev.runbook.etcd.cluster.snapshot.SnapshotReader;
@@ -82,6 +83,16 @@ final class ReplayFactCollector {
                     "simulated hosts have no history to replay",
                     "create the plan for the real hosts, which changes nothing");
         }
+        var answer = cluster.findCurrent();
+        if (answer.isUnknown() && request.until() instanceof RecoveryTarget.Latest) {
+            throw new UnreachablePointException(
+                    UnreachablePointException.Reason.NO_MATCHING_LOG,
+                    "the latest write is unknown, because " + answer.describe(),
+                    SuggestedCommands.adviseOnOtherSides(cluster));
+        }
+        if (answer.sides().size() > 1) {
+            notes.add(answer.describe());
+        }
         var logs = new ClusterLogs(fleet, cluster);
         if (request.snapshot().isEmpty()) {
             var point = logs.archiveReader()
@@ -116,19 +127,24 @@ final class ReplayFactCollector {
         }
     }
 
-    /** Returns the snapshots that may precede the target, newest first. If none does, the oldest gives the error. */
+    /**
+     * Returns the snapshots that may precede the target, newest first, and those of replaced clusters last. If none does, the
+     * oldest gives the error.
+     */
     private List<Path> listSnapshots(Path location, RecoveryTarget target) throws IOException {
         var backups = BackupResolver.of(files.remote());
         if (!backups.isStore(location)) {
             return List.of(location);
         }
         var all = backups.listSnapshots(location);
+        var answer = cluster.findCurrent();
         var earlier = all.stream()
                 .filter(backup -> switch (target) {
                     case RecoveryTarget.Revision(var revision) -> backup.revision() <= revision;
                     case RecoveryTarget.Time(var time) -> !backup.taken().isAfter(time);
                     case RecoveryTarget.Latest _, RecoveryTarget.TimeWithoutOffset _ -> true;
                 })
+                .sorted(Comparator.comparing(backup -> answer.isReplaced("", backup.clusterId(), "")))
                 .map(BackupResolver.StoredSnapshot::local)
                 .toList();
         return earlier.isEmpty() ? List.of(all.getLast().local()) : earlier;
@@ -250,7 +266,9 @@ final class ReplayFactCollector {
     /** Returns the hosts whose member knows a leader. They accept writes even if that leader cannot be queried. */
     private Stream<HostFacts> streamServingHosts(ReplayWindow window) {
         var clusterId = new ClusterId(window.source().clusterId()).toString();
+        var answer = cluster.findCurrent();
         return cluster.hosts().values().stream()
+                .filter(host -> !answer.isObsolete(host.host()))
                 .filter(host -> host.findMemberStatusIfLeaderKnown()
                         .filter(status -> status.clusterId().equals(clusterId))
                         .isPresent());

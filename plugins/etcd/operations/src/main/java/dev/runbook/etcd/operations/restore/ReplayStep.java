@@ -17,6 +17,7 @@ import dev.runbook.api.step.StepPlan;
 import dev.runbook.etcd.cluster.binaries.EtcdServerBinary;
 import dev.runbook.etcd.cluster.binaries.SnapshotRestoreBinary;
 import dev.runbook.etcd.cluster.checks.RestorePreflightErrors;
+import dev.runbook.etcd.cluster.facts.ClusterFactRequest;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.model.EtcdTool;
 import dev.runbook.etcd.cluster.model.RestoredMemberSpec;
@@ -122,7 +123,10 @@ public final class ReplayStep extends ControlPlaneStep<ReplayStep.Parameters> {
 
     @Override
     public List<FactRequest> listFactRequests(Parameters parameters, HostFacts host) {
-        return parameters.toRequest().<List<FactRequest>>map(List::of).orElse(List.of());
+        return parameters
+                .toRequest()
+                .map(request -> List.<FactRequest>of(new ClusterFactRequest.StoppedMembersRequest(), request))
+                .orElse(List.of());
     }
 
     @Override
