@@ -2,6 +2,7 @@ package dev.runbook.etcd.cluster.lineage;
 import java.util.Collections;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -198,6 +199,23 @@ public record CurrentCluster(List<ClusterSide> sides, Reason reason, Lineage lin
 
     public Optional<ClusterSide> findSideOf(String name) {
         return sides.stream().filter(side -> side.hosts().contains(name)).findFirst();
+    }
+
+    /** Returns the members of all sides. */
+    public List<ObservedMember> listMembers() {
+        return sides.stream().flatMap(side -> side.members().stream()).toList();
+    }
+
+    /** Returns whether a side lacks a member, or may lack one. The record of a successor may be on that member's host. */
+    public boolean lacksMember() {
+        return sides.stream().anyMatch(side -> !side.isComplete());
+    }
+
+    /** Returns the records of those lineages that are about this cluster. */
+    public List<ClusterRecord> selectRecords(Collection<Lineage> lineages) {
+        var members = listMembers();
+        var related = lineages.stream().filter(each -> each.concerns(members));
+        return new Lineage(related.flatMap(each -> each.records().stream()).toList()).records();
     }
 
     /** Returns the sides that have a leader, in the order of {@link #sides}. */

@@ -4,6 +4,7 @@ import dev.runbook.engine.formats.json.JsonRecordMapper;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -78,6 +79,43 @@ public record Lineage(List<ClusterRecord> records) {
             }
         }
         return false;
+    }
+
+    /**
+     * Returns whether the records are about the cluster of the given members. A controller and a store also have the records
+     * of other clusters, whose hosts may have the same names.
+     */
+    public boolean concerns(List<ObservedMember> members) {
+        for (var record : records) {
+            for (var member : members) {
+                if (record.cluster().equals(member.clusterId())
+                        || record.replaces().contains(member.clusterId())
+                        || record.excluded().stream()
+                                .anyMatch(it -> !Collections.disjoint(it.peerUrls(), member.peerUrls()))) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Returns whether the operator has chosen another side instead of this one, and that side was not restored in its
+     * place. The earlier backups of such a side are no past of the current cluster.
+     *
+     * @param earlier the records that existed when the side was observed, whose choices do not count
+     */
+    public boolean isRejectedSince(ClusterSide side, Lineage earlier) {
+        return records.stream()
+                .anyMatch(choice -> choice.restore().isEmpty()
+                        && !earlier.records.contains(choice)
+                        && choice.namesAsReplaced(side)
+                        && findReplacement(new ClusterSide(choice.cluster(), List.of()), side)
+                                .isPresent()
+                        && records.stream()
+                                .noneMatch(other -> other.restore().isPresent()
+                                        && other.cluster().equals(choice.cluster())
+                                        && other.namesAsReplaced(side)));
     }
 
     /** Returns whether a choice has set a member apart from the cluster whose ID it has. Its files alone do not show that. */

@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /**
  * What is known about the data of one member, from its status, from its files, or from a backup or an archive.
- * All IDs are hexadecimal, as etcd prints them.
+ * All IDs are hexadecimal, as etcd prints them. Backup manifests store this record, so a new component must be optional.
  *
  * @param name the name by which the caller knows the member, usually the inventory name of its host
  * @param machine a value that is equal only for two names of the same member
@@ -67,6 +67,23 @@ public record ObservedMember(
         public ListedMember {
             peerUrls = List.copyOf(peerUrls);
         }
+    }
+
+    /** Describes the member as it was last seen, for a time at which it does not respond. */
+    public ObservedMember withoutLeader() {
+        return new ObservedMember(
+                name,
+                machine,
+                clusterId,
+                memberId,
+                peerUrls,
+                Optional.empty(),
+                memberList,
+                revision,
+                isContinued,
+                startedEmpty,
+                created,
+                records);
     }
 
     boolean runsAlone() {
