@@ -286,7 +286,10 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
 
     /** Shows the outcome of a run that prepares the next plan. Its success is not the end of the user's work. */
     ExitCode printPreparationResult(RunResult result) {
-        if (terminal.isJsonEnabled() || !(result.outcome() instanceof RunOutcome.SuccessOutcome)) {
+        if (terminal.isJsonEnabled()
+                || !(result.outcome() instanceof RunOutcome.SuccessOutcome)
+                || EtcdRunSummary.explainMissingBackup(new FollowUpCommandSuggester(result.run(), events()))
+                        .isPresent()) {
             return printRunResult(result);
         }
         terminal.printProblems(warnings);
@@ -409,6 +412,18 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
                         + " has taken back the steps that have an undo.");
                 terminal.println(
                         "  The changes of the commands without an undo remain. Take them back by hand. The warnings of the plan name the commands.");
+                yield ExitCode.STUCK;
+            }
+            case RunOutcome.SuccessOutcome _
+            when EtcdRunSummary.explainMissingBackup(next).isPresent() -> {
+                terminal.printWrapped(List.of(style.yellow("Decision required.") + " "
+                        + EtcdRunSummary.explainMissingBackup(next).orElseThrow()));
+                terminal.printWrapped(EtcdRunSummary.describe(next).stream()
+                        .map(line -> "  " + line)
+                        .toList());
+                terminal.println("  next: "
+                        + SuggestedCommand.of("doctor").withInventory().inBackticks()
+                        + " shows the evidence for each side");
                 yield ExitCode.STUCK;
             }
             case RunOutcome.SuccessOutcome _ -> {

@@ -2,6 +2,7 @@ package dev.runbook.cli.backups;
 
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.SensitiveString;
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.inventory.BackupStoreConnector;
 import dev.runbook.cli.options.BackupEncryptionOptions;
@@ -13,6 +14,7 @@ import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.etcd.backup.BackupManifest;
 import dev.runbook.etcd.backup.BackupName;
+import dev.runbook.etcd.backup.BackupSide;
 import dev.runbook.etcd.backup.actions.BackupTarget;
 import dev.runbook.etcd.backup.catalog.DownloadProgressReporter;
 import dev.runbook.etcd.backup.writer.BackupEndpointSelector;
@@ -113,18 +115,43 @@ final class BackupCreateCommand implements Callable<Integer> {
             throw new UsageException(String.valueOf(e.getMessage()));
         }
         var recipients = encryption.recipients();
-        var writer = new BackupStoreConnector(new BackupKeyOptions(), connections).createWriter();
+        var connector = new BackupStoreConnector(new BackupKeyOptions(), connections);
+        var writer = connector.createWriter();
         var terminal = Terminal.of(environment, output);
         var members = createMemberSelector();
-        var chosen = members.selectMemberForBackup(parseEndpoints());
+        var selected = members.selectMembersForBackup(
+                parseEndpoints(), connector.readSides(url, note -> terminal.printNote("runbook: " + note)));
+        var name = BackupName.generateForNewBackup(url, environment.clock().instant());
+        for (int index = 0; index < selected.size(); index++) {
+            var target = new BackupTarget(
+                    url.replaceFirst("/+$", ""),
+                    name.forSide(index).baseName(),
+                    BackupTarget.SNAPSHOT,
+                    recipients,
+                    encryption.signingKey());
+            backUp(terminal, writer, target, members, selected.get(index));
+        }
+        var sides = selected.stream()
+                .map(BackupEndpointSelector.SelectedMember::side)
+                .toList();
+        var answer = sides.getFirst().decide();
+        var failure = BackupSide.explainMissingCurrent(sides);
+        if (answer.sides().size() > 1) {
+            terminal.printNote(
+                    "runbook: " + failure.orElse("warning: the cluster has split: " + answer.describe() + ".") + " Run "
+                            + SuggestedCommand.of("doctor").withInventory().inBackticks() + ".");
+        }
+        return (failure.isPresent() ? ExitCode.STUCK : ExitCode.DONE).number();
+    }
+
+    private void backUp(
+            Terminal terminal,
+            DefaultBackupWriter writer,
+            BackupTarget target,
+            BackupEndpointSelector members,
+            BackupEndpointSelector.SelectedMember chosen)
+            throws IOException, NoSuitableMemberException {
         chosen.warnings().forEach(reason -> terminal.printNote("runbook: " + reason));
-        var target = new BackupTarget(
-                url.replaceFirst("/+$", ""),
-                BackupName.generateForNewBackup(url, environment.clock().instant())
-                        .baseName(),
-                BackupTarget.SNAPSHOT,
-                recipients,
-                encryption.signingKey());
         writer.checkTargetIsWritable(target);
         var progress = new DownloadProgressReporter(terminal::printNote);
         var source = new EtcdEndpointSnapshotSource(
@@ -138,7 +165,6 @@ final class BackupCreateCommand implements Callable<Integer> {
                 BackupFormatter.toJsonLine(manifest, target.signingKey().isPresent()),
                 target.withStem(manifest.backup()).location() + ": snapshot of " + chosen.name() + ", "
                         + DefaultBackupWriter.formatSummary(manifest));
-        return ExitCode.DONE.number();
     }
 
     private static BackupManifest writeBackup(

@@ -1,5 +1,6 @@
 package dev.runbook.cli.backups;
 
+import dev.runbook.cli.inventory.BackupStoreConnector;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.etcd.backup.catalog.Backup;
@@ -27,7 +28,8 @@ record BackupHandle(BackupStore store, Backup backup, String part) implements Au
                     store,
                     location.choice(),
                     access.readAllowedSigners(),
-                    terminal.environment().clock().instant());
+                    terminal.environment().clock().instant(),
+                    new BackupStoreConnector(access.keys, access.connections));
             found.notes().forEach(terminal::printNote);
             return new BackupHandle(store, found.backup(), location.selectedPartName());
         } catch (IOException | RuntimeException e) {

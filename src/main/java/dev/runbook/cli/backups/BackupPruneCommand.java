@@ -8,7 +8,6 @@ import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.formats.text.ByteSizeFormatter;
 import dev.runbook.engine.formats.text.CountFormatter;
 import dev.runbook.etcd.backup.catalog.BackupCatalog;
-import dev.runbook.etcd.backup.catalog.BackupContinuity;
 import dev.runbook.etcd.backup.catalog.BackupJsonOutput;
 import dev.runbook.etcd.backup.catalog.BackupPruner;
 import dev.runbook.etcd.backup.retention.RetentionInterval;
@@ -32,7 +31,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Shows which backups of each cluster the --keep options retain. With --yes, deletes the other backups.",
             "The newest complete backup and the newest verified backup of each cluster are always retained.",
-            "So is the last backup before etcd lost data, until --delete names it."
+            "So are the last backup before etcd lost data and the last backup of each side of a split, until --delete names them."
         })
 final class BackupPruneCommand implements Callable<Integer> {
     @Parameters(paramLabel = "STORE", description = BackupAccessOptions.STORE_DESCRIPTION)
@@ -132,9 +131,7 @@ final class BackupPruneCommand implements Callable<Integer> {
                             environment.clock().instant())
                     .clusters();
             var unknown = new ArrayList<>(named);
-            clusters.forEach(cluster -> new BackupContinuity(cluster.backups())
-                    .listProtected()
-                    .forEach(name -> unknown.remove(name.baseName())));
+            clusters.forEach(cluster -> cluster.listProtected().forEach(name -> unknown.remove(name.baseName())));
             if (!unknown.isEmpty()) {
                 throw new UsageException(
                         "--delete " + unknown.getFirst()

@@ -186,17 +186,20 @@ public final class DiscoveredInventories {
     }
 
     private static boolean selectsSideItself(CommandSpec command, List<MembershipConflict> conflicts) {
-        return command.name().equals("doctor")
+        return command.name().equals("doctor") || isBackup(command)
                 || (Set.of("history", "undo", "undelete").contains(command.name())
                         && conflicts.stream().anyMatch(conflict -> conflict.kind() == MembershipConflict.Kind.SPLIT));
     }
 
     private static boolean onlyReadsCluster(CommandSpec command) {
-        var runbook =
-                Mixins.find(command, RunbookTargetOptions.class).flatMap(RunbookTargetOptions::findShippedRunbook);
-        return runbook.isPresent()
-                ? BACKUP_RUNBOOKS.contains(String.valueOf(runbook.get().getFileName()))
-                : READING_COMMANDS.contains(command.name());
+        return isBackup(command) || READING_COMMANDS.contains(command.name());
+    }
+
+    private static boolean isBackup(CommandSpec command) {
+        return Mixins.find(command, RunbookTargetOptions.class)
+                .flatMap(RunbookTargetOptions::findShippedRunbook)
+                .filter(runbook -> BACKUP_RUNBOOKS.contains(String.valueOf(runbook.getFileName())))
+                .isPresent();
     }
 
     private static void printAsWarnings(Terminal terminal, List<MembershipConflict> conflicts) {

@@ -20,12 +20,14 @@ import dev.runbook.engine.formats.text.OutputStyle;
 import dev.runbook.engine.transport.Node;
 import dev.runbook.engine.transport.NodeSet;
 import dev.runbook.etcd.backup.catalog.BackupLocation;
+import dev.runbook.etcd.backup.catalog.UnknownLatestException;
 import dev.runbook.etcd.cluster.client.MemberComparison;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
 import dev.runbook.etcd.cluster.health.EarlySamples;
 import dev.runbook.etcd.cluster.health.HealthHistory;
 import dev.runbook.etcd.cluster.health.MemberHealth;
+import dev.runbook.etcd.cluster.lineage.Lineage;
 import dev.runbook.etcd.cluster.probes.BestEffortConsistencyProbe;
 import dev.runbook.etcd.doctor.diagnosis.Diagnoser;
 import dev.runbook.etcd.doctor.diagnosis.Diagnosis;
@@ -165,7 +167,12 @@ public final class DoctorCommand implements Callable<Integer>, DiscoveredInvento
     public void startEarly(Path preliminary, Set<String> pending)
             throws UsageException, IOException, InterruptedException {
         var checked = readSettings();
-        var opened = DoctorSession.open(checked.terminal(), List.of(preliminary), connections, !watch);
+        var opened = DoctorSession.open(
+                checked.terminal(),
+                List.of(preliminary),
+                connections,
+                !watch,
+                () -> readOtherRecords(checked.terminal()));
         if (opened.isEmpty()) {
             return;
         }
@@ -184,7 +191,12 @@ public final class DoctorCommand implements Callable<Integer>, DiscoveredInvento
     @Override
     public Integer call() throws UsageException, IOException, InterruptedException {
         var checked = readSettings();
-        var opened = DoctorSession.open(checked.terminal(), inventory.requireInventories(), connections, !watch);
+        var opened = DoctorSession.open(
+                checked.terminal(),
+                inventory.requireInventories(),
+                connections,
+                !watch,
+                () -> readOtherRecords(checked.terminal()));
         if (opened.isEmpty()) {
             return ExitCode.BAD_INPUT.number();
         }
@@ -272,17 +284,37 @@ public final class DoctorCommand implements Callable<Integer>, DiscoveredInvento
         if (backups == null) {
             return List.of();
         }
-        var location = BackupLocation.parse(
-                backups.contains("://")
-                        ? backups
+        try {
+            return LatestBackup.find(
+                    parseLocation(backups),
+                    new BackupStoreConnector(keys, connections),
+                    keys.toArguments(),
+                    terminal::printNote);
+        } catch (UnknownLatestException e) {
+            // The operator needs the diagnosis to choose a side.
+            terminal.printNote("warning: no backup is compared with the cluster, because " + e.getMessage());
+            return List.of();
+        }
+    }
+
+    private List<Lineage> readOtherRecords(Terminal terminal) {
+        var access = new BackupStoreConnector(keys, connections);
+        return backups == null
+                ? access.readJournalLineages()
+                : access.readSides(parseLocation(backups).store(), terminal::printNote)
+                        .listLineages();
+    }
+
+    private BackupLocation parseLocation(String text) {
+        return BackupLocation.parse(
+                text.contains("://")
+                        ? text
                         : environment
                                 .directory()
-                                .resolve(backups)
+                                .resolve(text)
                                 .toAbsolutePath()
                                 .normalize()
                                 .toString());
-        return LatestBackup.find(
-                location, new BackupStoreConnector(keys, connections), keys.toArguments(), terminal::printNote);
     }
 
     private void printDiagnosis(Terminal terminal, Evidence evidence, Diagnosis diagnosis, HealthHistory history)

@@ -2,9 +2,11 @@ package dev.runbook.cli.doctor;
 
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SuggestedCommand.Invocation;
+import dev.runbook.cli.inventory.BackupStoreConnector;
 import dev.runbook.cli.inventory.CliHostConnector;
 import dev.runbook.cli.inventory.ClusterSession;
 import dev.runbook.cli.inventory.SudoPasswordProvider;
+import dev.runbook.cli.options.BackupKeyOptions;
 import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.terminal.StateDirectory;
 import dev.runbook.cli.terminal.Terminal;
@@ -18,6 +20,7 @@ import dev.runbook.engine.transport.ConnectionAttempts;
 import dev.runbook.engine.transport.ConnectionFailedException;
 import dev.runbook.engine.transport.NodeSet;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
+import dev.runbook.etcd.cluster.lineage.Lineage;
 import dev.runbook.etcd.doctor.diagnosis.Diagnoser;
 import dev.runbook.etcd.doctor.diagnosis.Diagnosis;
 import dev.runbook.etcd.doctor.diagnosis.ShellCommandBuilder;
@@ -40,6 +43,7 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * The connections to the control plane hosts of an inventory, for gathering evidence and diagnosing it.
@@ -95,6 +99,22 @@ final class DoctorSession implements AutoCloseable {
     static Optional<DoctorSession> open(
             Terminal terminal, List<Path> inventories, ConnectionOptions connections, boolean showsProgress)
             throws UsageException, IOException {
+        return open(
+                terminal,
+                inventories,
+                connections,
+                showsProgress,
+                new BackupStoreConnector(new BackupKeyOptions(), connections)::readJournalLineages);
+    }
+
+    /** Opens a session with the given source of the cluster records that are not on the hosts. */
+    static Optional<DoctorSession> open(
+            Terminal terminal,
+            List<Path> inventories,
+            ConnectionOptions connections,
+            boolean showsProgress,
+            Supplier<List<Lineage>> otherRecords)
+            throws UsageException, IOException {
         var selected =
                 ClusterSession.selectHosts(terminal, inventories, connections, List.of("etcd", "kube_control_plane"));
         if (selected.isEmpty()) {
@@ -119,7 +139,13 @@ final class DoctorSession implements AutoCloseable {
                 .open(selected.get().hosts());
         var clock = nodes.findVirtualClock().orElse(terminal.environment().clock());
         var collector = new EvidenceCollector(
-                nodes, addresses, scope.groups(), localRuns, clock, new ExaminationSchedule(System::nanoTime));
+                nodes,
+                addresses,
+                scope.groups(),
+                localRuns,
+                nodes.isSimulated() ? List::of : otherRecords,
+                clock,
+                new ExaminationSchedule(System::nanoTime));
         return Optional.of(new DoctorSession(terminal, connections, scope, collector, showsProgress));
     }
 

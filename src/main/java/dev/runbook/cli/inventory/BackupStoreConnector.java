@@ -4,17 +4,22 @@ import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SensitiveString;
 import dev.runbook.cli.options.BackupKeyOptions;
 import dev.runbook.cli.options.ConnectionOptions;
+import dev.runbook.cli.terminal.StateDirectory;
+import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.crypto.AgeDecryptionKeys;
 import dev.runbook.engine.crypto.AllowedSigners;
 import dev.runbook.etcd.backup.catalog.BackupAccess;
 import dev.runbook.etcd.backup.catalog.BackupException;
+import dev.runbook.etcd.backup.catalog.JournalLineages;
 import dev.runbook.etcd.backup.store.BackupStore;
 import dev.runbook.etcd.backup.writer.BackupTransport;
 import dev.runbook.etcd.backup.writer.DefaultBackupWriter;
+import dev.runbook.etcd.cluster.lineage.Lineage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -78,5 +83,33 @@ public record BackupStoreConnector(BackupKeyOptions keys, ConnectionOptions conn
                     "the first line of --passphrase-file " + file + " is empty", "put the passphrase on that line");
         }
         return new SensitiveString(lines.getFirst());
+    }
+
+    @Override
+    public List<Lineage> readJournalLineages() {
+        try {
+            return JournalLineages.read(new StateDirectory(connections.environment()).openRunStore());
+        } catch (IOException e) {
+            connections
+                    .environment()
+                    .printWarningAtExit("cannot check the journals for a successor of this cluster: " + e.getMessage());
+            return List.of();
+        }
+    }
+
+    @Override
+    public Optional<Integer> askForBackup(List<String> descriptions) {
+        var lines = new ArrayList<>(List.of("The cluster has split, and no record shows which side is current."));
+        var numbers = new ArrayList<String>();
+        for (var description : descriptions) {
+            numbers.add(Integer.toString(numbers.size() + 1));
+            lines.add("  " + numbers.getLast() + ": " + description);
+        }
+        lines.add("Enter the number of the backup to use: ");
+        return connections
+                .environment()
+                .console()
+                .map(console -> numbers.indexOf(Terminal.ask(console, lines)))
+                .filter(index -> index >= 0);
     }
 }

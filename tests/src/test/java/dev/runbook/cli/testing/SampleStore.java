@@ -70,6 +70,7 @@ public record SampleStore(Path directory, Path identity, String recipient) {
                     Optional.of(new BackupManifest.HashKv(hash.hash(), hash.compactRevision())),
                     new TreeMap<>(Map.of("deployments", 1L, "secrets", 2L)),
                     Optional.empty(),
+                    Optional.empty(),
                     Optional.empty());
             var manifest = new BackupManifest(
                     BackupManifest.FORMAT,

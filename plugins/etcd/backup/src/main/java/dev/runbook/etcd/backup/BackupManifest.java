@@ -64,6 +64,7 @@ public record BackupManifest(
      *     objects could not be counted
      * @param writes the sampled writes, or empty in a manifest from before this field existed
      * @param lacksWritesOf the earlier backups whose writes this backup may lack, or empty if they were not compared
+     * @param side the side of a split cluster, or the only side. It is empty in a manifest from before this field existed.
      */
     @StoredName("Snapshot")
     public record Snapshot(
@@ -75,7 +76,8 @@ public record BackupManifest(
             Optional<HashKv> hashKv,
             SortedMap<String, Long> objects,
             Optional<List<SampledWrite>> writes,
-            Optional<List<String>> lacksWritesOf)
+            Optional<List<String>> lacksWritesOf,
+            Optional<BackupSide> side)
             implements BackupContent {
         public Snapshot {
             members = List.copyOf(members);

@@ -39,6 +39,14 @@ public record BackupName(String cluster, Instant taken, long revision) {
         return new BackupName(parseClusterName(store), taken.truncatedTo(ChronoUnit.SECONDS), UNKNOWN_REVISION);
     }
 
+    /**
+     * Returns the name for one of the sides that a run saves. Each further side is dated one second earlier, because objects
+     * are named before the revision is known, and two sides may have the same revision.
+     */
+    public BackupName forSide(int index) {
+        return new BackupName(cluster, taken.minusSeconds(index), revision);
+    }
+
     public boolean hasRevision() {
         return revision != UNKNOWN_REVISION;
     }

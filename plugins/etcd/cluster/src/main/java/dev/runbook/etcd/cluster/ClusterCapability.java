@@ -56,6 +56,7 @@ import dev.runbook.etcd.cluster.probes.MetricThresholdProbe;
 import dev.runbook.etcd.cluster.probes.PeerPortClosedProbe;
 import dev.runbook.etcd.cluster.probes.PeerPortOpenProbe;
 import dev.runbook.etcd.cluster.probes.QuorumSafetyProbe;
+import dev.runbook.etcd.cluster.snapshot.BackupResolver;
 import dev.runbook.etcd.cluster.wal.VerifyLogUnchangedAction;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -124,6 +125,9 @@ public final class ClusterCapability implements Capability {
     public Facts gatherRequested(Facts gathered, List<HostFactRequest> requests, FactSources sources) {
         var fleet = sources.fleet();
         var facts = ClusterFacts.from(gathered);
+        if (!sources.simulated()) {
+            facts = facts.withRecordsFrom(BackupResolver.of(sources.files().remote())::readLineages);
+        }
         var dataCopies = new LinkedHashSet<ClusterFactRequest.MemberDataRequest>();
         var probes = new HashMap<String, List<Probe>>();
         boolean withStoppedMembers = false;

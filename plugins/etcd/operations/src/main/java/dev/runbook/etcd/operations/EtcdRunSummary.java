@@ -10,6 +10,9 @@ import dev.runbook.engine.controller.runs.PreviousRun;
 import dev.runbook.engine.formats.text.ByteSizeFormatter;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunPlan;
+import dev.runbook.etcd.backup.BackupSide;
+import dev.runbook.etcd.backup.actions.BackUpSnapshot;
+import dev.runbook.etcd.backup.actions.SnapshotAction;
 import dev.runbook.etcd.backup.actions.StreamSnapshot;
 import dev.runbook.etcd.cluster.model.ControlPlaneRoles;
 import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
@@ -54,10 +57,14 @@ public final class EtcdRunSummary {
                         && ended.step() < steps.size()
                         && SAVING_STEP_TYPES.contains(steps.get(ended.step()).type())) {
                     var step = steps.get(ended.step());
+                    var action = step.actionsOn(ended.host()).get(ended.index());
                     // A snapshot in the run's own directory is not reported, because the user did not ask for it.
-                    findSavedSnapshot(step, step.actionsOn(ended.host()).get(ended.index()))
+                    findSavedSnapshot(step, action)
                             .filter(file -> !file.toString().contains("/runs/" + run.run() + "/"))
                             .ifPresent(file -> lines.add(describeSnapshot(file)));
+                    if (action instanceof SnapshotAction saved && !(action instanceof BackUpSnapshot)) {
+                        saved.side().ifPresent(side -> lines.add("  This snapshot is of " + side.describe() + "."));
+                    }
                 }
             }
             describeRetiredData(run).ifPresent(lines::add);
@@ -66,6 +73,20 @@ public final class EtcdRunSummary {
             lines.addAll(describeWayBack(run));
         }
         return lines;
+    }
+
+    /** Returns the reason why a run has saved snapshots, but none that is known to be of the current cluster. */
+    public static Optional<String> explainMissingBackup(FollowUpCommandSuggester run) {
+        var sides = new ArrayList<BackupSide>();
+        for (var step : run.plan().steps()) {
+            for (var action :
+                    step.actions().values().stream().flatMap(List::stream).toList()) {
+                if (action instanceof SnapshotAction snapshot) {
+                    snapshot.side().ifPresent(sides::add);
+                }
+            }
+        }
+        return hasCommittedRestore(run) ? Optional.empty() : BackupSide.explainMissingCurrent(sides);
     }
 
     private static boolean hasCommittedRestore(FollowUpCommandSuggester run) {

@@ -6,6 +6,7 @@ import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.StoredName;
 import dev.runbook.engine.transport.shell.RemoteShellNode;
+import dev.runbook.etcd.backup.BackupSide;
 import dev.runbook.etcd.cluster.client.EtcdMemberClient;
 import dev.runbook.etcd.cluster.client.MemberUnreachableException;
 import dev.runbook.etcd.cluster.client.TunnelledMemberConnector;
@@ -21,8 +22,12 @@ import java.util.Optional;
 /** Streams an etcd snapshot to a backup store. {@code database} is the path of the member's database, if known. */
 @StoredName("backup.snapshot")
 public record BackUpSnapshot(
-        EtcdConnectionConfig access, Optional<String> database, BackupTarget target, Duration deadline)
-        implements BackupAction {
+        EtcdConnectionConfig access,
+        Optional<String> database,
+        BackupTarget target,
+        Duration deadline,
+        Optional<BackupSide> side)
+        implements BackupAction, SnapshotAction {
     @Override
     public String describe() {
         return "back up a snapshot of " + access.url() + " to " + target;
@@ -30,7 +35,7 @@ public record BackUpSnapshot(
 
     @Override
     public BackUpSnapshot withTarget(BackupTarget other) {
-        return new BackUpSnapshot(access, database, other, deadline);
+        return new BackUpSnapshot(access, database, other, deadline, side);
     }
 
     @Override
@@ -55,6 +60,11 @@ public record BackUpSnapshot(
         @Override
         public String host() {
             return node.name();
+        }
+
+        @Override
+        public Optional<BackupSide> side() {
+            return action.side();
         }
 
         @Override

@@ -5,6 +5,7 @@ import dev.runbook.api.model.BackupStoreFile;
 import dev.runbook.engine.transport.shell.DownloadUrlProvider.DownloadUrl;
 import dev.runbook.engine.transport.shell.HostService;
 import dev.runbook.engine.transport.shell.RemoteShellNode;
+import dev.runbook.etcd.backup.BackupSide;
 import dev.runbook.etcd.cluster.client.EtcdMemberClient;
 import dev.runbook.etcd.cluster.client.MemberUnreachableException;
 import dev.runbook.etcd.core.client.SnapshotTransferResult;
@@ -20,6 +21,9 @@ public interface BackupWriter extends HostService.Factory {
 
         /** Returns the ID of the run that creates the backup, or an empty string if there is no run. */
         String run();
+
+        /** Returns the side that the member belongs to, or empty in a plan of an earlier version. */
+        Optional<BackupSide> side();
 
         /** Streams a snapshot from the etcd member to the target and verifies the trailing SHA-256 checksum. */
         SnapshotTransferResult stream(OutputStream target)

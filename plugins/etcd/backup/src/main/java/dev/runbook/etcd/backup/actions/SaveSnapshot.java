@@ -17,6 +17,7 @@ import dev.runbook.api.model.PathAttributes;
 import dev.runbook.api.model.PathState;
 import dev.runbook.api.model.PredictedHostState;
 import dev.runbook.api.model.StoredName;
+import dev.runbook.etcd.backup.BackupSide;
 import dev.runbook.etcd.cluster.action.ControlPlaneAction;
 import dev.runbook.etcd.cluster.client.MemberUnreachableException;
 import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
@@ -30,14 +31,20 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 
 /** Saves a snapshot by running etcdctl on the host. */
 @StoredName("data.save-snapshot")
-public record SaveSnapshot(EtcdTool tool, EtcdConnectionConfig access, String path, Duration deadline)
-        implements ControlPlaneAction, TimedAction {
+public record SaveSnapshot(
+        EtcdTool tool, EtcdConnectionConfig access, String path, Duration deadline, Optional<BackupSide> side)
+        implements ControlPlaneAction, TimedAction, SnapshotAction {
     private static final ShellScript SCRIPT =
             ShellScript.of(SaveSnapshot.class, "snapshot.sh").requiring(EtcdToolScript.SCRIPT);
     private static final String ETCDCTL = "etcdctl";
+
+    public SaveSnapshot(EtcdTool tool, EtcdConnectionConfig access, String path, Duration deadline) {
+        this(tool, access, path, deadline, Optional.empty());
+    }
 
     @Override
     public String describe() {

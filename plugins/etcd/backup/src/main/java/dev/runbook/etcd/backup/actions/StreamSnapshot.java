@@ -11,6 +11,7 @@ import dev.runbook.api.model.StoredName;
 import dev.runbook.engine.transport.shell.DownloadedFileWriter;
 import dev.runbook.engine.transport.shell.result.ActionResultParser;
 import dev.runbook.engine.transport.shell.wire.Stopwatch;
+import dev.runbook.etcd.backup.BackupSide;
 import dev.runbook.etcd.cluster.action.ControlPlaneAction;
 import dev.runbook.etcd.cluster.client.MemberUnreachableException;
 import dev.runbook.etcd.cluster.client.TunnelledMemberConnector;
@@ -30,8 +31,16 @@ import java.util.Optional;
  * @param database the path of the member's database file on the host, if known
  */
 @StoredName("transfer.stream-snapshot")
-public record StreamSnapshot(EtcdConnectionConfig access, Optional<String> database, Path target, Duration deadline)
-        implements ControlPlaneAction, TimedAction {
+public record StreamSnapshot(
+        EtcdConnectionConfig access,
+        Optional<String> database,
+        Path target,
+        Duration deadline,
+        Optional<BackupSide> side)
+        implements ControlPlaneAction, TimedAction, SnapshotAction {
+    public StreamSnapshot(EtcdConnectionConfig access, Optional<String> database, Path target, Duration deadline) {
+        this(access, database, target, deadline, Optional.empty());
+    }
 
     @Override
     public boolean isTransfer() {

@@ -4,6 +4,8 @@ import dev.runbook.etcd.backup.BackupCheckResult;
 import dev.runbook.etcd.backup.BackupManifest;
 import dev.runbook.etcd.backup.BackupManifest.Snapshot;
 import dev.runbook.etcd.backup.BackupName;
+import dev.runbook.etcd.backup.BackupSide;
+import dev.runbook.etcd.cluster.lineage.Lineage;
 import dev.runbook.etcd.core.copies.DataFingerprint;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -12,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -25,13 +28,31 @@ public final class BackupContinuity {
     /** The backups that have a readable manifest. */
     private final List<Backup> backups;
 
-    /** Takes the backups of one cluster, newest first. */
+    /** The backups from which the tracked backups are taken over. */
+    private final List<Backup> chain;
+
+    /** The backup that a new backup must continue. */
+    private final Optional<Backup> previous;
+
+    /** Takes the backups of one cluster, newest first, and follows the current side. */
     public BackupContinuity(List<Backup> all) {
+        this(all, Optional.empty());
+    }
+
+    /** Follows the side of a new backup. One side lacks the writes of another, but has not lost them. */
+    public BackupContinuity(List<Backup> all, Optional<BackupSide> side) {
         this.all = List.copyOf(all);
         this.backups = all.stream()
                 .filter(backup ->
                         !backup.futureDated() && backup.findSnapshotContent().isPresent())
                 .toList();
+        var sides = new BackupSides(
+                all, side.map(it -> new Lineage(it.records())).stream().toList());
+        var other = side.filter(it -> it.standing() != BackupSide.Standing.CURRENT);
+        Predicate<Backup> isOwn =
+                backup -> other.isPresent() ? sides.isOf(backup, other.get()) : sides.isCurrent(backup);
+        this.chain = backups.stream().filter(isOwn.or(sides::isCurrent)).toList();
+        this.previous = backups.stream().filter(isOwn).findFirst();
     }
 
     static Optional<List<BackupName>> readRecord(Backup backup) {
@@ -49,18 +70,15 @@ public final class BackupContinuity {
     /** Returns the backups whose writes the newest backup may lack. Backups without a record are compared now. */
     private List<BackupName> listUncontinued() {
         var names = new ArrayList<BackupName>();
-        for (int index = 0; index < backups.size(); index++) {
-            var recorded = readRecord(backups.get(index));
+        for (int index = 0; index < chain.size(); index++) {
+            var recorded = readRecord(chain.get(index));
             if (recorded.isPresent()) {
                 names.addAll(recorded.get());
                 break;
             }
-            if (index + 1 < backups.size()
-                    && isLost(
-                            backups.get(index + 1),
-                            toFingerprint(backups.get(index)),
-                            listMembers(backups.get(index)))) {
-                names.add(backups.get(index + 1).name());
+            if (index + 1 < chain.size()
+                    && isLost(chain.get(index + 1), toFingerprint(chain.get(index)), listMembers(chain.get(index)))) {
+                names.add(chain.get(index + 1).name());
             }
         }
         return names;
@@ -106,7 +124,7 @@ public final class BackupContinuity {
                     var earlier = toFingerprint(backup);
                     return tracked.contains(backup.name())
                             ? !member.apply(earlier).hasLastWriteOf(earlier)
-                            : backup.equals(backups.getFirst()) && isLost(backup, member.apply(earlier), members);
+                            : previous.equals(Optional.of(backup)) && isLost(backup, member.apply(earlier), members);
                 })
                 .map(backup -> backup.name().baseName())
                 .toList();

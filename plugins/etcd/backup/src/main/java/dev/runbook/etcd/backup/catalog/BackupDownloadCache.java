@@ -10,6 +10,7 @@ import dev.runbook.engine.formats.text.ByteSizeFormatter;
 import dev.runbook.etcd.backup.BackupManifest;
 import dev.runbook.etcd.backup.BackupName;
 import dev.runbook.etcd.backup.store.BackupStoreException;
+import dev.runbook.etcd.cluster.lineage.Lineage;
 import dev.runbook.etcd.cluster.snapshot.BackupResolver;
 import dev.runbook.etcd.cluster.snapshot.SignatureStatus;
 import dev.runbook.etcd.cluster.snapshot.SnapshotFacts;
@@ -17,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -88,7 +90,8 @@ public final class BackupDownloadCache implements RemoteFileResolver, BackupReso
         }
         var location = BackupLocation.parse(text);
         try (var store = access.openStore(location.store())) {
-            var found = BackupFinder.findBackup(store, location.choice(), access.readAllowedSigners(), Instant.now());
+            var found = BackupFinder.findBackup(
+                    store, location.choice(), access.readAllowedSigners(), Instant.now(), access);
             found.notes().forEach(notes);
             var fetch = access.createFetcher(store, notes);
             var manifest = fetch.fetchManifest(found.backup(), location.selectedPartName());
@@ -156,6 +159,21 @@ public final class BackupDownloadCache implements RemoteFileResolver, BackupReso
     }
 
     @Override
+    public synchronized List<Lineage> readLineages() {
+        var found = new ArrayList<>(access.readJournalLineages());
+        backupUrls.values().stream()
+                .map(text -> BackupLocation.parse(text).store())
+                .distinct()
+                .forEach(url -> found.addAll(readSides(url).listLineages()));
+        return found;
+    }
+
+    /** Returns the sides of the backups in a store. */
+    public BackupSides readSides(String url) {
+        return access.readSides(url, notes);
+    }
+
+    @Override
     public synchronized boolean isStore(Path local) {
         var url = backupUrls.get(local);
         return url == null ? Files.isDirectory(local) : !BackupLocation.hasSelector(url);
@@ -165,7 +183,8 @@ public final class BackupDownloadCache implements RemoteFileResolver, BackupReso
     public List<StoredSnapshot> listSnapshots(Path local) throws IOException {
         var url = describeOrigin(local.toAbsolutePath());
         try (var store = access.openStore(url)) {
-            return BackupFinder.listRestorableBackups(store, access.readAllowedSigners(), Instant.now(), notes).stream()
+            return BackupFinder.listRestorableBackups(store, access.readAllowedSigners(), Instant.now(), access, notes)
+                    .stream()
                     .map(backup -> new StoredSnapshot(
                             resolveLocalPath(backup.formatLocationIn(url)).orElseThrow(),
                             backup.name().taken(),

@@ -3,7 +3,7 @@ package dev.runbook.etcd.backup.catalog;
 import java.io.IOException;
 
 /** Thrown when a backup cannot be found or cannot be saved locally. */
-public final class BackupException extends IOException {
+public sealed class BackupException extends IOException permits UnknownLatestException {
     private final String hint;
 
     public BackupException(String message, String hint) {

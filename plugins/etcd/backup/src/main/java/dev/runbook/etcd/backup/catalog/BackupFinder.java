@@ -8,6 +8,7 @@ import dev.runbook.etcd.backup.BackupName;
 import dev.runbook.etcd.backup.catalog.BackupLocation.BackupSelector;
 import dev.runbook.etcd.backup.store.BackupStore;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -15,6 +16,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -65,6 +67,17 @@ public final class BackupFinder {
     public static SearchResult findBackup(
             BackupStore store, BackupSelector choice, Optional<AllowedSigners> signers, Instant now)
             throws IOException {
+        return findBackup(store, choice, signers, now, SideEvidence.NONE);
+    }
+
+    /** Finds the selected backup. If the cluster has split, the evidence helps to select the current side. */
+    public static SearchResult findBackup(
+            BackupStore store,
+            BackupSelector choice,
+            Optional<AllowedSigners> signers,
+            Instant now,
+            SideEvidence evidence)
+            throws IOException {
         return switch (choice) {
             case BackupSelector.BackupNameSelector named -> {
                 var backup = findByName(store, named, signers, now);
@@ -75,7 +88,8 @@ public final class BackupFinder {
                                         + Backup.FUTURE_DATED)
                                 : List.of());
             }
-            case BackupSelector.LatestBackupSelector(var verified) -> findNewestBackup(store, verified, signers, now);
+            case BackupSelector.LatestBackupSelector(var verified) ->
+                findNewestBackup(store, verified, signers, now, evidence);
         };
     }
 
@@ -101,7 +115,8 @@ public final class BackupFinder {
     }
 
     private static SearchResult findNewestBackup(
-            BackupStore store, boolean verified, Optional<AllowedSigners> signers, Instant now) throws IOException {
+            BackupStore store, boolean verified, Optional<AllowedSigners> signers, Instant now, SideEvidence evidence)
+            throws IOException {
         var listed = BackupCatalog.listObjectsByBackup(store, "");
         var clusters = listed.keySet().stream()
                 .map(BackupCatalog.BackupListEntry::cluster)
@@ -117,6 +132,8 @@ public final class BackupFinder {
         var authenticator = new ManifestAuthenticator(signers, Optional.of(store.url()));
         var skipped = new ArrayList<String>();
         var futureDated = BackupCatalog.findFutureDatedBackups(listed, now);
+        var journals = evidence.readJournalLineages();
+        Optional<Set<BackupName>> otherSides = Optional.empty();
         for (var each : listed.entrySet()) {
             var backup = BackupCatalog.read(
                             store, authenticator, Map.ofEntries(each), futureDated, now, new ArrayList<>())
@@ -124,7 +141,16 @@ public final class BackupFinder {
             if (backup.parts().isEmpty()) {
                 continue;
             }
+            if (otherSides.isEmpty() && BackupSides.needsOtherManifests(backup, journals)) {
+                var all = BackupCatalog.read(store, authenticator, listed, futureDated, now, new ArrayList<>());
+                otherSides = Optional.of(new BackupSides(all, journals).listOtherSides(evidence));
+            }
+            if (otherSides.orElse(Set.of()).contains(backup.name())) {
+                skipped.add(formatOtherSideNote(backup));
+                continue;
+            }
             if (signers.isPresent() && isPublished(backup, now)) {
+                requireSameRun(backup, otherSides.orElse(Set.of()));
                 return selectWithoutUnsignedData(store, backup, verified, skipped)
                         .withUncontinued(listed);
             }
@@ -148,6 +174,25 @@ public final class BackupFinder {
         throw new BackupException(
                 store.url() + " contains no " + (verified ? "verified" : "complete") + " backup; " + skipped.getFirst(),
                 verified ? "run `runbook backups verify STORE` to verify the newest backup" : LIST_HINT);
+    }
+
+    private static String formatOtherSideNote(Backup backup) {
+        return "skipped the newer backup " + backup.name().baseName()
+                + ": it is not of the current side of the cluster";
+    }
+
+    /**
+     * Refuses to go back to an earlier backup run. The standing of a signed backup may rest on a record that its writer
+     * has read from an unsigned manifest.
+     */
+    private static void requireSameRun(Backup selected, Set<BackupName> otherSides) throws BackupException {
+        var limit = selected.name().taken().plus(Duration.ofMinutes(1));
+        if (otherSides.stream().anyMatch(name -> name.taken().isAfter(limit))) {
+            throw new BackupException(
+                    "the last backup of the current cluster is "
+                            + selected.name().baseName() + ", and the newer backups are of another side",
+                    "with --allowed-signers, an older backup is used only if you select it by name; " + LIST_HINT);
+        }
     }
 
     /** Returns whether the upload of the snapshot has ended, and the controller's clock has reached its timestamp. */
@@ -223,12 +268,16 @@ public final class BackupFinder {
     }
 
     /**
-     * Returns the backups of one cluster that have a complete snapshot, newest first. The list is not empty.
+     * Returns the backups of the current side of one cluster that have a complete snapshot, newest first. The list is not empty.
      *
      * @param notes receives one sentence for each backup that is left out because it is dated in the future
      */
     public static List<Backup> listRestorableBackups(
-            BackupStore store, Optional<AllowedSigners> signers, Instant now, Consumer<String> notes)
+            BackupStore store,
+            Optional<AllowedSigners> signers,
+            Instant now,
+            SideEvidence evidence,
+            Consumer<String> notes)
             throws IOException {
         var clusters = BackupCatalog.read(store, signers, now).clusters();
         if (clusters.size() > 1) {
@@ -264,7 +313,16 @@ public final class BackupFinder {
         if (complete.stream().allMatch(Backup::futureDated)) {
             throw createFutureTimestampError(store, now);
         }
-        var usable = complete.stream().filter(backup -> !backup.futureDated()).toList();
+        var otherSides = new BackupSides(complete, evidence.readJournalLineages()).listOtherSides(evidence);
+        var dated = complete.stream().filter(backup -> !backup.futureDated()).toList();
+        dated.stream()
+                .takeWhile(backup -> otherSides.contains(backup.name()))
+                .limit(1)
+                .map(BackupFinder::formatOtherSideNote)
+                .forEach(notes);
+        var usable = dated.stream()
+                .filter(backup -> !otherSides.contains(backup.name()))
+                .toList();
         new BackupContinuity(usable)
                 .listProtected()
                 .forEach(name -> notes.accept(formatLossWarning(usable.getFirst(), name)));

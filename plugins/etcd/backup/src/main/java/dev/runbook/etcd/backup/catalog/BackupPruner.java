@@ -32,13 +32,14 @@ public record BackupPruner(ClusterBackupCatalog cluster) {
     public List<PruneDecision> decideWhichBackupsToKeep(RetentionPolicy policy, Instant now) {
         // Never prune a backup that is dated in the future or that this version of runbook cannot read or authenticate.
         // Such a backup does not count towards the retention rules either.
+        var sides = new BackupSides(cluster.backups(), List.of());
         var candidates = cluster.backups().stream()
                 .filter(backup -> !backup.isUnreadable() && !backup.futureDated())
-                .map(backup -> new StoredBackup(backup.name(), backup.size(), determineRetentionStatus(backup)))
+                .map(backup -> new StoredBackup(
+                        backup.name(), backup.size(), determineRetentionStatus(backup), sides.isCurrent(backup)))
                 .toList();
         Map<BackupName, RetentionEvaluator.RetentionDecision> decisions = new HashMap<>();
-        RetentionEvaluator.decideRetention(
-                        policy, candidates, new BackupContinuity(cluster.backups()).listProtected(), now)
+        RetentionEvaluator.decideRetention(policy, candidates, cluster.listProtected(), now)
                 .forEach(decision -> decisions.put(decision.backup().name(), decision));
         return cluster.backups().stream()
                 .map(backup -> {

@@ -1,10 +1,13 @@
 package dev.runbook.etcd.backup.catalog;
 
 import dev.runbook.etcd.backup.BackupCheckResult;
+import dev.runbook.etcd.backup.BackupName;
 import dev.runbook.etcd.backup.retention.StoredBackup.IntegrityStatus;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -24,10 +27,11 @@ public record ClusterBackupCatalog(String name, List<Backup> backups, List<Backu
         return backups.stream().filter(Backup::futureDated).toList();
     }
 
-    /** Returns the newest complete backup that is not dated in the future. */
+    /** Returns the newest complete backup of the current side that is not dated in the future. */
     public Optional<Backup> findNewestCompleteBackup() {
         return backups.stream()
                 .filter(backup -> !backup.futureDated())
+                .filter(new BackupSides(backups, List.of())::isCurrent)
                 .filter(backup -> backup.determineIntegrityStatus() != IntegrityStatus.INCOMPLETE)
                 .findFirst();
     }
@@ -44,5 +48,12 @@ public record ClusterBackupCatalog(String name, List<Backup> backups, List<Backu
         return listCheckResults().reversed().stream()
                 .filter(check -> check.kind() == kind && check.passed())
                 .findFirst();
+    }
+
+    /** Returns the backups that pruning deletes only by name, because they may hold the only copy of some writes. */
+    public Set<BackupName> listProtected() {
+        var kept = new HashSet<>(new BackupContinuity(backups).listProtected());
+        kept.addAll(new BackupSides(backups, List.of()).listLastOfOtherSides());
+        return kept;
     }
 }

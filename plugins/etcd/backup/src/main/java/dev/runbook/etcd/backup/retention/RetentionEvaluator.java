@@ -47,7 +47,9 @@ public final class RetentionEvaluator {
         backups.stream()
                 .filter(backup -> uncontinued.contains(backup.name()))
                 .forEach(backup -> evaluator.protectFromDeletion(
-                        backup, "later backups may lack its writes, so only --delete removes it"));
+                        backup,
+                        (backup.isCurrent() ? "later backups may lack its writes" : "last backup of its side")
+                                + ", so only --delete removes it"));
         return evaluator.decideRetention();
     }
 
@@ -55,8 +57,10 @@ public final class RetentionEvaluator {
         protectBackupsExemptFromPruning();
         // Apply the retention rules twice: with and without the backups that failed verification. This way, a corrupt
         // backup cannot displace a good backup, and a check that failed by mistake cannot cause a deletion.
+        // The backups of other sides must not displace any backup either.
         applyRetentionRules(selectNewestFirst(StoredBackup::isComplete));
-        applyRetentionRules(selectNewestFirst(StoredBackup::isCompleteWithoutFailedCheck));
+        applyRetentionRules(selectCurrent(StoredBackup::isComplete));
+        applyRetentionRules(selectCurrent(StoredBackup::isCompleteWithoutFailedCheck));
         var oversized = findBackupsOverSizeLimit();
         return newestFirst.stream()
                 .map(backup -> decideRetention(backup, oversized))
@@ -84,13 +88,13 @@ public final class RetentionEvaluator {
             newestFirst.forEach(backup -> protectFromDeletion(backup, "no retention policy"));
             return;
         }
-        selectNewestFirst(StoredBackup::isComplete).stream()
+        selectCurrent(StoredBackup::isComplete).stream()
                 .findFirst()
                 .ifPresent(newest -> protectFromDeletion(newest, "newest complete"));
-        var trusted = selectNewestFirst(StoredBackup::isCompleteWithoutFailedCheck).stream()
+        var trusted = selectCurrent(StoredBackup::isCompleteWithoutFailedCheck).stream()
                 .findFirst();
         trusted.ifPresent(newest -> protectFromDeletion(newest, "newest backup without a known integrity problem"));
-        selectNewestFirst(backup -> backup.condition() == IntegrityStatus.VERIFIED).stream()
+        selectCurrent(backup -> backup.condition() == IntegrityStatus.VERIFIED).stream()
                 .findFirst()
                 .ifPresent(newest -> protectFromDeletion(newest, "newest verified"));
         for (var backup : newestFirst) {
@@ -113,6 +117,10 @@ public final class RetentionEvaluator {
 
     private boolean isFutureDated(StoredBackup backup) {
         return backup.name().taken().isAfter(now);
+    }
+
+    private List<StoredBackup> selectCurrent(Predicate<StoredBackup> filter) {
+        return selectNewestFirst(filter.and(StoredBackup::isCurrent));
     }
 
     private List<StoredBackup> selectNewestFirst(Predicate<StoredBackup> filter) {
@@ -159,7 +167,7 @@ public final class RetentionEvaluator {
 
     /**
      * Returns the backups that must be deleted to stay within the total size limit. Backups that failed verification go
-     * first, so that they cannot displace good backups. Otherwise, the oldest go first.
+     * first, so that they cannot displace good backups, and then those of other sides. Otherwise, the oldest go first.
      */
     private Set<StoredBackup> findBackupsOverSizeLimit() {
         var removed = new LinkedHashSet<StoredBackup>();
@@ -168,7 +176,8 @@ public final class RetentionEvaluator {
                 .mapToLong(StoredBackup::size)
                 .sum();
         var candidates = new ArrayList<>(newestFirst.reversed());
-        candidates.sort(Comparator.comparing(StoredBackup::isCompleteWithoutFailedCheck));
+        candidates.sort(Comparator.comparing(StoredBackup::isCompleteWithoutFailedCheck)
+                .thenComparing(StoredBackup::isCurrent));
         for (var backup : candidates) {
             if (policy.maxTotalSize().orElse(Long.MAX_VALUE) >= total) {
                 break;

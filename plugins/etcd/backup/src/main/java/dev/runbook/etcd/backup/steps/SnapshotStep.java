@@ -1,9 +1,12 @@
 package dev.runbook.etcd.backup.steps;
 
+import dev.runbook.api.action.Action;
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.ControllerFileAccess;
 import dev.runbook.api.step.Default;
 import dev.runbook.api.step.Doc;
+import dev.runbook.api.step.FactRequest;
 import dev.runbook.api.step.RawStepParameter;
 import dev.runbook.api.step.StepConditions;
 import dev.runbook.api.step.StepConditions.StepCategory;
@@ -13,6 +16,7 @@ import dev.runbook.api.step.StepPlan;
 import dev.runbook.api.step.StepPlan.PlannedActions;
 import dev.runbook.api.step.ValueType;
 import dev.runbook.engine.formats.text.ByteSizeFormatter;
+import dev.runbook.etcd.backup.BackupName;
 import dev.runbook.etcd.backup.actions.BackUpSnapshot;
 import dev.runbook.etcd.backup.actions.BackupTarget;
 import dev.runbook.etcd.backup.actions.SaveSnapshot;
@@ -20,15 +24,17 @@ import dev.runbook.etcd.backup.actions.StreamSnapshot;
 import dev.runbook.etcd.cluster.binaries.EtcdctlLocator;
 import dev.runbook.etcd.cluster.client.MemberDialer;
 import dev.runbook.etcd.cluster.datadir.RestoreDirectoryLayout;
+import dev.runbook.etcd.cluster.facts.ClusterFactRequest;
+import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
-import dev.runbook.etcd.cluster.lineage.ClusterSide;
 import dev.runbook.etcd.cluster.model.ControlPlaneFlag;
 import dev.runbook.etcd.cluster.model.ControlPlaneRoles;
 import dev.runbook.etcd.cluster.planning.ActionListBuilder;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
 import dev.runbook.etcd.cluster.planning.ControlPlaneStep;
 import dev.runbook.etcd.cluster.planning.LeastDisruptiveHostSelector;
+import dev.runbook.etcd.cluster.planning.LiveEtcdCluster;
 import dev.runbook.etcd.cluster.planning.MemberDiagnostics;
 import dev.runbook.etcd.cluster.snapshot.SnapshotFileChecks;
 import dev.runbook.etcd.cluster.snapshot.SnapshotReader;
@@ -105,6 +111,11 @@ public final class SnapshotStep extends ControlPlaneStep<SnapshotStep.Parameters
             }
         }
 
+        /** Returns whether the snapshot is the goal of the step, and not a precaution. */
+        boolean isBackup() {
+            return to.isPresent() && !ifPossible;
+        }
+
         /** Returns the backup store that the {@code to} parameter names, or empty if it names a file. */
         Optional<String> store() {
             if (to.isEmpty() || !isBackupStore(to, via, encryptTo, signWith)) {
@@ -161,29 +172,41 @@ public final class SnapshotStep extends ControlPlaneStep<SnapshotStep.Parameters
     }
 
     @Override
+    public List<FactRequest> listFactRequests(Parameters parameters, HostFacts host) {
+        return parameters.isBackup()
+                ? List.of(new ClusterFactRequest.StoppedMembersRequest(), new SidesRequest(parameters.store()))
+                : List.of();
+    }
+
+    @Override
     public StepPlan plan(Parameters parameters, ControlPlaneContext context) {
-        var tooLarge = parameters.maxMb().flatMap(limit -> skipSnapshotOfLargeDatabase(context, limit));
+        var sources = new ArrayList<>(SnapshotSource.choose(context, parameters.isBackup()));
+        var tooLarge = parameters
+                .maxMb()
+                .filter(_ -> sources.size() < 2)
+                .flatMap(limit -> skipSnapshotOfLargeDatabase(context, limit));
         if (tooLarge.isPresent()) {
             return tooLarge.get();
         }
-        var chosen = chooseSourceHost(context);
-        if (chosen.isEmpty()) {
+        if (sources.isEmpty()) {
             return planWithoutReachableMember(parameters, context);
         }
-        if (maySkipLeaderlessMember(parameters, context.cluster().of(chosen.get()))) {
-            return skipSnapshotOfLeaderlessMember(chosen.get());
-        }
-        if (parameters.store().isPresent()) {
-            return planBackup(parameters, parameters.store().get(), context, chosen.get());
-        }
-        // If the members form two clusters, each cluster needs a snapshot. Multiple snapshots are supported only if
-        // they are downloaded to the controller.
+        var first = sources.getFirst();
+        // If the members form two clusters, each cluster needs a snapshot. Both are downloaded to the controller.
         boolean keepsOnHost = !context.snapshots().remoteOnlyBackups().isEmpty()
                 && parameters.to().isEmpty()
-                && listRespondingSides(context).size() == 1;
+                && sources.size() == 1;
+        sources.removeIf(
+                source -> maySkipLeaderlessMember(parameters, context.cluster().of(source.host())));
+        if (sources.isEmpty()) {
+            return skipSnapshotOfLeaderlessMember(first.host());
+        }
+        if (parameters.store().isPresent()) {
+            return planBackup(parameters, parameters.store().get(), context, sources);
+        }
         return switch (keepsOnHost ? SaveMethod.NODE : parameters.via()) {
-            case TUNNEL -> planSnapshotStreaming(parameters, context, chosen.get());
-            case NODE -> planSaveOnHost(parameters, context, chosen.get());
+            case TUNNEL -> planSnapshotStreaming(parameters, context, sources);
+            case NODE -> planSaveOnHost(parameters, context, sources);
         };
     }
 
@@ -205,7 +228,6 @@ public final class SnapshotStep extends ControlPlaneStep<SnapshotStep.Parameters
                 .toList();
         if (size / 1_000_000 <= limitMegabytes
                 || copies.size() < 2
-                || listRespondingSides(context).size() > 1
                 || !context.isStateFlagSetByLaterStep(ControlPlaneFlag.SWITCHED)) {
             return Optional.empty();
         }
@@ -228,66 +250,61 @@ public final class SnapshotStep extends ControlPlaneStep<SnapshotStep.Parameters
                 MemberDialer.computeSnapshotTimeout(member.data().databaseBytes()));
     }
 
-    /**
-     * Chooses the member to take the snapshot from. It must be reachable and have a leader. A follower is preferred,
-     * because a snapshot causes load. If the members form several clusters, prefers the current one.
-     */
-    private static Optional<String> chooseSourceHost(ControlPlaneContext context) {
-        return listRespondingSides(context).stream()
-                .flatMap(cluster -> chooseSourceHost(context, cluster).stream())
-                .findFirst();
-    }
-
-    private static List<ClusterSide> listRespondingSides(ControlPlaneContext context) {
-        var cluster = context.cluster();
-        return cluster.findCurrent().sides().stream()
-                .filter(side -> side.hosts().stream()
-                        .anyMatch(host -> cluster.of(host).memberStatus().isPresent()))
-                .toList();
-    }
-
-    private static Optional<String> chooseSourceHost(ControlPlaneContext context, ClusterSide cluster) {
-        return LeastDisruptiveHostSelector.choosePreferredHost(
-                context.stepHosts().stream().filter(cluster.hosts()::contains).toList(),
-                host -> LeastDisruptiveHostSelector.computeHostPriority(
-                        context.cluster().of(host)));
-    }
-
     private static StepPlan planBackup(
-            Parameters parameters, String store, ControlPlaneContext context, String chosen) {
+            Parameters parameters, String store, ControlPlaneContext context, List<SnapshotSource> sources) {
+        var name = BackupName.generateForNewBackup(store, context.run().planned());
         var target = new BackupTarget(
-                store,
-                BackupBaseName.computeBaseName(context, store, Optional.empty()),
-                BackupTarget.SNAPSHOT,
-                parameters.encryptTo(),
-                parameters.signWith());
+                store, name.baseName(), BackupTarget.SNAPSHOT, parameters.encryptTo(), parameters.signWith());
         var outputs = Map.<String, Object>of("path", target.location());
-        if (!context.host().equals(chosen)) {
-            return planNoOpForHostNotTakingSnapshot(chosen, outputs);
+        var actions = new ArrayList<Action>();
+        for (var source : selectOwn(context, sources)) {
+            actions.add(new BackUpSnapshot(
+                    source.access(),
+                    source.database(),
+                    target.withStem(name.forSide(sources.indexOf(source)).baseName()),
+                    computeSnapshotTimeout(context, source.host()),
+                    Optional.of(source.side())));
         }
-        var member = context.facts().member().orElseThrow();
+        if (actions.isEmpty()) {
+            return planNoOpForHostNotTakingSnapshot(sources, outputs);
+        }
         Optional<Problem> unencrypted = Optional.empty();
         if (parameters.encryptTo().isEmpty()) {
             unencrypted = Optional.of(createUnencryptedWarning(target));
         }
         return PlannedActions.builder()
-                .actions(List.of(new BackUpSnapshot(
-                        member.access(),
-                        Optional.of(member.databasePath()),
-                        target,
-                        computeSnapshotTimeout(context, chosen))))
+                .actions(actions)
                 .outputs(outputs)
                 .warnings(listWarnings(parameters, context, unencrypted))
                 .build();
+    }
+
+    private static List<SnapshotSource> selectOwn(ControlPlaneContext context, List<SnapshotSource> sources) {
+        return sources.stream()
+                .filter(source -> source.host().equals(context.host()))
+                .toList();
     }
 
     /** A safety snapshot has no destination, and needs no warning about the v2 API because a restore has its own. */
     private static List<Problem> listWarnings(
             Parameters parameters, ControlPlaneContext context, Optional<Problem> accepted) {
         var v2 = parameters.to().flatMap(_ -> SnapshotFileChecks.checkV2Api(context.cluster()));
-        return Stream.concat(accepted.stream(), v2.stream())
+        return Stream.of(accepted, v2, checkSidesOutsideRun(context.cluster()))
+                .flatMap(Optional::stream)
                 .map(Problem::asWarning)
                 .toList();
+    }
+
+    /** The verify step warns of the sides on the hosts of the run. */
+    private static Optional<Problem> checkSidesOutsideRun(ClusterFacts cluster) {
+        var answer = cluster.findCurrentWithOtherMembers();
+        return answer.sides().size() <= cluster.findCurrent().sides().size()
+                ? Optional.empty()
+                : Optional.of(Problem.onCommandLine(
+                        LiveEtcdCluster.SEVERAL_CLUSTERS,
+                        "a member outside this run belongs to a different cluster: " + answer.describe(),
+                        "list the hosts of all members in the inventory, and run "
+                                + SuggestedCommand.of("doctor").withInventory().inBackticks()));
     }
 
     private static Problem createUnencryptedWarning(BackupTarget target) {
@@ -300,48 +317,45 @@ public final class SnapshotStep extends ControlPlaneStep<SnapshotStep.Parameters
                 .asWarning();
     }
 
-    private static StepPlan planSnapshotStreaming(Parameters parameters, ControlPlaneContext context, String chosen) {
+    private static StepPlan planSnapshotStreaming(
+            Parameters parameters, ControlPlaneContext context, List<SnapshotSource> sources) {
         var target = parameters
                 .to()
                 .map(context.files()::resolvePath)
                 .orElse(context.run().artifacts().resolve("snapshot.db"));
-        var outputs = Map.<String, Object>of("path", target.toString());
-        if (context.host().equals(chosen)) {
-            return planDownload(parameters, context, outputs, target);
+        var outputs = Map.<String, Object>of(
+                "path", derivePath(context, sources.getFirst(), target).toString());
+        var actions = new ArrayList<Action>();
+        for (var source : selectOwn(context, sources)) {
+            actions.add(new StreamSnapshot(
+                    source.access(),
+                    source.database(),
+                    derivePath(context, source, target),
+                    computeSnapshotTimeout(context, source.host()),
+                    source.findSideOfSplit().filter(_ -> parameters.isBackup())));
         }
-        if (parameters.to().isPresent()
-                || !isSourceOfOtherCluster(context)
-                || maySkipLeaderlessMember(parameters, context.facts())) {
-            return planNoOpForHostNotTakingSnapshot(chosen, outputs);
+        if (actions.isEmpty()) {
+            return planNoOpForHostNotTakingSnapshot(sources, outputs);
         }
-        // The clusters may have equal IDs, so the file is named after the host.
-        var name = "snapshot-of-" + context.host().replace('/', '_') + ".db";
-        return planDownload(parameters, context, outputs, target.resolveSibling(name));
-    }
-
-    /** Returns whether the members have split, and this host provides the snapshot of a cluster other than the first. */
-    private static boolean isSourceOfOtherCluster(ControlPlaneContext context) {
-        return listRespondingSides(context).stream()
-                .skip(1)
-                .anyMatch(cluster -> chooseSourceHost(context, cluster).equals(Optional.of(context.host())));
-    }
-
-    private static StepPlan planDownload(
-            Parameters parameters, ControlPlaneContext context, Map<String, Object> outputs, Path target) {
-        var member = context.facts().member().orElseThrow();
-        var problem = checkDiskSpace(context, member.data().databaseBytes(), target);
+        var problem = checkDiskSpace(
+                context, context.facts().member().orElseThrow().data().databaseBytes(), target);
         if (problem.isPresent() && !parameters.allow().contains(problem.get().code())) {
             return StepPlan.PlanningFailure.createFailure(problem.get());
         }
         return PlannedActions.builder()
-                .actions(List.of(new StreamSnapshot(
-                        member.access(),
-                        Optional.of(member.databasePath()),
-                        target,
-                        computeSnapshotTimeout(context, context.host()))))
+                .actions(actions)
                 .outputs(outputs)
                 .warnings(listWarnings(parameters, context, problem))
                 .build();
+    }
+
+    /** The file of an earlier run is never overwritten, and does not prevent this backup either. */
+    private static Path derivePath(ControlPlaneContext context, SnapshotSource source, Path requested) {
+        var path = Path.of(source.derivePath(requested.toString(), ""));
+        return context.files().exists(path)
+                ? Path.of(source.derivePath(
+                        requested.toString(), "-" + context.run().id()))
+                : path;
     }
 
     /** Returns a problem if the local disk lacks space for the snapshot. A full disk would also block the journal. */
@@ -357,15 +371,19 @@ public final class SnapshotStep extends ControlPlaneStep<SnapshotStep.Parameters
     }
 
     /** Plans a snapshot that etcdctl saves on the host. The etcdctl binary may come from the member's image. */
-    private static StepPlan planSaveOnHost(Parameters parameters, ControlPlaneContext context, String chosen) {
+    private static StepPlan planSaveOnHost(
+            Parameters parameters, ControlPlaneContext context, List<SnapshotSource> sources) {
+        var own = selectOwn(context, sources);
+        var chosen = own.isEmpty() ? sources.getFirst().host() : context.host();
         var facts = context.cluster().of(chosen);
         var member = facts.member().orElseThrow();
         var layout = RestoreDirectoryLayout.of(member, context.run());
         var directory = layout.workDirectory();
         var target = parameters.to().orElse(directory + "/saved.db");
-        var outputs = Map.<String, Object>of("path", target);
-        if (!context.host().equals(chosen)) {
-            return planNoOpForHostNotTakingSnapshot(chosen, outputs);
+        var suffix = "-" + context.run().id();
+        var outputs = Map.<String, Object>of("path", sources.getFirst().derivePath(target, suffix));
+        if (own.isEmpty()) {
+            return planNoOpForHostNotTakingSnapshot(sources, outputs);
         }
         var tool = EtcdctlLocator.find(facts, member);
         if (tool.isEmpty()) {
@@ -383,7 +401,14 @@ public final class SnapshotStep extends ControlPlaneStep<SnapshotStep.Parameters
         if (parameters.to().isEmpty()) {
             actions.ensureDirectory(directory, layout.workDirectoryAttributes());
         }
-        actions.add(new SaveSnapshot(tool.get(), member.access(), target, computeSnapshotTimeout(context, chosen)));
+        for (var source : own) {
+            actions.add(new SaveSnapshot(
+                    tool.get(),
+                    source.access(),
+                    source.derivePath(target, suffix),
+                    computeSnapshotTimeout(context, chosen),
+                    source.findSideOfSplit().filter(_ -> parameters.isBackup())));
+        }
         return PlannedActions.builder()
                 .actions(actions.toList())
                 .outputs(outputs)
@@ -475,10 +500,12 @@ public final class SnapshotStep extends ControlPlaneStep<SnapshotStep.Parameters
         return new StepPlan.PlanningFailure(problems);
     }
 
-    private static StepPlan planNoOpForHostNotTakingSnapshot(String chosen, Map<String, Object> outputs) {
+    private static StepPlan planNoOpForHostNotTakingSnapshot(
+            List<SnapshotSource> sources, Map<String, Object> outputs) {
         return PlannedActions.builder()
                 .outputs(outputs)
-                .routineNote(Optional.of("the snapshot is taken on " + chosen))
+                .routineNote(Optional.of(
+                        "the snapshot is taken on " + sources.getFirst().host()))
                 .build();
     }
 }

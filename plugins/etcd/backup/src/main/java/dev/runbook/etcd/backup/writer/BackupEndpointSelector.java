@@ -2,6 +2,9 @@ package dev.runbook.etcd.backup.writer;
 
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.engine.transport.NodeSet;
+import dev.runbook.etcd.backup.BackupSide;
+import dev.runbook.etcd.backup.ListedMembers;
+import dev.runbook.etcd.backup.catalog.BackupSides;
 import dev.runbook.etcd.cluster.client.EtcdMemberClient;
 import dev.runbook.etcd.cluster.client.EtcdMemberClient.MemberStatusReport;
 import dev.runbook.etcd.cluster.client.MemberComparison;
@@ -9,6 +12,8 @@ import dev.runbook.etcd.cluster.client.MemberDialer;
 import dev.runbook.etcd.cluster.client.MemberDialer.MemberEndpoint;
 import dev.runbook.etcd.cluster.client.MemberUnreachableException;
 import dev.runbook.etcd.cluster.facts.MemberUnreachableReason;
+import dev.runbook.etcd.cluster.lineage.CurrentCluster;
+import dev.runbook.etcd.cluster.lineage.ObservedMember;
 import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -25,12 +30,18 @@ public record BackupEndpointSelector(MemberDialer dialer, Optional<MemberDialer.
      * The member selected for the backup.
      *
      * @param name the member's name in the cluster
-     * @param revision the highest revision of all members that responded
+     * @param revision the highest revision of the members of its side
      * @param size the approximate snapshot size in bytes
      * @param warnings the reasons why other endpoints cannot be used or were not compared
+     * @param side the side that the member belongs to
      */
     public record SelectedMember(
-            EtcdConnectionConfig access, String name, long revision, long size, List<String> warnings) {
+            EtcdConnectionConfig access,
+            String name,
+            long revision,
+            long size,
+            List<String> warnings,
+            BackupSide side) {
         public SelectedMember {
             warnings = List.copyOf(warnings);
         }
@@ -49,59 +60,80 @@ public record BackupEndpointSelector(MemberDialer dialer, Optional<MemberDialer.
     }
 
     /**
-     * Compares the members, and selects one whose data the majority has. Prefers a follower, because taking a snapshot
-     * puts load on the member.
+     * Selects one member of each side that has a leader, with the current side first. The members that only a member list
+     * names count too, because a pod often knows only the member on its own host.
      *
-     * @throws NoSuitableMemberException if no member can be backed up, or if the endpoints belong to different clusters
+     * @param earlier the backups in the store, which may know a side whose hosts are down
+     * @throws NoSuitableMemberException if no member can be backed up
      */
-    public SelectedMember selectMemberForBackup(List<EtcdConnectionConfig> endpoints) throws NoSuitableMemberException {
-        var results = List.copyOf(
+    public List<SelectedMember> selectMembersForBackup(List<EtcdConnectionConfig> endpoints, BackupSides earlier)
+            throws NoSuitableMemberException {
+        var given = List.copyOf(
                 NodeSet.runInParallel(endpoints, this::queryEndpoint).values());
-        requireSingleCluster(results);
-        var skipReasons = results.stream()
+        var skipReasons = given.stream()
                 .flatMap(each -> each.skipReason().stream())
                 .distinct()
                 .toList();
         var warnings = new ArrayList<>(skipReasons);
-        var majority = compareMembers(results, warnings);
-        var chosen = results.stream()
-                .filter(each -> each.skipReason().isEmpty())
+        var all = new ArrayList<>(given);
+        for (var other : NodeSet.runInParallel(listOtherEndpoints(given), this::queryEndpoint)
+                .values()) {
+            other.skipReason().ifPresent(reason -> warnings.add("warning: a member was not compared: " + reason));
+            all.add(other);
+        }
+        var observed = new ArrayList<ObservedMember>();
+        all.forEach(each -> each.status()
+                .ifPresent(status ->
+                        observed.add(ListedMembers.observe(each.endpoint().url(), status, each.members()))));
+        var visible = CurrentCluster.decide(observed, List.of(), Optional.empty());
+        observed.addAll(earlier.listAbsentMembers(visible));
+        var answer = CurrentCluster.decide(observed, visible.selectRecords(earlier.listLineages()), Optional.empty());
+        var selected = new ArrayList<SelectedMember>();
+        for (var side : answer.sides()) {
+            var usable = all.stream()
+                    .filter(each -> each.skipReason().isEmpty()
+                            && side.hosts().contains(each.endpoint().url()))
+                    .toList();
+            if (!usable.isEmpty()) {
+                selected.add(selectMember(usable, given, BackupSide.of(answer, side), warnings));
+                warnings.clear();
+            }
+        }
+        if (selected.isEmpty()) {
+            throw new NoSuitableMemberException(
+                    "no member can be backed up: " + String.join("; ", skipReasons), suggestRemedy(given));
+        }
+        return selected;
+    }
+
+    /** Selects a member whose data the majority of its side has. Prefers a follower, because a snapshot causes load. */
+    private SelectedMember selectMember(
+            List<EndpointQueryResult> usable, List<EndpointQueryResult> given, BackupSide side, List<String> warnings)
+            throws NoSuitableMemberException {
+        var selectable = Collections.disjoint(usable, given)
+                ? usable
+                : usable.stream().filter(given::contains).toList();
+        var majority = compareMembers(usable, selectable, warnings);
+        var chosen = selectable.stream()
                 .filter(each ->
                         majority.isEmpty() || majority.contains(each.endpoint().url()))
                 .min(Comparator.comparing(EndpointQueryResult::isLeader))
-                .orElseThrow(() -> new NoSuitableMemberException(
-                        "no member can be backed up: " + String.join("; ", skipReasons), suggestRemedy(results)));
-        long revision = results.stream()
-                .flatMap(each -> each.status().stream())
-                .mapToLong(MemberStatusReport::revision)
-                .max()
-                .orElse(0);
+                .orElseThrow();
         return new SelectedMember(
                 chosen.endpoint(),
                 lookUpMemberName(chosen),
-                revision,
+                side.findSide().revision(),
                 chosen.status().map(MemberStatusReport::databaseSize).orElse(0L),
-                warnings);
+                warnings,
+                side);
     }
 
-    /**
-     * Compares the members, including those that only the member list names, because a pod often knows only the member on
-     * its own host. Returns the URLs of the majority if the members differ, and otherwise an empty list.
-     */
-    private List<String> compareMembers(List<EndpointQueryResult> given, List<String> warnings)
+    /** Returns the URLs of the majority if the members of a side differ, and otherwise an empty list. */
+    private List<String> compareMembers(
+            List<EndpointQueryResult> members, List<EndpointQueryResult> selectable, List<String> warnings)
             throws NoSuitableMemberException {
         var usable = new LinkedHashMap<String, EtcdConnectionConfig>();
-        given.stream()
-                .filter(each -> each.skipReason().isEmpty())
-                .forEach(each -> usable.put(each.endpoint().url(), each.endpoint()));
-        var selectable = List.copyOf(usable.keySet());
-        for (var other : NodeSet.runInParallel(listOtherEndpoints(given), this::queryEndpoint)
-                .values()) {
-            other.skipReason()
-                    .ifPresentOrElse(
-                            reason -> warnings.add("warning: a member was not compared: " + reason),
-                            () -> usable.put(other.endpoint().url(), other.endpoint()));
-        }
+        members.forEach(each -> usable.put(each.endpoint().url(), each.endpoint()));
         var compared = MemberComparison.compare(
                 List.copyOf(usable.keySet()),
                 url -> dialer.dial(createDirectEndpoint(Objects.requireNonNull(usable.get(url))), Optional.empty()));
@@ -111,7 +143,8 @@ public record BackupEndpointSelector(MemberDialer dialer, Optional<MemberDialer.
         }
         var majority = compared.findMajority(compared.members().size());
         var difference = "the members have different data: " + String.join("; ", compared.describe());
-        if (Collections.disjoint(majority, selectable)) {
+        if (selectable.stream()
+                .noneMatch(each -> majority.contains(each.endpoint().url()))) {
             throw new NoSuitableMemberException(
                     difference + "; no specified member belongs to a majority",
                     "run " + SuggestedCommand.of("doctor").withInventory().inBackticks()
@@ -126,7 +159,6 @@ public record BackupEndpointSelector(MemberDialer dialer, Optional<MemberDialer.
     private List<EtcdConnectionConfig> listOtherEndpoints(List<EndpointQueryResult> given) {
         return given.stream()
                 .filter(each -> each.skipReason().isEmpty())
-                .limit(1)
                 .flatMap(first -> first.members().stream()
                         .filter(member -> given.stream()
                                 .noneMatch(each -> member.clientUrls()
@@ -139,6 +171,7 @@ public record BackupEndpointSelector(MemberDialer dialer, Optional<MemberDialer.
                         .flatMap(url -> EtcdConnectionConfig.fromUrl(
                                 url, first.endpoint().tls())
                                 .stream()))
+                .distinct()
                 .toList();
     }
 
@@ -180,24 +213,6 @@ public record BackupEndpointSelector(MemberDialer dialer, Optional<MemberDialer.
                 .map(EtcdMemberClient.MemberListEntry::name)
                 .findFirst()
                 .orElse(chosen.endpoint().host());
-    }
-
-    private static void requireSingleCluster(List<EndpointQueryResult> results) throws NoSuitableMemberException {
-        var byCluster = results.stream()
-                .filter(each -> each.status().isPresent())
-                .collect(Collectors.groupingBy(
-                        each -> each.status().orElseThrow().clusterId(),
-                        Collectors.mapping(each -> each.endpoint().url(), Collectors.joining(", "))));
-        if (byCluster.size() > 1) {
-            throw new NoSuitableMemberException(
-                    "the endpoints belong to " + byCluster.size() + " different clusters: "
-                            + byCluster.entrySet().stream()
-                                    .map(cluster -> cluster.getValue() + " in cluster " + cluster.getKey())
-                                    .sorted()
-                                    .collect(Collectors.joining("; ")),
-                    "specify endpoints from a single cluster. If these endpoints should be in the same cluster, a"
-                            + " member was restored or started separately from the others");
-        }
     }
 
     private static String suggestRemedy(List<EndpointQueryResult> results) {

@@ -14,14 +14,15 @@ import dev.runbook.etcd.backup.BackupJsonCodec;
 import dev.runbook.etcd.backup.BackupManifest;
 import dev.runbook.etcd.backup.BackupManifest.StoredObjectInfo;
 import dev.runbook.etcd.backup.BackupName;
+import dev.runbook.etcd.backup.BackupSide;
 import dev.runbook.etcd.backup.StreamDigest;
 import dev.runbook.etcd.backup.actions.BackUpFiles;
 import dev.runbook.etcd.backup.actions.BackUpSnapshot;
 import dev.runbook.etcd.backup.actions.BackupTarget;
 import dev.runbook.etcd.backup.actions.BackupWriter;
 import dev.runbook.etcd.backup.bundle.HostFileTarArchive;
-import dev.runbook.etcd.backup.catalog.BackupCatalog;
 import dev.runbook.etcd.backup.catalog.BackupContinuity;
+import dev.runbook.etcd.backup.catalog.BackupSides;
 import dev.runbook.etcd.backup.store.BackupStore;
 import dev.runbook.etcd.backup.store.BackupStoreException;
 import dev.runbook.etcd.backup.store.BackupStoreFactory;
@@ -80,7 +81,7 @@ public record DefaultBackupWriter(BackupStoreFactory stores, Clock clock, String
             throws IOException, NodeUnreachableException, MemberUnreachableException {
         var revision = new StreamingRevisionScanner();
         try (var store = stores.open(target.store());
-                var metadata = new SnapshotMetadataCollector(source, readEarlierBackups(store, target))) {
+                var metadata = new SnapshotMetadataCollector(source, readEarlierBackups(store, source.side()))) {
             var stored = writeBackupPart(store, target, "", plain -> {
                 var streamed = source.stream(new RevisionScanningOutputStream(plain, revision));
                 long latest = findLatestRevision(revision, target);
@@ -109,13 +110,10 @@ public record DefaultBackupWriter(BackupStoreFactory stores, Clock clock, String
         }
     }
 
-    private Optional<BackupContinuity> readEarlierBackups(BackupStore store, BackupTarget target) {
+    private Optional<BackupContinuity> readEarlierBackups(BackupStore store, Optional<BackupSide> side) {
         try {
-            return Optional.of(new BackupContinuity(
-                    BackupCatalog.read(store, Optional.empty(), clock.instant()).clusters().stream()
-                            .filter(cluster -> cluster.name().equals(BackupName.parseClusterName(target.store())))
-                            .flatMap(cluster -> cluster.backups().stream())
-                            .toList()));
+            return Optional.of(
+                    new BackupContinuity(BackupSides.readBackups(store, Optional.empty(), clock.instant()), side));
         } catch (IOException e) {
             // Credentials that may not list the store must still be able to back up. The result has a warning.
             return Optional.empty();
@@ -210,7 +208,12 @@ public record DefaultBackupWriter(BackupStoreFactory stores, Clock clock, String
                 Locale.ROOT,
                 "%s, %.1f MB stored as %s%s",
                 switch (manifest.content()) {
-                    case BackupManifest.Snapshot snapshot -> "revision " + snapshot.revision();
+                    case BackupManifest.Snapshot snapshot ->
+                        "revision " + snapshot.revision()
+                                + snapshot.side()
+                                        .filter(side -> side.decide().sides().size() > 1)
+                                        .map(side -> " of " + side.describe())
+                                        .orElse("");
                     case BackupManifest.Files files ->
                         CountFormatter.format(files.files().size(), "file");
                 },

@@ -1,5 +1,6 @@
 package dev.runbook.etcd.backup.writer;
 
+import dev.runbook.etcd.backup.BackupSide;
 import dev.runbook.etcd.backup.actions.BackupWriter;
 import dev.runbook.etcd.cluster.client.EtcdMemberClient;
 import dev.runbook.etcd.cluster.client.MemberUnreachableException;
@@ -47,5 +48,10 @@ public record EtcdEndpointSnapshotSource(
     @Override
     public EtcdMemberClient openMember() throws MemberUnreachableException {
         return members.dialer().dial(members.createDirectEndpoint(chosen.access()), Optional.empty());
+    }
+
+    @Override
+    public Optional<BackupSide> side() {
+        return Optional.of(chosen.side());
     }
 }

@@ -93,7 +93,8 @@ final class SnapshotMetadataCollector implements AutoCloseable {
                 earlier.map(backups -> backups.compareWithMember(
                         listed,
                         other -> tryQueryMember(source, member -> MemberComparison.readFingerprint(member, other))
-                                .orElseGet(() -> DataFingerprint.ofRevision(status.clusterId(), revision)))));
+                                .orElseGet(() -> DataFingerprint.ofRevision(status.clusterId(), revision)))),
+                source.side());
     }
 
     @FunctionalInterface

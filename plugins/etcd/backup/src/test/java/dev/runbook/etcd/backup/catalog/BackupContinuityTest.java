@@ -71,8 +71,10 @@ class BackupContinuityTest {
     void namesBackupAfterRevisionOfItsFile() throws Exception {
         var member = startEmpty();
         var selector = new BackupEndpointSelector(new JetcdMemberDialer(), Optional.empty());
-        var chosen = selector.selectMemberForBackup(
-                List.of(new EtcdConnectionConfig("127.0.0.1", member.clientPort, Optional.empty())));
+        var chosen = selector.selectMembersForBackup(
+                        List.of(new EtcdConnectionConfig("127.0.0.1", member.clientPort, Optional.empty())),
+                        new BackupSides(List.of(), List.of()))
+                .getFirst();
         var planned = BackupName.generateForNewBackup(store.url(), time);
         var target = new BackupTarget(store.url(), planned.baseName(), "db", List.of(), Optional.empty());
         put(member, "abc", "written after the plan");
@@ -101,8 +103,10 @@ class BackupContinuityTest {
     private BackupManifest backUp(LocalEtcd member) throws Exception {
         time = time.plusSeconds(3600);
         var selector = new BackupEndpointSelector(new JetcdMemberDialer(), Optional.empty());
-        var chosen = selector.selectMemberForBackup(
-                List.of(new EtcdConnectionConfig("127.0.0.1", member.clientPort, Optional.empty())));
+        var chosen = selector.selectMembersForBackup(
+                        List.of(new EtcdConnectionConfig("127.0.0.1", member.clientPort, Optional.empty())),
+                        new BackupSides(List.of(), List.of()))
+                .getFirst();
         var name = BackupName.generateForNewBackup("/prod", time).baseName();
         return new DefaultBackupWriter(_ -> store, Clock.systemUTC(), "test", "0")
                 .writeSnapshot(
@@ -154,7 +158,8 @@ class BackupContinuityTest {
                 .asString()
                 .contains(good);
         var notes = new ArrayList<String>();
-        var _ = BackupFinder.listRestorableBackups(store, Optional.empty(), Instant.now(), notes::add);
+        var _ = BackupFinder.listRestorableBackups(
+                store, Optional.empty(), Instant.now(), SideEvidence.NONE, notes::add);
         assertThat(notes).singleElement().asString().contains(good);
     }
 

@@ -47,7 +47,7 @@ class FutureDatedBackupTest {
         var found = BackupFinder.findBackup(store, LATEST, Optional.empty(), NOW);
 
         assertThat(found.backup().name()).isEqualTo(REAL);
-        assertThat(BackupFinder.listRestorableBackups(store, Optional.empty(), NOW, notes::add))
+        assertThat(BackupFinder.listRestorableBackups(store, Optional.empty(), NOW, SideEvidence.NONE, notes::add))
                 .map(Backup::name)
                 .containsExactly(REAL);
         assertThat(notes)

@@ -97,6 +97,7 @@ final class SampleBackups {
                     Optional.of(new BackupManifest.HashKv(hash.hash() + hashOffset, hash.compactRevision())),
                     new TreeMap<>(Map.of("pods", 3L)),
                     Optional.empty(),
+                    Optional.empty(),
                     Optional.empty());
         }
     }

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.runbook.LocalBinaries;
 import dev.runbook.LocalPorts;
 import dev.runbook.api.model.SensitiveString;
+import dev.runbook.etcd.backup.BackupSide;
+import dev.runbook.etcd.backup.catalog.BackupSides;
 import dev.runbook.etcd.cluster.client.JetcdMemberDialer;
 import dev.runbook.etcd.cluster.client.MemberDialer;
 import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
@@ -81,7 +83,9 @@ class DirectMemberSelectorTest {
 
     private BackupEndpointSelector.SelectedMember choose(EtcdConnectionConfig... endpoints)
             throws NoSuitableMemberException {
-        return selector.orElseThrow().selectMemberForBackup(List.of(endpoints));
+        return selector.orElseThrow()
+                .selectMembersForBackup(List.of(endpoints), new BackupSides(List.of(), List.of()))
+                .getFirst();
     }
 
     /** Retries the selection until every member has a leader. */
@@ -135,18 +139,33 @@ class DirectMemberSelectorTest {
     }
 
     @Test
-    void rejectsMembersOfDifferentClusters() throws Exception {
+    void selectsOneMemberOfEachCluster() throws Exception {
         var one = start("m1", Map.of("m1", LocalEtcd.newPeerUrl()));
         var other = start("m2", Map.of("m2", LocalEtcd.newPeerUrl()));
         chooseWhenReady(one);
         chooseWhenReady(other);
-        assertThatThrownBy(() -> choose(one, other))
-                .isInstanceOf(NoSuitableMemberException.class)
-                .hasMessageContainingAll("belong to 2 different clusters", one.url(), other.url());
-
+        for (var member : List.of(one, other)) {
+            started.get(member.equals(one) ? 0 : 1)
+                    .etcdctl(
+                            "--endpoints=" + member.url(),
+                            "--cacert=" + directory.resolve("ca.crt"),
+                            "--cert=" + directory.resolve("client.crt"),
+                            "--key=" + directory.resolve("client.key"),
+                            "put",
+                            "/key",
+                            "value");
+        }
+        var selected = selector.orElseThrow()
+                .selectMembersForBackup(List.of(one, other), new BackupSides(List.of(), List.of()));
+        assertThat(selected)
+                .extracting(BackupEndpointSelector.SelectedMember::access)
+                .containsExactly(one, other);
+        assertThat(selected).allMatch(member -> member.side().standing() == BackupSide.Standing.UNKNOWN);
         var closed = endpointForPort(LocalPorts.freePort());
         assertThat(choose(closed, one).warnings()).singleElement().asString().contains("Connection refused");
-        assertThatThrownBy(() -> createSelector("server-only").selectMemberForBackup(List.of(one)))
+        assertThatThrownBy(() -> createSelector("server-only")
+                        .selectMembersForBackup(List.of(one), new BackupSides(List.of(), List.of()))
+                        .getFirst())
                 .isInstanceOfSatisfying(
                         NoSuitableMemberException.class,
                         e -> assertThat(e.advice()).contains("a client certificate and key that etcd trusts"));

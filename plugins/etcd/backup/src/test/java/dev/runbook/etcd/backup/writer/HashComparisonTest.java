@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import dev.runbook.api.action.ProbeResult;
+import dev.runbook.etcd.backup.catalog.BackupSides;
 import dev.runbook.etcd.cluster.client.EtcdMemberClient;
 import dev.runbook.etcd.cluster.client.MemberDialer;
 import dev.runbook.etcd.cluster.client.MemberTunnel;
@@ -198,6 +199,7 @@ class HashComparisonTest {
                             }
                         },
                         Optional.empty())
-                .selectMemberForBackup(ENDPOINTS);
+                .selectMembersForBackup(ENDPOINTS, new BackupSides(List.of(), List.of()))
+                .getFirst();
     }
 }

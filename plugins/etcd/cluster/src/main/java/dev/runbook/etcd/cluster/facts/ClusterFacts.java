@@ -7,7 +7,9 @@ import dev.runbook.api.facts.PathFacts;
 import dev.runbook.api.facts.PluginFacts;
 import dev.runbook.api.facts.SystemdUnitFacts;
 import dev.runbook.api.model.PredictedHostState;
+import dev.runbook.etcd.cluster.lineage.ClusterRecord;
 import dev.runbook.etcd.cluster.lineage.CurrentCluster;
+import dev.runbook.etcd.cluster.lineage.Lineage;
 import dev.runbook.etcd.cluster.lineage.ObservedMember;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -19,6 +21,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -257,6 +260,27 @@ var status = host.memberStatus();
             }
         }
         return alone.size() > 1 && 2 * alone.size() >= hostsInGroup("etcd").size() ? alone : List.of();
+    }
+
+    /** Like {@link #findCurrent}, but the sides may also have members that are on none of the hosts. */
+    public CurrentCluster findCurrentWithOtherMembers() {
+        var known = findCurrent();
+        var history = forSteps.historyOrNone();
+        var members = new ArrayList<>(known.listMembers());
+        members.addAll(history.otherMembers());
+        return CurrentCluster.decide(members, known.lineage().records(), history.survivor());
+    }
+
+    /** Adds the records from backups or journals. They are read only if the cluster lacks a member. */
+    public ClusterFacts withRecordsFrom(Supplier<List<Lineage>> source) {
+        var known = findCurrent();
+        var found = known.lacksMember() ? known.selectRecords(source.get()) : List.<ClusterRecord>of();
+        if (found.isEmpty()) {
+            return this;
+        }
+        var history = forSteps.historyOrNone();
+        var all = new Lineage(history.records()).with(found);
+        return withOnDemandFacts(forSteps.withHistory(history.withRecords(all.records())));
     }
 
     public Stream<MemberStatusResult.ReachableMemberStatus> memberStatuses() {

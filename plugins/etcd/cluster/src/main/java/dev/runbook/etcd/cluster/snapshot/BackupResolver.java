@@ -2,6 +2,7 @@ package dev.runbook.etcd.cluster.snapshot;
 
 import dev.runbook.api.model.BackupStoreFile;
 import dev.runbook.api.step.RemoteFileResolver;
+import dev.runbook.etcd.cluster.lineage.Lineage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -81,5 +82,10 @@ public interface BackupResolver {
     /** Returns the backups of the store that a path stands for, newest first. Fails if there are none. */
     default List<StoredSnapshot> listSnapshots(Path store) throws IOException {
         throw new IOException("this command has no access to backup stores");
+    }
+
+    /** Returns the cluster records in the controller's journals, and in the stores that the inputs of the run name. */
+    default List<Lineage> readLineages() {
+        return List.of();
     }
 }

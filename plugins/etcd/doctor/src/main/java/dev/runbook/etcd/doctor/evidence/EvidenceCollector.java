@@ -18,6 +18,7 @@ import dev.runbook.etcd.cluster.facts.MemberStatusResult.ClusterMember;
 import dev.runbook.etcd.cluster.facts.PeerUrls;
 import dev.runbook.etcd.cluster.facts.gather.ClusterFactCollector;
 import dev.runbook.etcd.cluster.facts.gather.RunningClusterReader;
+import dev.runbook.etcd.cluster.lineage.Lineage;
 import dev.runbook.etcd.cluster.model.EtcdAlarms;
 import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
 import dev.runbook.etcd.cluster.probes.PeerPortOpenProbe;
@@ -36,6 +37,7 @@ import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.stream.Stream;
 
@@ -44,12 +46,14 @@ import java.util.stream.Stream;
  *
  * @param addresses the SSH address of each host by name, in inventory order
  * @param groups the host names by inventory group
+ * @param otherRecords reads the cluster records in the journals and the backups
  */
 public record EvidenceCollector(
         NodeSet nodes,
         SequencedMap<String, String> addresses,
         Map<String, List<String>> groups,
         LocalRunRecords localRuns,
+        Supplier<List<Lineage>> otherRecords,
         Clock clock,
         ExaminationSchedule schedule) {
     private static final Set<String> CONNECTION_CODES = Set.of(
@@ -115,7 +119,8 @@ public record EvidenceCollector(
         hosts.keySet().retainAll(reached.keySet());
         storage.keySet().retainAll(reached.keySet());
 
-        var withData = new RunningClusterReader(nodes, new ClusterFacts(reached, groups)).addDataOutsideCluster();
+        var withData = new RunningClusterReader(nodes, new ClusterFacts(reached, groups).withRecordsFrom(otherRecords))
+                .addDataOutsideCluster();
         var complete = CertificateFileCollector.addCertificatesToFacts(
                 new RunningClusterReader(nodes, withData).addCopiesAheadOfCluster(), nodes);
         return new Evidence(

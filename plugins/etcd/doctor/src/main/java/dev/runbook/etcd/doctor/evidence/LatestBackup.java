@@ -53,7 +53,8 @@ public record LatestBackup(
             BackupLocation location, BackupAccess access, List<String> givenKeyOptions, Consumer<String> notes)
             throws IOException {
         try (var store = access.openStore(location.store())) {
-            var found = BackupFinder.findBackup(store, location.choice(), access.readAllowedSigners(), Instant.now());
+            var found = BackupFinder.findBackup(
+                    store, location.choice(), access.readAllowedSigners(), Instant.now(), access);
             found.notes().forEach(notes);
             var keyOptions = new ArrayList<>(givenKeyOptions);
             if (found.backup().isEncrypted() && access.readAgeIdentities().equals(AgeDecryptionKeys.NONE)) {

@@ -1,6 +1,5 @@
 package dev.runbook.etcd.objects.search;
 
-import dev.runbook.engine.crypto.AllowedSigners;
 import dev.runbook.etcd.backup.catalog.Backup;
 import dev.runbook.etcd.backup.catalog.BackupAccess;
 import dev.runbook.etcd.backup.catalog.BackupException;
@@ -117,18 +116,18 @@ public final class SnapshotHistory implements AutoCloseable {
         var store = access.openStore(location.store());
         stores.add(store);
         var fetcher = access.createFetcher(store, notes);
-        findBackups(store, location.choice(), access.readAllowedSigners()).stream()
+        findBackups(store, location.choice(), access).stream()
                 .filter(Backup::hasCompleteSnapshot)
                 .forEach(backup -> snapshots.add(TimestampedSnapshot.of(backup, location.store(), fetcher)));
     }
 
-    private List<Backup> findBackups(
-            BackupStore store, BackupLocation.BackupSelector choice, Optional<AllowedSigners> signers)
+    private List<Backup> findBackups(BackupStore store, BackupLocation.BackupSelector choice, BackupAccess access)
             throws IOException {
+        var signers = access.readAllowedSigners();
         if (choice.equals(new BackupLocation.BackupSelector.LatestBackupSelector(false))) {
-            return BackupFinder.listRestorableBackups(store, signers, Instant.now(), notes);
+            return BackupFinder.listRestorableBackups(store, signers, Instant.now(), access, notes);
         }
-        var found = BackupFinder.findBackup(store, choice, signers, Instant.now());
+        var found = BackupFinder.findBackup(store, choice, signers, Instant.now(), access);
         found.notes().forEach(notes);
         return List.of(found.backup());
     }

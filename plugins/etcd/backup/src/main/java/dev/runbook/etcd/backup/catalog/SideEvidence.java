@@ -1,0 +1,20 @@
+package dev.runbook.etcd.backup.catalog;
+
+import dev.runbook.etcd.cluster.lineage.Lineage;
+import java.util.List;
+import java.util.Optional;
+
+/** Supplies what only the controller and the operator know about the sides of a split cluster. */
+public interface SideEvidence {
+    SideEvidence NONE = new SideEvidence() {};
+
+    /** Returns the cluster records that the controller's runs have written. */
+    default List<Lineage> readJournalLineages() {
+        return List.of();
+    }
+
+    /** Asks the operator for one of the described backups. Returns its index, or empty if there is no answer. */
+    default Optional<Integer> askForBackup(List<String> descriptions) {
+        return Optional.empty();
+    }
+}

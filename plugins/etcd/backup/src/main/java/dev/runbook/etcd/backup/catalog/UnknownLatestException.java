@@ -1,0 +1,14 @@
+package dev.runbook.etcd.backup.catalog;
+
+import dev.runbook.api.model.SuggestedCommand;
+
+/** Thrown when a store has backups, but none of them is known to be the latest backup of the current cluster. */
+public final class UnknownLatestException extends BackupException {
+    UnknownLatestException(String message) {
+        super(
+                message,
+                "select a backup by appending its name to the store. "
+                        + SuggestedCommand.of("doctor").withInventory().inBackticks()
+                        + " shows the evidence for each side");
+    }
+}
