@@ -1,12 +1,10 @@
 package dev.runbook.cli.apply;
-import dev.runbook.etcd.operations.members.RejoinSequence;
-import dev.runbook.etcd.operations.members.Rejoin;
-import dev.runbook.api.model.Problem;
 
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.Probe;
 import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.action.WaitForProbeAction;
+import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.model.SuggestedCommand.Invocation;
 import dev.runbook.api.step.RunIdentity;
@@ -39,6 +37,8 @@ import dev.runbook.engine.runtime.plan.UnreachableHostPolicy;
 import dev.runbook.engine.runtime.planfile.SavedPlan;
 import dev.runbook.etcd.cluster.downtime.DowntimeEstimate;
 import dev.runbook.etcd.cluster.planning.FollowUpTasks;
+import dev.runbook.etcd.operations.members.Rejoin;
+import dev.runbook.etcd.operations.members.RejoinSequence;
 import dev.runbook.etcd.operations.restore.FailedLogReplay;
 import dev.runbook.etcd.operations.restore.RunSequence;
 import java.io.IOException;
@@ -127,17 +127,17 @@ public final class ApplyWorkflow {
 
         var operator = new TerminalOperator(engine, settings, planning);
         var runs = new RunSequence(engine, store, clock, settings.strict(), planning, operator);
- var withCredentials = new CliHostConnector(connections).attachCredentials(request);
- var rejoin = Rejoin.prepare(engine, withCredentials, planning);
- if (rejoin.isPresent()) {
- new RejoinSequence(runs, rejoin.get()).apply();
- } else {
- runs.apply(withCredentials, run);
- }
+        var withCredentials = new CliHostConnector(connections).attachCredentials(request);
+        var rejoin = Rejoin.prepare(engine, withCredentials, run, planning);
+        if (rejoin.isPresent()) {
+            new RejoinSequence(runs, operator, rejoin.get()).apply();
+        } else {
+            runs.apply(withCredentials, run);
+        }
         return operator.lastExitCode;
     }
 
-    private final class TerminalOperator implements RunSequence.Operator {
+    private final class TerminalOperator implements RejoinSequence.Operator {
         private final Engine engine;
         private final ApplySettings settings;
         private final PlanningProgressPrinter printer;
@@ -174,38 +174,51 @@ public final class ApplyWorkflow {
         }
 
         @Override
- public boolean confirm(PlanResult planned, List<String> details) throws UsageException, IOException {
- lastExitCode = printer.handlePlanResult(planned, ready -> {
- new PlanPrinter(terminal, settings.details()).print(ready.plan(), ready.call(), DowntimeEstimate.of(ready.plan(), store), List::of);
- terminal.printLines(details);
- return settings.yes() || terminal.confirm("Continue?") ? ExitCode.DONE : printer.printRunBlockedError("the plan was not confirmed", ExitCode.BAD_INPUT);
- });
- return lastExitCode == ExitCode.DONE;
- }
+        public boolean confirm(PlanResult planned, List<String> details) throws UsageException, IOException {
+            lastExitCode = printer.handlePlanResult(planned, ready -> {
+                new PlanPrinter(terminal, settings.details())
+                        .print(ready.plan(), ready.call(), DowntimeEstimate.of(ready.plan(), store), List::of);
+                terminal.printLines(details);
+                return settings.yes() || terminal.confirm("Continue?")
+                        ? ExitCode.DONE
+                        : printer.printRunBlockedError("the plan was not confirmed", ExitCode.BAD_INPUT);
+            });
+            return lastExitCode == ExitCode.DONE;
+        }
 
- @Override
- public boolean applyConfirmed(PlanResult planned) throws UsageException, IOException {
- // The result of a refusal says that nothing was changed, which is not true after an earlier run.
- lastExitCode = planned instanceof PlanResult.PreparedPlan
- ? printer.handlePlanResult(planned, ready -> execute(engine, ready, DowntimeEstimate.of(ready.plan(), store), settings, false))
- : ExitCode.PREFLIGHT;
- return lastExitCode == ExitCode.DONE;
- }
+        @Override
+        public boolean applyConfirmed(PlanResult planned) throws UsageException, IOException {
+            // The result of a refusal says that nothing was changed, which is not true after an earlier run.
+            lastExitCode = planned instanceof PlanResult.PreparedPlan
+                    ? printer.handlePlanResult(
+                            planned,
+                            ready -> execute(engine, ready, DowntimeEstimate.of(ready.plan(), store), settings, false))
+                    : ExitCode.PREFLIGHT;
+            return lastExitCode == ExitCode.DONE;
+        }
 
- @Override
- public boolean canRetry() {
- return lastExitCode == ExitCode.PREFLIGHT || lastExitCode == ExitCode.ROLLED_BACK;
- }
+        @Override
+        public void printResult(List<String> lines) {
+            if (!lines.isEmpty()) {
+                terminal.println("");
+                terminal.printLines(lines);
+            }
+        }
 
- @Override
- public void reportUnfinished(Problem problem) {
- printer.onProblems(List.of(problem));
- if (lastExitCode != ExitCode.ROLLED_BACK && lastExitCode != ExitCode.INTERRUPTED) {
- lastExitCode = ExitCode.STUCK;
- }
- }
+        @Override
+        public boolean canRetry() {
+            return lastExitCode == ExitCode.PREFLIGHT || lastExitCode == ExitCode.ROLLED_BACK;
+        }
 
- @Override
+        @Override
+        public void reportUnfinished(Problem problem) {
+            printer.onProblems(List.of(problem));
+            if (lastExitCode != ExitCode.ROLLED_BACK && lastExitCode != ExitCode.INTERRUPTED) {
+                lastExitCode = ExitCode.STUCK;
+            }
+        }
+
+        @Override
         public void announce(String text) {
             terminal.printLines(List.of("", text));
         }

@@ -1,5 +1,4 @@
 package dev.runbook.cli.apply;
-import dev.runbook.etcd.operations.members.Rejoin;
 
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.RunIdentity;
@@ -38,6 +37,7 @@ import dev.runbook.engine.runtime.planfile.SavedPlan;
 import dev.runbook.engine.runtime.planfile.SavedPlanFile;
 import dev.runbook.etcd.backup.catalog.BackupDownloadCache;
 import dev.runbook.etcd.cluster.downtime.DowntimeEstimate;
+import dev.runbook.etcd.operations.members.Rejoin;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -138,9 +138,11 @@ public final class PlanCommand implements Callable<Integer> {
         var hosts = new CliHostConnector(nodes.connectionOptions());
         var view = new PlanningProgressPrinter(reporting, clock, runProbes, options.target.inventoryCheck());
         var engine = new Engine(store, hosts, clock);
- var withCredentials = hosts.attachCredentials(request);
- var rejoin = Rejoin.prepare(engine, withCredentials, view);
- var result = rejoin.isPresent() ? rejoin.get().firstPlan() : engine.plan(withCredentials, run, completeness.strict, view);
+        var withCredentials = hosts.attachCredentials(request);
+        var rejoin = Rejoin.prepare(engine, withCredentials, run, view);
+        var result = rejoin.isPresent()
+                ? rejoin.get().firstPlan()
+                : engine.plan(withCredentials, run, completeness.strict, view);
         if (result instanceof PlanResult.MissingInput missing
                 && request.runbook().equals(options.runbook())) {
             return planRunbookThatCreatesMissingInput(reporting, clock, store, missing.source(), missing.file());
@@ -148,9 +150,9 @@ public final class PlanCommand implements Callable<Integer> {
         return view.handlePlanResult(result, ready -> {
             if (file != null) {
                 ready.requireSingleStage("save the plan");
- if (rejoin.isPresent()) {
- rejoin.get().requireSingleRun();
- }
+                if (rejoin.isPresent()) {
+                    rejoin.get().requireSingleRun();
+                }
             }
             var impact = new RestoreImpactPreview(ready, false);
             impact.startComparison(terminal, file != null || reporting.isHtmlReportEnabled());
@@ -158,8 +160,8 @@ public final class PlanCommand implements Callable<Integer> {
             new PlanPrinter(terminal, details.isDetailed())
                     .print(ready.plan(), ready.call(), outage, () -> impact.awaitLines(terminal, details.isDetailed()));
             terminal.printLines(FinallySectionRunner.describe(ready.call().supplementaryPlanDataOrEmpty()));
-            rejoin.ifPresent(found -> terminal.printLines(found.describe()));
-terminal.println(view.describeUnchangedHosts());
+            rejoin.ifPresent(found -> terminal.printLines(found.details()));
+            terminal.println(view.describeUnchangedHosts());
             var context = new PlanReportPage.PlanPageContext(
                     ready.call(),
                     outage.forecast(),

@@ -186,7 +186,8 @@ public final class DiscoveredInventories {
     }
 
     private static boolean selectsSideItself(CommandSpec command, List<MembershipConflict> conflicts) {
-        return command.name().equals("doctor") || isBackup(command)
+        return command.name().equals("doctor")
+                || isBackup(command)
                 || (Set.of("history", "undo", "undelete").contains(command.name())
                         && conflicts.stream().anyMatch(conflict -> conflict.kind() == MembershipConflict.Kind.SPLIT));
     }

@@ -51,11 +51,11 @@ public record CliHostConnector(ConnectionOptions options, boolean allowsNewHostK
     }
 
     @Override
-public void forgetFailures() {
-options.environment().hosts().pool().forgetFailures();
-}
+    public void forgetFailures() {
+        options.environment().hosts().pool().forgetFailures();
+    }
 
-@Override
+    @Override
     public boolean isSimulated(List<InventoryHost> hosts) throws UsageException {
         return options.simulate() || SimulatedNodeFactory.areHostsSimulated(hosts);
     }

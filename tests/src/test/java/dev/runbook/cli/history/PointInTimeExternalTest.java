@@ -103,7 +103,8 @@ class PointInTimeExternalTest {
 
         var refused =
                 shell.runRejected("runbook apply restore HOSTS -e snapshot=store -e until=latest", "point-unreachable");
-        assertThat(refused.toString()).contains("no member of the current cluster uses that log", "Reachable: revisions");
+        assertThat(refused.toString())
+                .contains("no member of the current cluster uses that log", "Reachable: revisions");
         var history = shell.run("runbook history HOSTS --from store");
         assertThat(history.stdout()).contains("point/after-backup and 1 other key deleted", "until=" + beforeDeletion);
         var corrected = shell.follow(history, "runbook apply restore");

@@ -25,9 +25,9 @@ public interface HostConnector {
     }
 
     /** Makes the next connection to each host a new attempt, although an attempt has failed a moment ago. */
-default void forgetFailures() {}
+    default void forgetFailures() {}
 
-/** Returns the environment of the commands that a run executes on the controller. */
+    /** Returns the environment of the commands that a run executes on the controller. */
     default LocalEnvironment localEnvironment() {
         return LocalEnvironment.INHERITED;
     }

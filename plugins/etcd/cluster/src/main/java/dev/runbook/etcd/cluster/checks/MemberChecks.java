@@ -3,6 +3,7 @@ package dev.runbook.etcd.cluster.checks;
 import dev.runbook.api.model.Problem;
 import dev.runbook.engine.runtime.facts.FileFacts;
 import dev.runbook.etcd.cluster.binaries.EtcdServerBinary;
+import dev.runbook.etcd.cluster.components.HeldComponents;
 import dev.runbook.etcd.cluster.datadir.DefragTempFileCheck;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.EtcdctlHints;
@@ -160,7 +161,14 @@ final class MemberChecks {
         var problems = new ArrayList<Problem>();
         cluster.findUnstartedMembers().forEach(peer -> problems.add(createNeverStartedWarning(cluster, peer)));
         var answer = cluster.findCurrent();
-        if (answer.sides().size() > 1) {
+        // Members that an earlier run keeps stopped are no danger, and only wait for their turn to rejoin.
+        boolean areHeld = !answer.isUnknown()
+                && answer.listObsolete().stream()
+                        .allMatch(side -> !side.members().isEmpty()
+                                && side.hosts().stream()
+                                        .allMatch(host -> HeldComponents.findMemberUnit(cluster.of(host))
+                                                .isPresent()));
+        if (answer.sides().size() > 1 && !areHeld) {
             problems.add(Problem.onCommandLine(
                             "foreign-members",
                             "the members belong to " + answer.sides().size()

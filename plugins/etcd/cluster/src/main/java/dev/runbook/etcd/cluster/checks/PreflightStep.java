@@ -1,5 +1,4 @@
 package dev.runbook.etcd.cluster.checks;
-import dev.runbook.etcd.cluster.components.SystemdUnitManager;
 
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SuggestedCommand;
@@ -15,6 +14,7 @@ import dev.runbook.api.step.StepPlan;
 import dev.runbook.etcd.cluster.binaries.EtcdServerBinary;
 import dev.runbook.etcd.cluster.binaries.SnapshotRestoreBinary;
 import dev.runbook.etcd.cluster.components.RestartReadiness;
+import dev.runbook.etcd.cluster.components.SystemdUnitManager;
 import dev.runbook.etcd.cluster.datadir.DataConflict;
 import dev.runbook.etcd.cluster.datadir.DefragTempFileCheck;
 import dev.runbook.etcd.cluster.discovery.UnreachableMemberCheck;
@@ -294,7 +294,8 @@ public final class PreflightStep extends ControlPlaneStep<PreflightStep.Paramete
         return facts.manifests().stream()
                 .filter(directory -> !directory.manifests().isEmpty()
                         && !facts.isUnitActive(ControlPlaneComponent.KUBELET_UNIT)
-                        && !SystemdUnitManager.isHeldByEarlierRun(facts, ControlPlaneComponent.KUBELET_UNIT) && !isKubeletStartPlanned(context))
+                        && !SystemdUnitManager.isHeldByEarlierRun(facts, ControlPlaneComponent.KUBELET_UNIT)
+                        && !isKubeletStartPlanned(context))
                 .map(directory -> Problem.onHost(
                         facts.host(),
                         "kubelet-down",

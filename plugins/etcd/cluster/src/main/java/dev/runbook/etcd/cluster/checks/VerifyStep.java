@@ -1,5 +1,4 @@
 package dev.runbook.etcd.cluster.checks;
-import dev.runbook.etcd.cluster.components.HeldComponents;
 
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.ActionExecutionPhase;
@@ -18,6 +17,7 @@ import dev.runbook.api.step.StepPlan;
 import dev.runbook.api.step.StepPlan.PlannedActions;
 import dev.runbook.engine.jinja.JinjaCondition;
 import dev.runbook.etcd.cluster.components.ApiServerAddress;
+import dev.runbook.etcd.cluster.components.HeldComponents;
 import dev.runbook.etcd.cluster.components.ServiceRestartChecks;
 import dev.runbook.etcd.cluster.datadir.RestoreDirectoryLayout;
 import dev.runbook.etcd.cluster.discovery.UnreachableMemberCheck;
@@ -191,10 +191,11 @@ public final class VerifyStep extends ControlPlaneStep<VerifyStep.Parameters> {
         }
 
         StepPlan plan() {
- if (isLeftStopped(context.host())) {
- return PlannedActions.noOp("not verified, because an earlier run keeps this host stopped until it has rejoined");
- }
- var member = context.facts().member();
+            if (isLeftStopped(context.host())) {
+                return PlannedActions.noOp(
+                        "not verified, because an earlier run keeps this host stopped until it has rejoined");
+            }
+            var member = context.facts().member();
             boolean readsMetrics = member.isPresent() && !parameters.metrics().isEmpty();
             if (parameters.etcd() || (readsMetrics && parameters.members() == MemberHealthRequirement.QUORUM)) {
                 var problem = rejectOrSkipIfUnverifiable();
@@ -249,13 +250,16 @@ public final class VerifyStep extends ControlPlaneStep<VerifyStep.Parameters> {
         }
 
         /** While one member joins, others may still wait for their turn. Any other run must not succeed without them. */
- private boolean isLeftStopped(String host) {
- var held = parameters.apiServer() ? HeldComponents.findApiServerUnit(context.cluster().of(host)) : HeldComponents.findMemberUnit(context.cluster().of(host));
- return context.isStateFlagSetByEarlierStep(ControlPlaneFlag.SWITCHED)
- && held.filter(unit -> !context.getPredictedStateOf(host).isUnitRunning(unit)).isPresent();
- }
+        private boolean isLeftStopped(String host) {
+            var held = parameters.apiServer()
+                    ? HeldComponents.findApiServerUnit(context.cluster().of(host))
+                    : HeldComponents.findMemberUnit(context.cluster().of(host));
+            return context.isStateFlagSetByEarlierStep(ControlPlaneFlag.SWITCHED)
+                    && held.filter(unit -> !context.getPredictedStateOf(host).isUnitRunning(unit))
+                            .isPresent();
+        }
 
- /** Returns false if the step checks an API server, and checks etcd only because that is the default. */
+        /** Returns false if the step checks an API server, and checks etcd only because that is the default. */
         private boolean needsMember() {
             return !parameters.apiServer()
                     || parameters.version().isPresent()
@@ -431,7 +435,9 @@ public final class VerifyStep extends ControlPlaneStep<VerifyStep.Parameters> {
             }
             // In addition to checking each etcd member separately, compare the members with each other. Do this only
             // once, on the first host.
-            var configured = context.listEtcdMemberHosts().stream().filter(host -> !isLeftStopped(host)).toList();
+            var configured = context.listEtcdMemberHosts().stream()
+                    .filter(host -> !isLeftStopped(host))
+                    .toList();
             if (configured.getFirst().equals(context.host())) {
                 boolean unpredicted =
                         restored.filter(spec -> spec.hash().isEmpty()).isPresent();

@@ -1,10 +1,11 @@
 package dev.runbook.etcd.cluster.components;
+
 import dev.runbook.etcd.cluster.facts.ControlPlaneComponent;
-import java.util.ArrayList;
+import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberConfigSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import dev.runbook.etcd.cluster.facts.HostFacts;
 
 /**
  * Finds the units through which a finished run keeps a host's components stopped. Static pods are held through the
@@ -40,6 +41,8 @@ public final class HeldComponents {
 
     /** Returns the unit that keeps the API server stopped, if the API server is held. */
     public static Optional<String> findApiServerUnit(HostFacts host) {
-        return listApiUnits(host).stream().findFirst().filter(unit -> SystemdUnitManager.isHeldByEarlierRun(host, unit));
+        return listApiUnits(host).stream()
+                .findFirst()
+                .filter(unit -> SystemdUnitManager.isHeldByEarlierRun(host, unit));
     }
 }

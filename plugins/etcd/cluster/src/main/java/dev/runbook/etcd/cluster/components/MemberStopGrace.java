@@ -26,11 +26,11 @@ public final class MemberStopGrace {
     }
 
     /** Returns the grace period of a member whose data is only retained from now on, or empty if a kill is not safe. */
- public static Optional<Duration> findForRetainedData(ControlPlaneContext context) {
- return isKillSafe(context) ? Optional.of(SHORT_GRACE) : Optional.empty();
- }
+    public static Optional<Duration> findForRetainedData(ControlPlaneContext context) {
+        return isKillSafe(context) ? Optional.of(SHORT_GRACE) : Optional.empty();
+    }
 
- /** Returns the grace period with which a rollback stops a member that has started on its new data. */
+    /** Returns the grace period with which a rollback stops a member that has started on its new data. */
     public static Optional<Duration> findAfterSwitch(ControlPlaneContext context) {
         return context.isStateFlagSetByEarlierStep(ControlPlaneFlag.SWITCHED) && isKillSafe(context)
                 ? Optional.of(SHORT_GRACE)

@@ -1,5 +1,4 @@
 package dev.runbook.etcd.cluster.components;
-import dev.runbook.etcd.cluster.facts.HostFacts;
 
 import static dev.runbook.api.action.ActionExecutionPhase.BACKWARD;
 import static dev.runbook.api.action.ActionExecutionPhase.FORWARD;
@@ -9,7 +8,7 @@ import dev.runbook.api.action.Probe;
 import dev.runbook.api.action.SystemdUnitAction;
 import dev.runbook.api.facts.SystemdUnitFacts;
 import dev.runbook.api.model.PathAttributes;
-import dev.runbook.api.model.PathState;
+import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.planning.ActionListBuilder;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
 import dev.runbook.etcd.cluster.planning.RunDirectories;
@@ -45,7 +44,7 @@ public final class SystemdUnitManager {
     private final SystemdUnitFacts unit;
     private final Duration deadline;
     private final Optional<Duration> grace;
-private final String explanation;
+    private final String explanation;
 
     public SystemdUnitManager(ControlPlaneContext context, String unit, Duration deadline) {
         this(context, unit, deadline, Optional.empty());
@@ -57,13 +56,14 @@ private final String explanation;
      * @param grace the time between SIGTERM and SIGKILL, or empty to keep the setting of the unit
      */
     public SystemdUnitManager(ControlPlaneContext context, String unit, Duration deadline, Optional<Duration> grace) {
- this(context, unit, deadline, grace, ServiceHold.explain(context, unit));
- }
+        this(context, unit, deadline, grace, ServiceHold.explain(context, unit));
+    }
 
- /** Creates a manager whose files give a person who finds the unit stopped another explanation than an unfinished run. */
- public SystemdUnitManager(ControlPlaneContext context, String unit, Duration deadline, Optional<Duration> grace, String explanation) {
- this.explanation = explanation;
- this.context = context;
+    /** Creates a manager whose files give a person who finds the unit stopped another explanation than an unfinished run. */
+    public SystemdUnitManager(
+            ControlPlaneContext context, String unit, Duration deadline, Optional<Duration> grace, String explanation) {
+        this.explanation = explanation;
+        this.context = context;
         this.unit = Optional.ofNullable(context.facts().units().get(unit)).orElseThrow();
         this.deadline = deadline;
         this.grace = grace;
@@ -124,39 +124,40 @@ private final String explanation;
     }
 
     /** Returns whether an earlier run has left the unit stopped on purpose, as after the removal of a member. */
- public static boolean isHeldByEarlierRun(HostFacts host, String unit) {
- var facts = host.units().get(unit);
- return facts != null && !facts.isActive() && listDropIns(facts).anyMatch(path -> path.endsWith(DROP_IN_NAME));
- }
+    public static boolean isHeldByEarlierRun(HostFacts host, String unit) {
+        var facts = host.units().get(unit);
+        return facts != null && !facts.isActive() && listDropIns(facts).anyMatch(path -> path.endsWith(DROP_IN_NAME));
+    }
 
- /** Lets a unit start again if an earlier run has left it stopped. */
- public static void releaseEarlierHold(ControlPlaneContext context, ActionListBuilder actions, String unit) {
- if (!isHeldByEarlierRun(context.facts(), unit)) {
- return;
- }
- var manager = new SystemdUnitManager(context, unit, Duration.ZERO);
- if (!manager.listEarlierDropIns(actions).isEmpty()) {
- actions.ensureDirectory(context.run().resolveRunDirectoryIn("/etc"));
- actions.add(new SystemdUnitAction.ReloadUnits(BACKWARD));
- manager.moveEarlierDropInsAside(actions);
- actions.add(new SystemdUnitAction.ReloadUnits(FORWARD));
- }
- }
+    /** Lets a unit start again if an earlier run has left it stopped. */
+    public static void releaseEarlierHold(ControlPlaneContext context, ActionListBuilder actions, String unit) {
+        if (!isHeldByEarlierRun(context.facts(), unit)) {
+            return;
+        }
+        var manager = new SystemdUnitManager(context, unit, Duration.ZERO);
+        if (!manager.listEarlierDropIns(actions).isEmpty()) {
+            actions.ensureDirectory(context.run().resolveRunDirectoryIn("/etc"));
+            actions.add(new SystemdUnitAction.ReloadUnits(BACKWARD));
+            manager.moveEarlierDropInsAside(actions);
+            actions.add(new SystemdUnitAction.ReloadUnits(FORWARD));
+        }
+    }
 
- private List<String> listEarlierDropIns(ActionListBuilder actions) {
- return listDropIns(unit)
- .filter(path -> path.endsWith(DROP_IN_NAME))
- .filter(path -> actions.predictedHostState().findPathState(path).isEmpty())
- .toList();
- }
+    private List<String> listEarlierDropIns(ActionListBuilder actions) {
+        return listDropIns(unit)
+                .filter(path -> path.endsWith(DROP_IN_NAME))
+                .filter(path -> actions.predictedHostState().findPathState(path).isEmpty())
+                .toList();
+    }
 
- private void moveEarlierDropInsAside(ActionListBuilder actions) {
- for (var earlier : listEarlierDropIns(actions)) {
- actions.add(new FileAction.MovePath(earlier, chooseBackupPath(actions, RunDirectories.getFileName(earlier) + ".earlier")));
- }
- }
+    private void moveEarlierDropInsAside(ActionListBuilder actions) {
+        for (var earlier : listEarlierDropIns(actions)) {
+            actions.add(new FileAction.MovePath(
+                    earlier, chooseBackupPath(actions, RunDirectories.getFileName(earlier) + ".earlier")));
+        }
+    }
 
- private String formatDropIn() {
+    private String formatDropIn() {
         var comment = new StringBuilder("# This unit cannot start while the file below exists.\n");
         explanation.lines().forEach(line -> comment.append("# ").append(line).append('\n'));
         return comment + """
@@ -176,8 +177,6 @@ private final String explanation;
         }
         return settings.isEmpty() ? "" : "[Service]\n" + settings;
     }
-
-    
 
     /** Describes the state in which {@link #stop} leaves the unit. */
     public ServiceHold.HeldUnit describeHold() {

@@ -16,7 +16,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Data from which a cluster can be recovered. Plans and {@code runbook doctor} compare all sources in the same way. */
@@ -90,7 +89,7 @@ public sealed interface RecoverySource {
 
     /** Returns the newest source. Data that a restore has replaced is selected only if there is no other data. */
     static <S extends RecoverySource> Optional<S> selectNewest(List<S> sources, ClusterFacts cluster) {
-var lineage = cluster.findCurrent().lineage();
+        var lineage = cluster.findCurrent().lineage();
         return findNewest(sources.stream()
                         .filter(source -> !lineage.isReplaced(source.clusterId()))
                         .toList())
@@ -132,8 +131,6 @@ var lineage = cluster.findCurrent().lineage();
         };
     }
 
-    
-
     /** Returns a warning if a directory has writes that the snapshot lacks. */
     static Optional<Problem> checkSnapshotIsNewest(
             ClusterFacts cluster, SnapshotFacts snapshot, SnapshotReader snapshots) {
@@ -160,7 +157,9 @@ var lineage = cluster.findCurrent().lineage();
         }
         return checkIsNewest(
                 new Snapshot(fingerprint, Optional.empty()),
-                "the snapshot", directories, cluster,
+                "the snapshot",
+                directories,
+                cluster,
                 "to recover that data instead, run restore-lost-quorum without `snapshot`, and with ");
     }
 
@@ -195,15 +194,20 @@ var lineage = cluster.findCurrent().lineage();
      * @param hint the start of the hint, to which the options that select the newest directory are appended
      */
     static Optional<Problem> checkIsNewest(
-            RecoverySource selected, String description, List<Directory> directories, ClusterFacts cluster, String hint) {
-var lineage = cluster.findCurrent().lineage();
+            RecoverySource selected,
+            String description,
+            List<Directory> directories,
+            ClusterFacts cluster,
+            String hint) {
+        var lineage = cluster.findCurrent().lineage();
         return findNewest(directories.stream()
                         .filter(other -> other.isNewerThan(selected)
                                 || (other.ownData()
                                         && other.revision() > 1
                                         && other.fingerprint().compareWith(selected.fingerprint())
                                                 == DataRelation.DIVERGED))
-                        .filter(other -> !lineage.isReplaced(other.clusterId()) || directories.stream().allMatch(each -> lineage.isReplaced(each.clusterId())))
+                        .filter(other -> !lineage.isReplaced(other.clusterId())
+                                || directories.stream().allMatch(each -> lineage.isReplaced(each.clusterId())))
                         .toList())
                 .map(newest -> {
                     var options = new ArrayList<String>();

@@ -1,5 +1,4 @@
 package dev.runbook.etcd.cluster.facts;
-import dev.runbook.etcd.cluster.lineage.ClusterSide;
 
 import dev.runbook.api.facts.Facts;
 import dev.runbook.api.facts.LoginFacts;
@@ -8,6 +7,7 @@ import dev.runbook.api.facts.PluginFacts;
 import dev.runbook.api.facts.SystemdUnitFacts;
 import dev.runbook.api.model.PredictedHostState;
 import dev.runbook.etcd.cluster.lineage.ClusterRecord;
+import dev.runbook.etcd.cluster.lineage.ClusterSide;
 import dev.runbook.etcd.cluster.lineage.CurrentCluster;
 import dev.runbook.etcd.cluster.lineage.Lineage;
 import dev.runbook.etcd.cluster.lineage.ObservedMember;
@@ -176,22 +176,23 @@ public record ClusterFacts(
      * ClusterFactRequest.StoppedMembersRequest}. There is almost always exactly one side.
      */
     public CurrentCluster findCurrent() {
- return findCurrentWith(Map.of());
- }
+        return findCurrentWith(Map.of());
+    }
 
- /** Like {@link #findCurrent}, but the given data, by host, stands in for that of members which have none. */
- public CurrentCluster findCurrentWith(Map<String, MemberDataOnDisk.RecoverableData> displaced) {
+    /** Like {@link #findCurrent}, but the given data, by host, stands in for that of members which have none. */
+    public CurrentCluster findCurrentWith(Map<String, MemberDataOnDisk.RecoverableData> displaced) {
         var observed = new ArrayList<ObservedMember>();
         var records = new ArrayList<>(forSteps.historyOrNone().records());
         for (var host : hosts.values()) {
-            observe(host, host.findOwnData().or(() -> Optional.ofNullable(displaced.get(host.host())))).ifPresent(observed::add);
+            observe(host, host.findOwnData().or(() -> Optional.ofNullable(displaced.get(host.host()))))
+                    .ifPresent(observed::add);
             host.lineage().ifPresent(lineage -> records.addAll(lineage.records()));
         }
         return CurrentCluster.decide(observed, records, forSteps.historyOrNone().survivor());
     }
 
     private static Optional<ObservedMember> observe(HostFacts host, Optional<MemberDataOnDisk.RecoverableData> data) {
-var status = host.memberStatus();
+        var status = host.memberStatus();
         if (status.isEmpty() && data.isEmpty()) {
             return Optional.empty();
         }
@@ -227,25 +228,33 @@ var status = host.memberStatus();
     }
 
     /** Returns a side other than the first that no record mentions, and that has members on hosts outside the inventory. */
- public Optional<ClusterSide> findUnrelatedSide() {
- var answer = findCurrent();
- if (!answer.isUnknown() && answer.isRecorded()) {
- return Optional.empty();
- }
- var knownUrls = new ArrayList<String>();
- members().forEach(member -> knownUrls.addAll(PeerUrls.normalize(member.peerUrls())));
- long unexamined = hostsInGroup("etcd").stream().filter(host -> !hosts.containsKey(host)).count();
- return answer.sides().stream().skip(1)
- .filter(side -> side.listMissingMembers().stream().filter(entry -> Collections.disjoint(entry.peerUrls(), knownUrls)).count() > unexamined)
- .findFirst();
- }
+    public Optional<ClusterSide> findUnrelatedSide() {
+        var answer = findCurrent();
+        if (!answer.isUnknown() && answer.isRecorded()) {
+            return Optional.empty();
+        }
+        var knownUrls = new ArrayList<String>();
+        members().forEach(member -> knownUrls.addAll(PeerUrls.normalize(member.peerUrls())));
+        long unexamined = hostsInGroup("etcd").stream()
+                .filter(host -> !hosts.containsKey(host))
+                .count();
+        return answer.sides().stream()
+                .skip(1)
+                .filter(side -> side.listMissingMembers().stream()
+                                .filter(entry -> Collections.disjoint(entry.peerUrls(), knownUrls))
+                                .count()
+                        > unexamined)
+                .findFirst();
+    }
 
- /** Returns the facts of the hosts whose member has a leader, on the first side that has such members. */
+    /** Returns the facts of the hosts whose member has a leader, on the first side that has such members. */
     public List<HostFacts> listServingHosts() {
         var serving = findCurrent().listServing();
         return serving.isEmpty()
                 ? List.of()
-                : hosts.values().stream().filter(host -> serving.getFirst().listServingHosts().contains(host.host())).toList();
+                : hosts.values().stream()
+                        .filter(host -> serving.getFirst().listServingHosts().contains(host.host()))
+                        .toList();
     }
 
     /**

@@ -9,7 +9,7 @@ import java.util.Optional;
  * The evidence on a host about where its member's data comes from.
  *
  * @param records the records in {@link ClusterRecord#PATH}
- * @param created the time at which the directory {@code member} was initialized, by the host's clock
+ * @param created the time at which the directory {@code member} was created, by the host's clock. It is read only if the members form several sides.
  * @param startedEmpty whether the member runs alone, and is shown to have begun without the data of any other member
  */
 public record MemberLineage(List<ClusterRecord> records, Optional<Instant> created, boolean startedEmpty) {

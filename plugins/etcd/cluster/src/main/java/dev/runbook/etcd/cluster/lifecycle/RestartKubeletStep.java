@@ -1,5 +1,4 @@
 package dev.runbook.etcd.cluster.lifecycle;
-import dev.runbook.etcd.cluster.components.SystemdUnitManager;
 
 import static dev.runbook.etcd.cluster.facts.ControlPlaneComponent.KUBELET_UNIT;
 
@@ -8,6 +7,7 @@ import dev.runbook.api.action.Probe;
 import dev.runbook.api.action.SystemdUnitAction;
 import dev.runbook.api.action.WaitForProbeAction;
 import dev.runbook.api.step.StepPlan;
+import dev.runbook.etcd.cluster.components.SystemdUnitManager;
 import dev.runbook.etcd.cluster.model.ControlPlaneRoles;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
 import dev.runbook.etcd.cluster.planning.ControlPlaneStep;
@@ -32,10 +32,12 @@ public final class RestartKubeletStep extends ControlPlaneStep<RestartKubeletSte
         if (!context.facts().units().containsKey(KUBELET_UNIT)) {
             return context.reportMissingComponent("the kubelet is not installed on this host");
         }
-        if (SystemdUnitManager.isHeldByEarlierRun(context.facts(), KUBELET_UNIT) && !context.predictedHostState().isUnitRunning(KUBELET_UNIT)) {
- return context.reportMissingComponent("an earlier run keeps the kubelet stopped until the member has rejoined");
- }
- return StepPlan.PlannedActions.of(List.of(
+        if (SystemdUnitManager.isHeldByEarlierRun(context.facts(), KUBELET_UNIT)
+                && !context.predictedHostState().isUnitRunning(KUBELET_UNIT)) {
+            return context.reportMissingComponent(
+                    "an earlier run keeps the kubelet stopped until the member has rejoined");
+        }
+        return StepPlan.PlannedActions.of(List.of(
                 new SystemdUnitAction.RestartUnit(KUBELET_UNIT),
                 new WaitForProbeAction(
                         new Probe.SystemdUnitActiveProbe(KUBELET_UNIT),

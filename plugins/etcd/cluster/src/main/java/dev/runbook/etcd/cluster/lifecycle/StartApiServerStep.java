@@ -110,7 +110,7 @@ public final class StartApiServerStep extends ControlPlaneStep<StartApiServerSte
         var rest = pods.stream().filter(pod -> !first.contains(pod)).toList();
         mover.moveManifestsBack(actions, first);
         if (kubeletStarts) {
-SystemdUnitManager.releaseEarlierHold(context, actions, KUBELET_UNIT);
+            SystemdUnitManager.releaseEarlierHold(context, actions, KUBELET_UNIT);
             actions.add(new SystemdUnitAction.StartUnit(KUBELET_UNIT));
         }
         first.forEach(pod -> actions.addWaitForProbe(new ContainerRunningProbe(pod), deadline));

@@ -153,7 +153,7 @@ public final class StartEtcdStep extends ControlPlaneStep<StartEtcdStep.Paramete
             createWaitForPreviousMember(context, deadline).ifPresent(actions::add);
             // Start the kubelet even if it was not running before the run, as on a newly installed host.
             if (context.facts().units().containsKey(KUBELET_UNIT)) {
-SystemdUnitManager.releaseEarlierHold(context, actions, KUBELET_UNIT);
+                SystemdUnitManager.releaseEarlierHold(context, actions, KUBELET_UNIT);
                 actions.add(new SystemdUnitAction.StartUnit(KUBELET_UNIT));
             }
         } else {

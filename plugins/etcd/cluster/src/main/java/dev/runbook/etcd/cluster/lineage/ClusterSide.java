@@ -68,7 +68,7 @@ public record ClusterSide(String clusterId, List<ObservedMember> members) {
     }
 
     /** Returns the time at which the oldest data directory of the side was initialized, if that is known. */
-public Optional<Instant> findBeginning() {
+    public Optional<Instant> findBeginning() {
         return members.stream().flatMap(member -> member.created().stream()).min(Comparator.naturalOrder());
     }
 

@@ -1,8 +1,8 @@
 package dev.runbook.etcd.cluster.lineage;
-import java.util.Collections;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -159,29 +159,37 @@ public record CurrentCluster(List<ClusterSide> sides, Reason reason, Lineage lin
     }
 
     /** Returns whether the records alone name each obsolete side as replaced, so that the answer outlasts other evidence. */
- public boolean isRecorded() {
- return listObsolete().stream().allMatch(side -> lineage.findReplacement(sides.getFirst(), side).isPresent());
- }
+    public boolean isRecorded() {
+        return listObsolete().stream()
+                .allMatch(
+                        side -> lineage.findReplacement(sides.getFirst(), side).isPresent());
+    }
 
- /** Returns the records with an additional one, which states this answer. The current side must be known. */
- public Lineage recordAnswer(String run) {
- var excluded = new ArrayList<ClusterRecord.ExcludedMember>();
- for (var side : listObsolete()) {
- for (var member : side.members()) {
- excluded.add(new ClusterRecord.ExcludedMember(member.name(), member.peerUrls(), Optional.of(member.memberId())));
- }
- for (var entry : side.listMissingMembers()) {
- if (current().orElseThrow().members().stream().allMatch(member -> Collections.disjoint(member.peerUrls(), entry.peerUrls()))) {
- excluded.add(new ClusterRecord.ExcludedMember("", entry.peerUrls(), Optional.of(entry.id())));
- }
- }
- }
- return lineage.with(List.of(new ClusterRecord(run, current().orElseThrow().clusterId(),
- listObsolete().stream().map(ClusterSide::clusterId).distinct().toList(), excluded,
- lineage.listLatest().stream().map(ClusterRecord::run).toList(), Optional.empty())));
- }
+    /** Returns the records with an additional one, which states this answer. The current side must be known. */
+    public Lineage recordAnswer(String run) {
+        var excluded = new ArrayList<ClusterRecord.ExcludedMember>();
+        for (var side : listObsolete()) {
+            for (var member : side.members()) {
+                excluded.add(new ClusterRecord.ExcludedMember(
+                        member.name(), member.peerUrls(), Optional.of(member.memberId())));
+            }
+            for (var entry : side.listMissingMembers()) {
+                if (current().orElseThrow().members().stream()
+                        .allMatch(member -> Collections.disjoint(member.peerUrls(), entry.peerUrls()))) {
+                    excluded.add(new ClusterRecord.ExcludedMember("", entry.peerUrls(), Optional.of(entry.id())));
+                }
+            }
+        }
+        return lineage.with(List.of(new ClusterRecord(
+                run,
+                current().orElseThrow().clusterId(),
+                listObsolete().stream().map(ClusterSide::clusterId).distinct().toList(),
+                excluded,
+                lineage.listLatest().stream().map(ClusterRecord::run).toList(),
+                Optional.empty())));
+    }
 
- public boolean isObsolete(String name) {
+    public boolean isObsolete(String name) {
         return listObsolete().stream().anyMatch(side -> side.hosts().contains(name));
     }
 

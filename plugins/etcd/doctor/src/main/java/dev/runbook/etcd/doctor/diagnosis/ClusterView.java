@@ -1,7 +1,4 @@
 package dev.runbook.etcd.doctor.diagnosis;
-import java.util.HashMap;
-import dev.runbook.etcd.cluster.lineage.ClusterSide;
-import dev.runbook.etcd.cluster.lineage.CurrentCluster;
 
 import dev.runbook.api.action.ProbeResult;
 import dev.runbook.api.model.MissingMount;
@@ -18,6 +15,8 @@ import dev.runbook.etcd.cluster.facts.MemberFacts;
 import dev.runbook.etcd.cluster.facts.MemberStatusResult.ClusterMember;
 import dev.runbook.etcd.cluster.facts.MemberStatusResult.ReachableMemberStatus;
 import dev.runbook.etcd.cluster.facts.PeerUrls;
+import dev.runbook.etcd.cluster.lineage.ClusterSide;
+import dev.runbook.etcd.cluster.lineage.CurrentCluster;
 import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
 import dev.runbook.etcd.cluster.planning.MemberDiagnostics;
 import dev.runbook.etcd.doctor.evidence.ComponentLog;
@@ -29,9 +28,8 @@ import dev.runbook.etcd.doctor.evidence.MemberStorage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -53,8 +51,6 @@ final class ClusterView {
         UNKNOWN
     }
 
-    
-
     private static final Pattern REMOVED = Pattern.compile("member has been permanently removed from the cluster");
 
     /** The age from which data is taken for an old copy. With quorum, a rejoin is safer than a start with such data. */
@@ -63,25 +59,27 @@ final class ClusterView {
     private final Evidence evidence;
     private final CurrentCluster answer;
 
- ClusterView(Evidence evidence) {
- this.evidence = evidence;
- // A member that was pointed to an empty directory still counts for the cluster whose data it has left, unless other
- // members show that cluster.
- var displaced = new HashMap<String, MemberDataOnDisk.RecoverableData>();
- if (evidence.facts().findCurrent().sides().stream().allMatch(ClusterSide::runsAlone)) {
- evidence.storage().forEach((host, storage) -> {
- if (!storage.dataElsewhere().isEmpty() && evidence.facts().of(host).memberStatus().isEmpty()) {
- displaced.put(host, storage.dataElsewhere().getFirst().data());
- }
- });
- }
- this.answer = evidence.facts().findCurrentWith(displaced);
- }
+    ClusterView(Evidence evidence) {
+        this.evidence = evidence;
+        // A member that was pointed to an empty directory still counts for the cluster whose data it has left, unless
+        // other
+        // members show that cluster.
+        var displaced = new HashMap<String, MemberDataOnDisk.RecoverableData>();
+        if (evidence.facts().findCurrent().sides().stream().allMatch(ClusterSide::runsAlone)) {
+            evidence.storage().forEach((host, storage) -> {
+                if (!storage.dataElsewhere().isEmpty()
+                        && evidence.facts().of(host).memberStatus().isEmpty()) {
+                    displaced.put(host, storage.dataElsewhere().getFirst().data());
+                }
+            });
+        }
+        this.answer = evidence.facts().findCurrentWith(displaced);
+    }
 
- /** Returns which cluster is current. The other methods describe its first side. */
- CurrentCluster answer() {
- return answer;
- }
+    /** Returns which cluster is current. The other methods describe its first side. */
+    CurrentCluster answer() {
+        return answer;
+    }
 
     static Optional<MemberDataOnDisk.RecoverableData> findRecoverableData(HostFacts host) {
         return findDataOnDisk(host, MemberDataOnDisk.RecoverableData.class);
@@ -200,8 +198,7 @@ final class ClusterView {
     /** Returns the hosts whose member belongs to the cluster and responds. */
     List<HostFacts> respondingHosts() {
         return reachableHosts().stream()
-                .filter(host ->
-                        host.memberStatus().isPresent() && !belongsToOtherCluster(host))
+                .filter(host -> host.memberStatus().isPresent() && !belongsToOtherCluster(host))
                 .toList();
     }
 
@@ -256,7 +253,9 @@ final class ClusterView {
         return etcdHosts().stream()
                 .filter(host -> host.isLeader()
                         && belongsToOtherCluster(host)
-                        && host.memberStatus().map(ReachableMemberStatus::clusterId).equals(clusterId()))
+                        && host.memberStatus()
+                                .map(ReachableMemberStatus::clusterId)
+                                .equals(clusterId()))
                 .findFirst();
     }
 
@@ -320,16 +319,20 @@ final class ClusterView {
 
     int countVoters() {
         return members().isEmpty()
-                ? (int) etcdHostNames().stream().filter(host -> !isReplacedByRestore(host)).count()
+                ? (int) etcdHostNames().stream()
+                        .filter(host -> !isReplacedByRestore(host))
+                        .count()
                 : (int) members().stream().filter(member -> !member.learner()).count();
     }
 
     /** Returns whether a host has the data of a cluster that a restore without that host has replaced. */
- private boolean isReplacedByRestore(String host) {
- return answer.isObsolete(host) && answer.reason() instanceof CurrentCluster.Successor(var record) && record.restore().isPresent();
- }
+    private boolean isReplacedByRestore(String host) {
+        return answer.isObsolete(host)
+                && answer.reason() instanceof CurrentCluster.Successor(var record)
+                && record.restore().isPresent();
+    }
 
- int quorumSize() {
+    int quorumSize() {
         return countVoters() / 2 + 1;
     }
 
@@ -452,7 +455,10 @@ final class ClusterView {
     }
 
     boolean belongsToOtherCluster(HostFacts host) {
-        return (host.memberStatus().isPresent() || findRecoverableData(host).isPresent()) && answer.findSideOf(host.host()).filter(side -> !side.equals(answer.sides().getFirst())).isPresent();
+        return (host.memberStatus().isPresent() || findRecoverableData(host).isPresent())
+                && answer.findSideOf(host.host())
+                        .filter(side -> !side.equals(answer.sides().getFirst()))
+                        .isPresent();
     }
 
     static boolean hasUnreadableData(HostFacts host) {

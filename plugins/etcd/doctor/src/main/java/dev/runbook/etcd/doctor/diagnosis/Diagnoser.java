@@ -1,5 +1,4 @@
 package dev.runbook.etcd.doctor.diagnosis;
-import dev.runbook.etcd.cluster.lineage.CurrentCluster;
 
 import static dev.runbook.etcd.cluster.facts.ControlPlaneComponent.API_SERVER;
 import static dev.runbook.etcd.cluster.facts.ControlPlaneComponent.ETCD;
@@ -9,6 +8,7 @@ import dev.runbook.etcd.cluster.datadir.DataDiskChecks;
 import dev.runbook.etcd.cluster.facts.ApiServerFacts;
 import dev.runbook.etcd.cluster.facts.ControlPlaneComponent;
 import dev.runbook.etcd.cluster.facts.HostFacts;
+import dev.runbook.etcd.cluster.lineage.CurrentCluster;
 import dev.runbook.etcd.cluster.planning.MemberDiagnostics;
 import dev.runbook.etcd.doctor.evidence.ComponentState;
 import dev.runbook.etcd.doctor.evidence.Evidence;
@@ -222,7 +222,7 @@ public final class Diagnoser {
             }
         }
         new QuorumChecks(cluster, commands).findCause().ifPresent(causes::add);
-        
+
         causes.addAll(new MembershipChecks(cluster, commands).findCauses());
         var unstarted = new UnstartedMemberChecks(cluster, commands).findCause();
         if (unstarted.filter(UnstartedMemberChecks::offersRestore).isPresent()) {
@@ -431,7 +431,10 @@ public final class Diagnoser {
 
     private String describeOutage() {
         if (!cluster.hasQuorum()) {
-            return cluster.findHostThatRemovedPeers().isPresent() || (cluster.answer().reason() instanceof CurrentCluster.Successor && !cluster.answer().listServing().isEmpty()) ? "etcd has split into two clusters"
+            return cluster.findHostThatRemovedPeers().isPresent()
+                            || (cluster.answer().reason() instanceof CurrentCluster.Successor
+                                    && !cluster.answer().listServing().isEmpty())
+                    ? "etcd has split into two clusters"
                     : "etcd has no quorum";
         }
         return cluster.alarms().isEmpty()

@@ -3,7 +3,6 @@ package dev.runbook.etcd.doctor.diagnosis;
 import static dev.runbook.etcd.cluster.facts.ControlPlaneComponent.ETCD;
 
 import dev.runbook.api.model.Problem;
-import dev.runbook.engine.formats.text.CountFormatter;
 import dev.runbook.etcd.cluster.availability.MemberWithOutdatedVersion;
 import dev.runbook.etcd.cluster.binaries.EtcdServerBinary;
 import dev.runbook.etcd.cluster.components.ApiServerAddress;
@@ -149,7 +148,7 @@ record MemberStateChecks(ClusterView cluster, ShellCommandBuilder commands, Host
         var path = host.member().get().data().path();
         return switch (cluster.dataStateOf(host)) {
             // SideChecks reports all such hosts together.
-case FOREIGN -> Optional.empty();
+            case FOREIGN -> Optional.empty();
             case DISPLACED -> Optional.of(new DataDirectoryChecks(cluster, commands, host).describeChangedDirectory());
             case MISSING -> Optional.of(isOutsideMemberList() ? describeNonMember() : describeMissingData(path));
             case DAMAGED ->
@@ -246,9 +245,10 @@ case FOREIGN -> Optional.empty();
      * the cluster lacks. Revisions prove nothing, because both sides of a split count them separately.
      */
     private NextStep buildRejoinStep() {
-        boolean mayHaveOwnWrites = isOutsideMemberList() && ClusterView.findRecoverableData(host).isPresent();
- var sequence = new ArrayList<String>();
- // etcd adds no member while another voting member is down, so the other lost members are removed first.
+        boolean mayHaveOwnWrites =
+                isOutsideMemberList() && ClusterView.findRecoverableData(host).isPresent();
+        var sequence = new ArrayList<String>();
+        // etcd adds no member while another voting member is down, so the other lost members are removed first.
         cluster.etcdHosts().stream()
                 .dropWhile(other -> !other.equals(host))
                 .filter(other -> other.equals(host) ? isRejectedByRejoinRunbook() : cluster.hasLostData(other))

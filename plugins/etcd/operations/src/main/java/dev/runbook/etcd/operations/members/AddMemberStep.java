@@ -204,12 +204,12 @@ public final class AddMemberStep extends ControlPlaneStep<AddMemberStep.Paramete
                     "specify one host, or use the shipped runbook rejoin, which runs once for each host"));
         }
         var answer = context.cluster().findCurrent();
- if (answer.isUnknown()) {
- problems.add(StopObsoleteStep.createUnknownProblem(context.cluster()));
- return problems;
- }
- var former = cluster.findMemberListEntry(member);
- context.facts()
+        if (answer.isUnknown()) {
+            problems.add(StopObsoleteStep.createUnknownProblem(context.cluster()));
+            return problems;
+        }
+        var former = cluster.findMemberListEntry(member);
+        context.facts()
                 .findMemberStatusIfLeaderKnown()
                 .flatMap(status -> checkAlreadyRunningMember(context, status, parameters, cluster))
                 .ifPresent(problems::add);
@@ -217,7 +217,9 @@ public final class AddMemberStep extends ControlPlaneStep<AddMemberStep.Paramete
         if (problems.isEmpty()
                 && former.isPresent()
                 && hasMemberData(member)
-                && isMemberStopped(context, member) && !answer.isObsolete(host) && DataConflict.find(context.cluster())
+                && isMemberStopped(context, member)
+                && !answer.isObsolete(host)
+                && DataConflict.find(context.cluster())
                         .filter(conflict -> conflict.directory().host().equals(host))
                         .isEmpty()) {
             problems.add(Problem.onHost(
@@ -298,7 +300,7 @@ public final class AddMemberStep extends ControlPlaneStep<AddMemberStep.Paramete
                     buildRemovalHint(context, cluster)));
         }
         boolean alone = status.members().size() == 1;
-return alone && parameters.oldData() == ExistingDataPolicy.MOVE
+        return alone && parameters.oldData() == ExistingDataPolicy.MOVE
                 ? Optional.empty()
                 : Optional.of(Problem.onHost(
                         host,
@@ -309,7 +311,8 @@ return alone && parameters.oldData() == ExistingDataPolicy.MOVE
                                         : ", which has "
                                                 + CountFormatter.format(
                                                         status.members().size(), "member")),
-                        "correct ansible_host if it points to the wrong machine. Otherwise, " + SuggestedCommands.adviseOnOtherSides(context.cluster())));
+                        "correct ansible_host if it points to the wrong machine. Otherwise, "
+                                + SuggestedCommands.adviseOnOtherSides(context.cluster())));
     }
 
     /** Checks that the member to replace exists and is down. A healthy member must be stopped first. */

@@ -9,7 +9,8 @@ public final class MembersCapability implements Capability {
     @Override
     public List<StepType<?>> steps() {
         return List.of(
-                new StopObsoleteStep(), new AddMemberStep(),
+                new StopObsoleteStep(),
+                new AddMemberStep(),
                 new PromoteMemberStep(),
                 new MoveLeaderStep(),
                 new RemoveMemberStep(),

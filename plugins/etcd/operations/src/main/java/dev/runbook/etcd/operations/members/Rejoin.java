@@ -1,30 +1,31 @@
 package dev.runbook.etcd.operations.members;
-import java.util.LinkedHashMap;
-import dev.runbook.engine.runtime.text.ControlCharacterEscaper;
-import dev.runbook.engine.language.RunbookLoader;
-import java.util.LinkedHashSet;
-import java.util.Map;
-import dev.runbook.etcd.cluster.facts.HostFacts;
-import dev.runbook.engine.formats.text.Durations;
-import java.util.ArrayList;
-import dev.runbook.engine.formats.text.OutputStyle;
-import dev.runbook.engine.language.RunOptions;
-import dev.runbook.engine.controller.caller.ProgressTracker;
-import dev.runbook.engine.transport.NodeSet;
-import java.util.Optional;
-import dev.runbook.engine.controller.planning.PlanResult;
+
 import dev.runbook.api.model.Problem;
-import dev.runbook.engine.language.RunbookLoadRequest;
-import dev.runbook.engine.controller.caller.PlanListener;
-import dev.runbook.etcd.cluster.facts.ClusterFacts;
+import dev.runbook.api.step.RunIdentity;
 import dev.runbook.engine.controller.Engine;
-import dev.runbook.engine.language.RunbookLoadResult;
-import java.util.List;
+import dev.runbook.engine.controller.caller.PlanListener;
+import dev.runbook.engine.controller.caller.ProgressTracker;
 import dev.runbook.engine.controller.caller.UsageException;
+import dev.runbook.engine.controller.planning.PlanResult;
+import dev.runbook.engine.formats.text.Durations;
+import dev.runbook.engine.language.RunOptions;
+import dev.runbook.engine.language.RunbookLoadRequest;
+import dev.runbook.engine.language.RunbookLoadResult;
+import dev.runbook.engine.language.RunbookLoader;
 import dev.runbook.engine.language.inventory.InventoryHost;
-import java.time.Duration;
 import dev.runbook.engine.runtime.plan.Plan;
+import dev.runbook.engine.transport.NodeSet;
+import dev.runbook.etcd.cluster.facts.ClusterFacts;
+import dev.runbook.etcd.cluster.facts.HostFacts;
+import dev.runbook.etcd.cluster.lineage.ClusterSide;
 import java.nio.file.Files;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /**
  * The work of a rejoin that is more than the join of one broken member, as the operator sees it before the confirmation.
@@ -45,6 +46,7 @@ public record Rejoin(
         List<InventoryHost> hosts,
         ClusterFacts facts,
         boolean needsStop,
+        RunIdentity firstRun,
         PlanResult firstPlan,
         List<String> details) {
     private static final String STOP_RUNBOOK = "parts/stop-obsolete.yml";
@@ -54,60 +56,76 @@ public record Rejoin(
      *
      * @return empty if the request is for another runbook, is invalid, or needs only one ordinary run
      */
-    public static Optional<Rejoin> prepare(Engine engine, RunbookLoadRequest request, PlanListener listener)
-            throws UsageException {
+    public static Optional<Rejoin> prepare(
+            Engine engine, RunbookLoadRequest request, RunIdentity run, PlanListener listener) throws UsageException {
         if (!request.runbook().endsWith("rejoin.yml")
-                || !Files.exists(request.environment().resolvePath(request.runbook().resolveSibling(STOP_RUNBOOK).toString()))
+                || !Files.exists(request.environment()
+                        .resolvePath(
+                                request.runbook().resolveSibling(STOP_RUNBOOK).toString()))
                 || request.inventories().isEmpty()
-                || !(new RunbookLoader(engine.catalog()).load(request) instanceof RunbookLoadResult.LoadedRunbook loaded)) {
+                || !(new RunbookLoader(engine.catalog()).load(request)
+                        instanceof RunbookLoadResult.LoadedRunbook loaded)) {
             return Optional.empty();
         }
         var hosts = new ArrayList<>(loaded.selectHostsOf(loaded.selectedSteps().getFirst()));
         var members = new ArrayList<>(new LinkedHashSet<>(readMembers(loaded)));
         var patience = readPatience(loaded);
         for (var member : members) {
-            if (hosts.stream().noneMatch(host -> host.name().equals(member)) || loaded.unreachable().contains(member)) {
-                throw new UsageException(Problem.onCommandLine("no-such-member",
-                        "the member " + member + " is not an etcd host of this run, or is declared unreachable",
-                        "name hosts of the inventory, and do not exclude them with --limit, --unreachable or `expect: unreachable`"));
+            if (hosts.stream().noneMatch(host -> host.name().equals(member))
+                    || loaded.unreachable().contains(member)) {
+                throw new UsageException(
+                        Problem.onCommandLine(
+                                "no-such-member",
+                                "the member " + member + " is not an etcd host of this run, or is declared unreachable",
+                                "name hosts of the inventory, and do not exclude them with --limit, --unreachable or `expect: unreachable`"));
             }
         }
         var deferred = new DeferredProblems(listener);
-        var planned = engine.plan(createStopRequest(request, request.limit()), deferred);
+        var planned = engine.plan(createStopRequest(request, request.limit()), run, /* strict= */ false, deferred);
         if (!(planned instanceof PlanResult.PreparedPlan stop)) {
             deferred.report();
             var none = new ClusterFacts(new LinkedHashMap<>(), Map.of());
-            return Optional.of(new Rejoin(request, members, patience, hosts, none, true, planned, List.of()));
+            return Optional.of(new Rejoin(request, members, patience, hosts, none, true, run, planned, List.of()));
         }
         var facts = ClusterFacts.from(stop.plan().facts());
         var serving = facts.listServingHosts().stream().map(HostFacts::host).toList();
-        boolean isPlain = members.size() <= 1 && facts.findCurrent().sides().size() <= 1 && facts.hosts().keySet().containsAll(members) && !stop.plan().hasChanges();
-        boolean lacksHost = !patience.isPositive() && !facts.hosts().keySet().containsAll(members) && !stop.plan().hasChanges();
+        boolean isPlain = members.size() <= 1
+                && facts.findCurrent().sides().size() <= 1
+                && facts.hosts().keySet().containsAll(members)
+                && !stop.plan().hasChanges();
+        boolean lacksHost = !patience.isPositive()
+                && !facts.hosts().keySet().containsAll(members)
+                && !stop.plan().hasChanges();
         if (serving.containsAll(members) || lacksHost || (isPlain && !patience.isPositive())) {
             stop.close();
             return Optional.empty();
         }
-        members.removeIf(member -> serving.contains(member) && !facts.findCurrent().isObsolete(member));
+        members.removeIf(
+                member -> serving.contains(member) && !facts.findCurrent().isObsolete(member));
         boolean needsStop = stop.plan().hasChanges() || !facts.hosts().keySet().containsAll(members);
         var details = new ArrayList<>(describeSides(stop, facts));
         details.addAll(describeRuns(members, patience, facts, needsStop));
-        var rejoin = new Rejoin(request, members, patience, hosts, facts, needsStop, stop, details);
+        var rejoin = new Rejoin(request, members, patience, hosts, facts, needsStop, run, stop, details);
         if (needsStop) {
             deferred.report();
             return Optional.of(rejoin);
         }
         stop.close();
-        var join = engine.plan(rejoin.createJoinRequest(members.getFirst(), facts), listener);
-        return Optional.of(new Rejoin(request, members, patience, hosts, facts, false, join, details));
+        var join = engine.plan(rejoin.createJoinRequest(members.getFirst(), facts), run, /* strict= */ false, listener);
+        return Optional.of(new Rejoin(request, members, patience, hosts, facts, false, run, join, details));
     }
 
     private static List<String> readMembers(RunbookLoadResult.LoadedRunbook loaded) {
-        return loaded.inputs().get("member") instanceof List<?> names ? names.stream().map(String::valueOf).toList() : List.of();
+        return loaded.inputs().get("member") instanceof List<?> names
+                ? names.stream().map(String::valueOf).toList()
+                : List.of();
     }
 
     private static Duration readPatience(RunbookLoadResult.LoadedRunbook loaded) {
         var value = loaded.inputs().get("wait");
- return value instanceof Duration duration ? duration : Durations.parse(String.valueOf(value)).orElseThrow();
+        return value instanceof Duration duration
+                ? duration
+                : Durations.parse(String.valueOf(value)).orElseThrow();
     }
 
     /** Keeps the problems of a plan back, because the operator may never see that plan. */
@@ -152,31 +170,38 @@ public record Rejoin(
         lines.add("Which cluster: " + answer.describe() + ".");
         for (var side : answer.listObsolete()) {
             if (!side.members().isEmpty()) {
-                lines.addAll(ObsoleteWrites.read(stop.fleet(), facts, side, stop.files()).describe());
+                lines.addAll(describe(side, ObsoleteWrites.read(stop.fleet(), facts, side, stop.files())));
             }
         }
         return lines;
     }
 
-    private static List<String> describeRuns(List<String> members, Duration patience, ClusterFacts facts, boolean needsStop) {
+    static List<String> describe(ClusterSide side, ObsoleteWrites writes) {
+        var lines = new ArrayList<>(List.of("Only on " + String.join(", ", side.hosts()) + ":"));
+        writes.describe().forEach(line -> lines.add("  " + line));
+        return lines;
+    }
+
+    private static List<String> describeRuns(
+            List<String> members, Duration patience, ClusterFacts facts, boolean needsStop) {
         var lines = new ArrayList<String>();
-        var down = members.stream().filter(member -> !facts.hosts().containsKey(member)).toList();
+        var down = members.stream()
+                .filter(member -> !facts.hosts().containsKey(member))
+                .toList();
         if (patience.isPositive() && !down.isEmpty()) {
-            lines.add("Wait: up to " + Durations.format(patience) + " for " + String.join(", ", down)
-                    + ", without a lock. Each host is stopped as soon as a login works, and may accept writes until then.");
-            lines.add("  The members join only if they have no writes from before the outage that the current cluster lacks.");
+            lines.add(
+                    "Wait: up to " + Durations.format(patience) + " for " + String.join(", ", down)
+                            + ", without a lock. Each host is stopped as soon as a login works, and may accept writes until then.");
+            lines.add(
+                    "  The members join only if they have no writes from before the outage that the current cluster lacks.");
         }
-        lines.add("Join: " + String.join(", then ", members) + (needsStop || members.size() > 1 ? ", each in a run of its own" : "")
+        lines.add("Join: " + String.join(", then ", members)
+                + (needsStop || members.size() > 1 ? ", each in a run of its own" : "")
                 + ". A host retains its old data in <data-dir>.runbook-<run>/old.");
         if (needsStop) {
             lines.add("  A failed join is rolled back, but does not start the obsolete members again.");
         }
         return lines;
-    }
-
-    /** Returns the lines that follow the first plan. */
-    public List<String> describe() {
-        return details.stream().map(line -> ControlCharacterEscaper.escapeLine(line, OutputStyle.PLAIN)).toList();
     }
 
     /** Throws unless the first plan is all that has to be done. */
@@ -202,9 +227,14 @@ public record Rejoin(
     RunbookLoadRequest createJoinRequest(String member, ClusterFacts seen) {
         var down = new ArrayList<String>();
         request.unreachable().ifPresent(down::add);
-        boolean isComplete = seen.findCurrent().current().filter(side -> side.listMissingMembers().isEmpty()).isPresent();
+        boolean isComplete = seen.findCurrent()
+                .current()
+                .filter(side -> side.listMissingMembers().isEmpty())
+                .isPresent();
         for (var host : hosts) {
-            if (isComplete && !seen.hosts().containsKey(host.name()) && seen.hostsInGroup("etcd").contains(host.name())) {
+            if (isComplete
+                    && !seen.hosts().containsKey(host.name())
+                    && seen.hostsInGroup("etcd").contains(host.name())) {
                 down.add(host.name());
             }
         }

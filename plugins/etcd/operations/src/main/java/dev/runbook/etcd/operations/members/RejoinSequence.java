@@ -1,40 +1,44 @@
 package dev.runbook.etcd.operations.members;
-import java.util.TreeSet;
-import dev.runbook.api.model.SuggestedCommand;
-import java.util.Collections;
-import dev.runbook.engine.transport.ChangedHostKeyException;
-import dev.runbook.engine.runtime.facts.FactCollector;
-import dev.runbook.engine.transport.ShellRefusedException;
+
 import dev.runbook.api.action.NodeUnreachableException;
-import dev.runbook.engine.transport.UnknownHostKeyException;
-import dev.runbook.etcd.cluster.datadir.RecoverySource;
-import dev.runbook.etcd.operations.restore.ReplacedDataFinder;
-import dev.runbook.etcd.cluster.facts.DataDirectoryFacts;
-import dev.runbook.engine.runtime.text.ControlCharacterEscaper;
-import dev.runbook.etcd.cluster.model.MemberDataLocation;
-import dev.runbook.etcd.cluster.components.HeldComponents;
-import dev.runbook.engine.formats.text.OutputStyle;
-import java.util.stream.Collectors;
-import java.util.HashMap;
-import java.util.ArrayList;
-import java.util.List;
-import dev.runbook.engine.controller.hosts.HostConnector;
-import dev.runbook.engine.controller.caller.UsageException;
-import dev.runbook.engine.language.inventory.InventoryHost;
-import java.time.Duration;
-import dev.runbook.etcd.operations.restore.RunSequence;
-import java.util.Optional;
-import dev.runbook.engine.controller.planning.PlanResult;
 import dev.runbook.api.model.Problem;
-import java.util.Set;
-import java.util.Map;
-import dev.runbook.etcd.cluster.facts.ClusterFacts;
+import dev.runbook.api.model.SuggestedCommand;
+import dev.runbook.api.step.RunIdentity;
+import dev.runbook.engine.controller.caller.UsageException;
+import dev.runbook.engine.controller.hosts.HostConnector;
+import dev.runbook.engine.controller.planning.PlanResult;
+import dev.runbook.engine.controller.store.RunIdentityGenerator;
+import dev.runbook.engine.language.inventory.InventoryHost;
+import dev.runbook.engine.runtime.facts.FactCollector;
 import dev.runbook.engine.runtime.plan.Plan;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.Semaphore;
-import java.io.InterruptedIOException;
+import dev.runbook.engine.transport.ChangedHostKeyException;
+import dev.runbook.engine.transport.ShellRefusedException;
+import dev.runbook.engine.transport.UnknownHostKeyException;
+import dev.runbook.etcd.cluster.components.HeldComponents;
+import dev.runbook.etcd.cluster.datadir.RecoverySource;
+import dev.runbook.etcd.cluster.facts.ClusterFacts;
+import dev.runbook.etcd.cluster.facts.DataDirectoryFacts;
+import dev.runbook.etcd.cluster.lineage.ClusterSide;
+import dev.runbook.etcd.cluster.model.MemberDataLocation;
+import dev.runbook.etcd.operations.restore.ReplacedDataFinder;
+import dev.runbook.etcd.operations.restore.RunSequence;
 import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /**
  * Performs a {@link Rejoin}: one run stops the obsolete members, and one run joins each member. Every run is planned
@@ -47,6 +51,7 @@ public final class RejoinSequence {
 
     private final RunSequence runs;
     private final Rejoin rejoin;
+    private final Operator operator;
     private final List<String> remaining;
     private final List<String> stopRuns = new ArrayList<>();
 
@@ -60,7 +65,30 @@ public final class RejoinSequence {
     private List<Problem> reportedProblems = List.of();
     private ClusterFacts facts;
 
-    public RejoinSequence(RunSequence runs, Rejoin rejoin) {
+    /** The ID that the confirmed plan has shown, until a run has used it. */
+    private Optional<RunIdentity> shownRun;
+
+    /** The user's side of the runs. A method that takes a plan closes it. */
+    public interface Operator extends RunSequence.Operator {
+        /** Shows a plan with additional lines and asks for confirmation, without applying the plan. */
+        boolean confirm(PlanResult planned, List<String> details) throws UsageException, IOException;
+
+        /** Applies a plan that an earlier confirmation covers. */
+        boolean applyConfirmed(PlanResult planned) throws UsageException, IOException;
+
+        /** Returns whether the last plan was refused or rolled back, so that it has left no unfinished run. */
+        boolean canRetry();
+
+        /** Prints what is true after the runs. */
+        void printResult(List<String> lines);
+
+        /** Reports that the goal of the command does not hold, although its runs may have changed hosts. */
+        void reportUnfinished(Problem problem);
+    }
+
+    public RejoinSequence(RunSequence runs, Operator operator, Rejoin rejoin) {
+        this.operator = operator;
+        this.shownRun = Optional.of(rejoin.firstRun());
         this.runs = runs;
         this.rejoin = rejoin;
         this.remaining = new ArrayList<>(rejoin.members());
@@ -69,7 +97,7 @@ public final class RejoinSequence {
     }
 
     public void apply() throws UsageException, IOException {
-        if (!runs.operator().confirm(rejoin.firstPlan(), rejoin.describe())) {
+        if (!operator.confirm(rejoin.firstPlan(), rejoin.details())) {
             return;
         }
         boolean hasSeenAllMembers = reached.containsAll(remaining);
@@ -78,11 +106,11 @@ public final class RejoinSequence {
             reportUnfinished("the obsolete members were not all stopped, and may accept writes");
             return;
         }
-        var writes = new ArrayList<ObsoleteWrites>();
+        var writes = new LinkedHashMap<ClusterSide, ObsoleteWrites>();
         try (var plan = stopped.get()) {
             for (var side : facts.findCurrent().listObsolete()) {
                 if (!side.members().isEmpty()) {
-                    writes.add(ObsoleteWrites.read(plan.fleet(), facts, side, plan.files()));
+                    writes.put(side, ObsoleteWrites.read(plan.fleet(), facts, side, plan.files()));
                 }
             }
         }
@@ -91,11 +119,11 @@ public final class RejoinSequence {
                 dataLocations.put(directory.host(), directory.location());
             }
         }
-        var obstacle = hasSeenAllMembers ? Optional.<String>empty() : findReasonToAsk(writes);
+        var obstacle = hasSeenAllMembers ? Optional.<String>empty() : findReasonToAsk(writes.values());
         if (obstacle.isEmpty()) {
             obstacle = joinMembers();
         }
-        describeResult(writes).forEach(runs.operator()::announce);
+        operator.printResult(describeResult(writes));
         obstacle.ifPresent(this::reportUnfinished);
     }
 
@@ -107,9 +135,13 @@ public final class RejoinSequence {
     private Optional<PlanResult.PreparedPlan> stopObsoleteMembers() throws UsageException, IOException {
         long deadline = System.nanoTime() + rejoin.patience().toNanos();
         var watchers = new ArrayList<Thread>();
-        var down = rejoin.hosts().stream().filter(host -> !reached.contains(host.name())).toList();
+        var down = rejoin.hosts().stream()
+                .filter(host -> !reached.contains(host.name()))
+                .toList();
         if (rejoin.patience().isPositive() && !down.isEmpty()) {
-            runs.operator().announce("Waiting for " + down.stream().map(InventoryHost::name).collect(Collectors.joining(", ")) + ". Ctrl-C ends the wait.");
+            operator.announce(
+                    "Waiting for " + down.stream().map(InventoryHost::name).collect(Collectors.joining(", "))
+                            + ". Ctrl-C ends the wait.");
             down.forEach(host -> watchers.add(Thread.startVirtualThread(() -> awaitLogin(host))));
         }
         try {
@@ -157,7 +189,7 @@ public final class RejoinSequence {
         // A host that is still down would delay the plan by the timeout of its connection.
         var request = Rejoin.createStopRequest(rejoin.request(), Optional.of(String.join(",", new TreeSet<>(reached))));
         var listener = new Rejoin.DeferredProblems(_ -> {});
-        var planned = runs.engine().plan(request, listener);
+        var planned = runs.engine().plan(request, selectIdentity(), /* strict= */ false, listener);
         if (!(planned instanceof PlanResult.PreparedPlan plan)) {
             if (!listener.problems().equals(reportedProblems)) {
                 reportedProblems = listener.problems();
@@ -168,7 +200,8 @@ public final class RejoinSequence {
         var now = ClusterFacts.from(plan.plan().facts());
         if (!isConfirmedClusterCurrent(now)) {
             plan.close();
-            runs.listener().onNotice("The cluster that you have confirmed as the current one is down or has been replaced.");
+            runs.listener()
+                    .onNotice("The cluster that you have confirmed as the current one is down or has been replaced.");
             return now.hosts().keySet().containsAll(rejoin.facts().hosts().keySet()) ? new Failed() : new Refused();
         }
         facts = now;
@@ -176,11 +209,16 @@ public final class RejoinSequence {
             return new NothingToStop(plan);
         }
         var run = plan.plan().run().id();
-        if (runs.operator().applyConfirmed(plan)) {
+        shownRun = Optional.empty();
+        if (operator.applyConfirmed(plan)) {
             stopRuns.add(run);
             return new Stopped();
         }
-        return runs.operator().canRetry() ? new Refused() : new Failed();
+        return operator.canRetry() ? new Refused() : new Failed();
+    }
+
+    private RunIdentity selectIdentity() {
+        return shownRun.orElseGet(() -> RunIdentityGenerator.createRunIdentity(runs.store(), runs.clock()));
     }
 
     private boolean isConfirmedClusterCurrent(ClusterFacts now) {
@@ -198,7 +236,7 @@ public final class RejoinSequence {
         try {
             while (!isResponding(connector, host)) {
                 Thread.sleep(LOGIN_PAUSE);
-connector.forgetFailures();
+                connector.forgetFailures();
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -230,14 +268,21 @@ connector.forgetFailures();
     }
 
     /** Returns why members must not join although the operator has confirmed, which was before their data could be read. */
-    private Optional<String> findReasonToAsk(List<ObsoleteWrites> writes) {
+    private Optional<String> findReasonToAsk(Collection<ObsoleteWrites> writes) {
         if (writes.stream().anyMatch(ObsoleteWrites::mayHaveWritesFromBeforeOutage)) {
-            return Optional.of("the obsolete members stay stopped, because they may have writes from before the outage that the current cluster lacks");
+            return Optional.of(
+                    "the obsolete members stay stopped, because they may have writes from before the outage that the current cluster lacks");
         }
         for (var host : facts.hosts().values()) {
-            boolean hasFiles = host.member().filter(member -> member.data().memberPresent() && member.data().walBytes() > 0).isPresent();
-            if (remaining.contains(host.host()) && hasFiles && facts.findCurrent().findSideOf(host.host()).isEmpty()) {
-                return Optional.of("the members stay stopped, because the data on " + host.host() + " cannot be read and compared");
+            boolean hasFiles = host.member()
+                    .filter(member ->
+                            member.data().memberPresent() && member.data().walBytes() > 0)
+                    .isPresent();
+            if (remaining.contains(host.host())
+                    && hasFiles
+                    && facts.findCurrent().findSideOf(host.host()).isEmpty()) {
+                return Optional.of("the members stay stopped, because the data on " + host.host()
+                        + " cannot be read and compared");
             }
         }
         return Optional.empty();
@@ -249,34 +294,49 @@ connector.forgetFailures();
             if (!facts.hosts().containsKey(member)) {
                 continue;
             }
-            runs.operator().announce("Joining " + member + ".");
-            var planned = runs.plan(rejoin.createJoinRequest(member, facts));
-            if (planned instanceof PlanResult.PreparedPlan ready && !isConfirmedClusterCurrent(ClusterFacts.from(ready.plan().facts()))) {
+            operator.announce("Joining " + member + ".");
+            var planned = runs.engine()
+                    .planToApply(
+                            rejoin.createJoinRequest(member, facts), selectIdentity(), runs.strict(), runs.listener());
+            shownRun = Optional.empty();
+            if (planned instanceof PlanResult.PreparedPlan ready
+                    && !isConfirmedClusterCurrent(ClusterFacts.from(ready.plan().facts()))) {
                 ready.close();
                 return Optional.of("the current cluster has changed since the confirmation");
             }
-            if (!runs.operator().applyConfirmed(planned)) {
+            if (!operator.applyConfirmed(planned)) {
                 return Optional.of("the join of " + member + " has not succeeded");
             }
             remaining.remove(member);
             noteRetainedData(member, ((PlanResult.PreparedPlan) planned).plan());
         }
-        return remaining.isEmpty() ? Optional.empty() : Optional.of("no login has worked on " + String.join(", ", remaining) + ", whose members may start with their old data");
+        return remaining.isEmpty()
+                ? Optional.empty()
+                : Optional.of("no login has worked on " + String.join(", ", remaining)
+                        + ", whose members may start with their old data");
     }
 
     private void noteRetainedData(String member, Plan plan) {
         var own = facts.of(member).member().orElseThrow();
- var retained = ReplacedDataFinder.followMoves(plan, member, new MemberDataLocation(own.data().path(), own.walDir().map(DataDirectoryFacts::path)));
- dataLocations.put(member, member + ":" + retained.dataDirectory() + retained.walDirectory().map(wal -> ":" + wal).orElse(""));
+        var retained = ReplacedDataFinder.followMoves(
+                plan,
+                member,
+                new MemberDataLocation(own.data().path(), own.walDir().map(DataDirectoryFacts::path)));
+        dataLocations.put(
+                member,
+                member + ":" + retained.dataDirectory()
+                        + retained.walDirectory().map(wal -> ":" + wal).orElse(""));
     }
 
-    private List<String> describeResult(List<ObsoleteWrites> writes) {
+    private List<String> describeResult(Map<ClusterSide, ObsoleteWrites> writes) {
         var lines = new ArrayList<String>();
-        for (var side : writes) {
-            lines.addAll(side.describe());
+        for (var entry : writes.entrySet()) {
+            var side = entry.getValue();
+            lines.addAll(Rejoin.describe(entry.getKey(), side));
             if (!side.isEmpty()) {
                 lines.add("To bring such objects over from the old data:");
-                side.listRecoveryCommands(facts, host -> dataLocations.getOrDefault(host, host)).forEach(command -> lines.add("  " + command));
+                side.listRecoveryCommands(facts, host -> dataLocations.getOrDefault(host, host))
+                        .forEach(command -> lines.add("  " + command));
             }
         }
         var stopped = new ArrayList<String>();
@@ -289,15 +349,19 @@ connector.forgetFailures();
         if (!stopped.isEmpty()) {
             lines.add("The members on " + String.join(", ", stopped) + " stay stopped, also after a reboot.");
             if (remaining.isEmpty()) {
-                lines.add("next: " + SuggestedCommand.apply("rejoin").withInputs("member=" + String.join(",", stopped)).inBackticks());
+                lines.add("next: "
+                        + SuggestedCommand.apply("rejoin")
+                                .withInputs("member=" + String.join(",", stopped))
+                                .inBackticks());
             }
             for (var run : stopRuns.reversed()) {
-                lines.add("way back: " + SuggestedCommand.of("revert", run).inBackticks() + " starts the obsolete members again");
+                lines.add("way back: " + SuggestedCommand.of("revert", run).inBackticks()
+                        + " starts the obsolete members again");
             }
         } else if (!writes.isEmpty()) {
             lines.add("next: take a new backup");
         }
-        return lines.isEmpty() ? lines : List.of(lines.stream().map(line -> ControlCharacterEscaper.escapeLine(line, OutputStyle.PLAIN)).collect(Collectors.joining("\n")));
+        return lines;
     }
 
     private void reportUnfinished(String reason) {
@@ -305,9 +369,12 @@ connector.forgetFailures();
         if (!facts.hosts().keySet().containsAll(remaining)) {
             command = command.withInputs("wait=24h");
         }
-        if (stopRuns.isEmpty() && rejoin.facts().forSteps().historyOrNone().survivor().isPresent()) {
-            command = command.withInputs("survivor=" + rejoin.facts().forSteps().historyOrNone().survivor().get());
+        if (stopRuns.isEmpty()
+                && rejoin.facts().forSteps().historyOrNone().survivor().isPresent()) {
+            command = command.withInputs("survivor="
+                    + rejoin.facts().forSteps().historyOrNone().survivor().get());
         }
-        runs.operator().reportUnfinished(Problem.onCommandLine(UNFINISHED, reason, "after you have read the output above, continue with " + command.inBackticks()));
+        operator.reportUnfinished(Problem.onCommandLine(
+                UNFINISHED, reason, "after you have read the output above, continue with " + command.inBackticks()));
     }
 }

@@ -1,45 +1,46 @@
 package dev.runbook.etcd.operations.members;
-import java.util.HashSet;
-import dev.runbook.api.action.Probe;
-import java.util.ArrayList;
-import dev.runbook.etcd.cluster.facts.PeerUrls;
-import dev.runbook.etcd.cluster.lineage.ClusterSide;
-import dev.runbook.etcd.cluster.components.HeldComponents;
-import dev.runbook.api.step.StepExecutionRole;
-import dev.runbook.etcd.cluster.facts.ApiServerFacts;
-import dev.runbook.etcd.cluster.components.MemberStopGrace;
-import dev.runbook.etcd.cluster.facts.ClusterFactRequest;
-import dev.runbook.api.model.SuggestedCommand;
-import dev.runbook.etcd.cluster.components.ApiServerAddress;
-import dev.runbook.etcd.cluster.components.ClusterRecords;
-import dev.runbook.etcd.cluster.planning.SuggestedCommands;
-import dev.runbook.api.action.SystemdUnitAction;
-import dev.runbook.etcd.cluster.planning.LiveEtcdCluster;
-import dev.runbook.api.action.ActionExecutionPhase;
-import dev.runbook.etcd.cluster.containers.StopContainers;
-import dev.runbook.etcd.cluster.components.SystemdUnitManager;
-import dev.runbook.etcd.cluster.facts.ControlPlaneComponent;
-import dev.runbook.etcd.cluster.components.EtcdServersFlag;
-import java.util.LinkedHashSet;
-import dev.runbook.etcd.cluster.planning.ActionListBuilder;
-import dev.runbook.api.step.Doc;
-import dev.runbook.api.step.Default;
-import dev.runbook.etcd.cluster.facts.HostFacts;
-import dev.runbook.etcd.cluster.facts.ClusterFacts;
-import dev.runbook.api.step.StepConditions;
-import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
-import dev.runbook.api.step.FactRequest;
-import java.util.List;
-import dev.runbook.api.step.RawStepParameter;
-import java.time.Duration;
-import java.util.Optional;
-import dev.runbook.etcd.cluster.lineage.CurrentCluster;
-import dev.runbook.api.model.Problem;
-import dev.runbook.etcd.cluster.facts.MemberFacts;
-import dev.runbook.api.step.StepPlan;
-import dev.runbook.etcd.cluster.planning.ControlPlaneStep;
 
 import static dev.runbook.etcd.cluster.facts.ControlPlaneComponent.KUBELET_UNIT;
+
+import dev.runbook.api.action.ActionExecutionPhase;
+import dev.runbook.api.action.Probe;
+import dev.runbook.api.action.SystemdUnitAction;
+import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.SuggestedCommand;
+import dev.runbook.api.step.Default;
+import dev.runbook.api.step.Doc;
+import dev.runbook.api.step.FactRequest;
+import dev.runbook.api.step.RawStepParameter;
+import dev.runbook.api.step.StepConditions;
+import dev.runbook.api.step.StepExecutionRole;
+import dev.runbook.api.step.StepPlan;
+import dev.runbook.etcd.cluster.components.ApiServerAddress;
+import dev.runbook.etcd.cluster.components.ClusterRecords;
+import dev.runbook.etcd.cluster.components.EtcdServersFlag;
+import dev.runbook.etcd.cluster.components.HeldComponents;
+import dev.runbook.etcd.cluster.components.MemberStopGrace;
+import dev.runbook.etcd.cluster.components.SystemdUnitManager;
+import dev.runbook.etcd.cluster.containers.StopContainers;
+import dev.runbook.etcd.cluster.facts.ApiServerFacts;
+import dev.runbook.etcd.cluster.facts.ClusterFactRequest;
+import dev.runbook.etcd.cluster.facts.ClusterFacts;
+import dev.runbook.etcd.cluster.facts.ControlPlaneComponent;
+import dev.runbook.etcd.cluster.facts.HostFacts;
+import dev.runbook.etcd.cluster.facts.MemberFacts;
+import dev.runbook.etcd.cluster.facts.PeerUrls;
+import dev.runbook.etcd.cluster.lineage.ClusterSide;
+import dev.runbook.etcd.cluster.lineage.CurrentCluster;
+import dev.runbook.etcd.cluster.planning.ActionListBuilder;
+import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
+import dev.runbook.etcd.cluster.planning.ControlPlaneStep;
+import dev.runbook.etcd.cluster.planning.LiveEtcdCluster;
+import dev.runbook.etcd.cluster.planning.SuggestedCommands;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
 
 /** Stops the members of every cluster other than the current one, and keeps them stopped after the run. */
 public final class StopObsoleteStep extends ControlPlaneStep<StopObsoleteStep.Parameters> {
@@ -49,14 +50,17 @@ public final class StopObsoleteStep extends ControlPlaneStep<StopObsoleteStep.Pa
     private static final Duration API_GRACE = Duration.ZERO;
 
     public record Parameters(
-            @Doc("The hosts whose members are about to rejoin. The step is rejected if all of them serve the current cluster.")
+            @Doc(
+                    "The hosts whose members are about to rejoin. The step is rejected if all of them serve the current cluster.")
             List<String> joining,
 
-            @Doc("A host of the cluster to keep. The hosts of that cluster record the choice. By default, the step is rejected"
-                    + " unless the evidence shows which cluster is current.")
+            @Doc(
+                    "A host of the cluster to keep. The hosts of that cluster record the choice. By default, the step is rejected"
+                            + " unless the evidence shows which cluster is current.")
             Optional<String> survivor,
 
-            @Doc("How long `runbook apply rejoin` repeats this step for hosts that are down. The step itself never waits.")
+            @Doc(
+                    "How long `runbook apply rejoin` repeats this step for hosts that are down. The step itself never waits.")
             @Default("0s")
             Duration waitFor,
 
@@ -92,7 +96,8 @@ public final class StopObsoleteStep extends ControlPlaneStep<StopObsoleteStep.Pa
         requests.add(new ClusterFactRequest.StoppedMembersRequest());
         parameters.survivor().ifPresent(name -> requests.add(new ClusterFactRequest.SurvivorRequest(name)));
         if (mayHaveReadyApiServer(host)) {
-            requests.add(new ClusterFactRequest.ProbeRequest(ApiServerAddress.of(host).orElseThrow().createReadinessProbe()));
+            requests.add(new ClusterFactRequest.ProbeRequest(
+                    ApiServerAddress.of(host).orElseThrow().createReadinessProbe()));
         }
         return requests;
     }
@@ -101,7 +106,8 @@ public final class StopObsoleteStep extends ControlPlaneStep<StopObsoleteStep.Pa
     private static boolean mayHaveReadyApiServer(HostFacts host) {
         return ApiServerAddress.of(host).isPresent()
                 && host.isComponentRunning(ControlPlaneComponent.API_SERVER)
-                && (host.member().isEmpty() || host.findMemberStatusIfLeaderKnown().isPresent());
+                && (host.member().isEmpty()
+                        || host.findMemberStatusIfLeaderKnown().isPresent());
     }
 
     @Override
@@ -111,7 +117,8 @@ public final class StopObsoleteStep extends ControlPlaneStep<StopObsoleteStep.Pa
         var members = listMembersToStop(parameters, cluster);
         var problems = findProblems(parameters, cluster, members);
         var refused = problems.stream()
-                .filter(problem -> !problem.code().equals(NOT_SERVING) || !parameters.allow().contains(NOT_SERVING))
+                .filter(problem -> !problem.code().equals(NOT_SERVING)
+                        || !parameters.allow().contains(NOT_SERVING))
                 .toList();
         if (!refused.isEmpty()) {
             return new StepPlan.PlanningFailure(refused);
@@ -134,14 +141,17 @@ public final class StopObsoleteStep extends ControlPlaneStep<StopObsoleteStep.Pa
      */
     private static List<String> listMembersToStop(Parameters parameters, ClusterFacts cluster) {
         var answer = cluster.findCurrent();
-        boolean joinsLater = parameters.joining().size() > 1 || parameters.waitFor().isPositive();
+        boolean joinsLater =
+                parameters.joining().size() > 1 || parameters.waitFor().isPositive();
         var hosts = new ArrayList<String>();
         for (var host : cluster.hosts().values()) {
             var name = host.host();
             boolean isOutside = joinsLater
                     && parameters.joining().contains(name)
                     && answer.findSideOf(name).isEmpty()
-                    && host.member().filter(member -> !isListed(member, cluster)).isPresent();
+                    && host.member()
+                            .filter(member -> !isListed(member, cluster))
+                            .isPresent();
             if (answer.isObsolete(name) || isOutside) {
                 hosts.add(name);
             }
@@ -151,7 +161,11 @@ public final class StopObsoleteStep extends ControlPlaneStep<StopObsoleteStep.Pa
 
     private static boolean isListed(MemberFacts member, ClusterFacts cluster) {
         return cluster.listServingHosts().isEmpty()
-                || member.findInMemberList(cluster.listServingHosts().getFirst().memberStatus().orElseThrow().members())
+                || member.findInMemberList(cluster.listServingHosts()
+                                .getFirst()
+                                .memberStatus()
+                                .orElseThrow()
+                                .members())
                         .isPresent();
     }
 
@@ -171,20 +185,25 @@ public final class StopObsoleteStep extends ControlPlaneStep<StopObsoleteStep.Pa
             return List.of();
         }
         var current = answer.sides().getFirst();
-        if (current.hosts().containsAll(parameters.joining()) && current.listServingHosts().containsAll(parameters.joining())) {
+        if (current.hosts().containsAll(parameters.joining())
+                && current.listServingHosts().containsAll(parameters.joining())) {
             return List.of(Problem.onCommandLine(
                     "member-healthy",
-                    "a rejoin of " + String.join(", ", parameters.joining()) + " would drop the current data: " + answer.describe(),
+                    "a rejoin of " + String.join(", ", parameters.joining()) + " would drop the current data: "
+                            + answer.describe(),
                     SuggestedCommands.adviseOnOtherSides(cluster) + describeChoiceOfObsoleteSide(answer)));
         }
         var problems = new ArrayList<Problem>();
         findUnrelatedCluster(cluster).ifPresent(problems::add);
-        findReasonForOutage(cluster, members).ifPresent(reason -> problems.add(Problem.onCommandLine(
-                NOT_SERVING,
-                "the obsolete cluster may be the only one that works, because " + reason + ": " + answer.describe(),
-                "repair the current cluster first, for which " + SuggestedCommand.of("doctor").withInventory().inBackticks()
-                        + " shows the steps. To stop the obsolete cluster anyway, pass -e allow=" + NOT_SERVING
-                        + describeChoiceOfObsoleteSide(answer))));
+        findReasonForOutage(cluster, members)
+                .ifPresent(reason -> problems.add(Problem.onCommandLine(
+                        NOT_SERVING,
+                        "the obsolete cluster may be the only one that works, because " + reason + ": "
+                                + answer.describe(),
+                        "repair the current cluster first, for which "
+                                + SuggestedCommand.of("doctor").withInventory().inBackticks()
+                                + " shows the steps. To stop the obsolete cluster anyway, pass -e allow=" + NOT_SERVING
+                                + describeChoiceOfObsoleteSide(answer))));
         return problems;
     }
 
@@ -193,28 +212,32 @@ public final class StopObsoleteStep extends ControlPlaneStep<StopObsoleteStep.Pa
                 .filter(ClusterSide::hasLeader)
                 .findFirst()
                 .map(side -> ". To keep the data of " + String.join(", ", side.hosts())
-                        + " instead, name the other hosts as members, and pass -e survivor=" + side.listServingHosts().getFirst())
+                        + " instead, name the other hosts as members, and pass -e survivor="
+                        + side.listServingHosts().getFirst())
                 .orElse("");
     }
 
     static Problem createUnknownProblem(ClusterFacts cluster) {
         return Problem.onCommandLine(
                 LiveEtcdCluster.SEVERAL_CLUSTERS,
-                "the members form several clusters, and " + cluster.findCurrent().describe(),
+                "the members form several clusters, and "
+                        + cluster.findCurrent().describe(),
                 SuggestedCommands.adviseOnOtherSides(cluster)
                         + ". The runbook rejoin keeps the side of the host that you name with -e survivor=HOST");
     }
 
     /** A mistake in the inventory must not stop a member of somebody else's cluster. */
     private static Optional<Problem> findUnrelatedCluster(ClusterFacts cluster) {
-        return cluster.findUnrelatedSide().map(side -> Problem.onCommandLine(
- "cluster-id-mismatch",
- side.describe() + " also has members on hosts outside the inventory, so it may be an unrelated cluster",
- "correct ansible_host if it points to the wrong machine. Otherwise, add those hosts to the"
- + " inventory, or stop etcd on " + String.join(", ", side.hosts()) + " yourself"));
- }
+        return cluster.findUnrelatedSide()
+                .map(side -> Problem.onCommandLine(
+                        "cluster-id-mismatch",
+                        side.describe()
+                                + " also has members on hosts outside the inventory, so it may be an unrelated cluster",
+                        "correct ansible_host if it points to the wrong machine. Otherwise, add those hosts to the"
+                                + " inventory, or stop etcd on " + String.join(", ", side.hosts()) + " yourself"));
+    }
 
- /** Returns why clients would be left without a cluster. Only a side that has a leader can be serving any. */
+    /** Returns why clients would be left without a cluster. Only a side that has a leader can be serving any. */
     private static Optional<String> findReasonForOutage(ClusterFacts cluster, List<String> members) {
         var answer = cluster.findCurrent();
         if (!answer.sides().getFirst().hasLeader()) {
@@ -226,8 +249,11 @@ public final class StopObsoleteStep extends ControlPlaneStep<StopObsoleteStep.Pa
         for (var host : cluster.hosts().values()) {
             if (mayHaveReadyApiServer(host)
                     && !usesOnly(host, members, cluster)
-                    && cluster.forSteps().versions()
-                            .findProbeFailure(host.host(), ApiServerAddress.of(host).orElseThrow().createReadinessProbe())
+                    && cluster.forSteps()
+                            .versions()
+                            .findProbeFailure(
+                                    host.host(),
+                                    ApiServerAddress.of(host).orElseThrow().createReadinessProbe())
                             .isEmpty()) {
                 return Optional.empty();
             }
@@ -248,7 +274,8 @@ public final class StopObsoleteStep extends ControlPlaneStep<StopObsoleteStep.Pa
             addresses.addAll(PeerUrls.listRemoteHosts(member.clientUrls()));
         }
         return EtcdServersFlag.parse(flag.get()).withoutHosts(addresses).urls().stream()
-                .allMatch(url -> members.contains(host.host()) && EtcdServersFlag.parse(url).containsLoopback());
+                .allMatch(url -> members.contains(host.host())
+                        && EtcdServersFlag.parse(url).containsLoopback());
     }
 
     /** Stops the services before it installs their holds, because a reload of systemd can take seconds. */
@@ -274,7 +301,8 @@ public final class StopObsoleteStep extends ControlPlaneStep<StopObsoleteStep.Pa
             new SystemdUnitManager(context, unit, deadline, Optional.empty(), explain(context, unit)).stop(actions);
         }
         if (memberUnit.filter(units::contains).isPresent()) {
-            actions.addWaitForProbe(new Probe.FileUnlockedProbe(host.member().orElseThrow().databasePath()), deadline);
+            actions.addWaitForProbe(
+                    new Probe.FileUnlockedProbe(host.member().orElseThrow().databasePath()), deadline);
         }
     }
 
@@ -285,7 +313,8 @@ public final class StopObsoleteStep extends ControlPlaneStep<StopObsoleteStep.Pa
         }
         if (includesMember) {
             var grace = MemberStopGrace.findForRetainedData(context).orElse(Duration.ofSeconds(30));
-            actions.add(new StopContainers(KUBELET_UNIT, List.of(ControlPlaneComponent.ETCD), grace, ActionExecutionPhase.FORWARD));
+            actions.add(new StopContainers(
+                    KUBELET_UNIT, List.of(ControlPlaneComponent.ETCD), grace, ActionExecutionPhase.FORWARD));
         }
     }
 

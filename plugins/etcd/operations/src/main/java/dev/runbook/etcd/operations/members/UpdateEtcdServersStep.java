@@ -1,8 +1,6 @@
 package dev.runbook.etcd.operations.members;
-import dev.runbook.api.action.SystemdUnitAction;
-import dev.runbook.etcd.cluster.components.SystemdUnitManager;
-import dev.runbook.etcd.cluster.components.HeldComponents;
 
+import dev.runbook.api.action.SystemdUnitAction;
 import dev.runbook.api.model.PathState;
 import dev.runbook.api.step.Doc;
 import dev.runbook.api.step.StepExecutionRole;
@@ -12,6 +10,8 @@ import dev.runbook.engine.runtime.facts.FileFacts;
 import dev.runbook.etcd.cluster.availability.RollingRestart;
 import dev.runbook.etcd.cluster.components.EtcdConfigEditor;
 import dev.runbook.etcd.cluster.components.EtcdServersFlag;
+import dev.runbook.etcd.cluster.components.HeldComponents;
+import dev.runbook.etcd.cluster.components.SystemdUnitManager;
 import dev.runbook.etcd.cluster.facts.ApiServerFacts;
 import dev.runbook.etcd.cluster.facts.ControlPlaneComponent;
 import dev.runbook.etcd.cluster.facts.HostFacts;
@@ -86,10 +86,10 @@ public final class UpdateEtcdServersStep extends ControlPlaneStep<UpdateEtcdServ
                                 .flag(FLAG)
                         : ApiServerFacts.of(context.facts()).flatMap(server -> server.flag(FLAG));
                 var current = EtcdServersFlag.parse(written.orElse(""));
- var held = HeldComponents.findApiServerUnit(context.facts());
- if (held.isPresent() && !context.predictedHostState().isUnitRunning(held.get())) {
- return startIfMemberIsBack(current);
- }
+                var held = HeldComponents.findApiServerUnit(context.facts());
+                if (held.isPresent() && !context.predictedHostState().isUnitRunning(held.get())) {
+                    return startIfMemberIsBack(current);
+                }
                 return LiveEtcdCluster.planStepIgnoringMemberOnHost(
                         context,
                         parameters.add().orElse(""),
@@ -100,20 +100,24 @@ public final class UpdateEtcdServersStep extends ControlPlaneStep<UpdateEtcdServ
         }
 
         /** Starts the components that an earlier run has stopped together with their members. */
- private StepPlan startIfMemberIsBack(EtcdServersFlag servers) {
- var joined = parameters.add().flatMap(this::findMember).map(EtcdServersPlanner::collectAddresses).orElse(Set.of());
- if (!servers.containsAnyHost(joined) && !isAddedMemberAlreadyListedAsLocalhost(servers)) {
- return PlannedActions.noOp("the API server stays stopped until one of its members has rejoined");
- }
- var actions = new ActionListBuilder(context.predictedHostState());
- for (var unit : HeldComponents.listApiUnits(context.facts())) {
- SystemdUnitManager.releaseEarlierHold(context, actions, unit);
- actions.add(new SystemdUnitAction.StartUnit(unit));
- }
- return PlannedActions.of(actions.toList());
- }
+        private StepPlan startIfMemberIsBack(EtcdServersFlag servers) {
+            var joined = parameters
+                    .add()
+                    .flatMap(this::findMember)
+                    .map(EtcdServersPlanner::collectAddresses)
+                    .orElse(Set.of());
+            if (!servers.containsAnyHost(joined) && !isAddedMemberAlreadyListedAsLocalhost(servers)) {
+                return PlannedActions.noOp("the API server stays stopped until one of its members has rejoined");
+            }
+            var actions = new ActionListBuilder(context.predictedHostState());
+            for (var unit : HeldComponents.listApiUnits(context.facts())) {
+                SystemdUnitManager.releaseEarlierHold(context, actions, unit);
+                actions.add(new SystemdUnitAction.StartUnit(unit));
+            }
+            return PlannedActions.of(actions.toList());
+        }
 
- /** Returns the current text of the API server's manifest, which an earlier step may have changed. */
+        /** Returns the current text of the API server's manifest, which an earlier step may have changed. */
         private String readCurrentManifestText(FileFacts manifest) {
             return context.predictedHostState()
                     .findTextFile(manifest.path())

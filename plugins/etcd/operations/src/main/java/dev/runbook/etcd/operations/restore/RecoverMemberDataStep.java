@@ -1,5 +1,4 @@
 package dev.runbook.etcd.operations.restore;
-import dev.runbook.etcd.cluster.lineage.CurrentCluster;
 
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.TransferAction;
@@ -25,6 +24,7 @@ import dev.runbook.etcd.cluster.datadir.RecoverySource;
 import dev.runbook.etcd.cluster.facts.ClusterFactRequest;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberDataOnDisk;
+import dev.runbook.etcd.cluster.lineage.CurrentCluster;
 import dev.runbook.etcd.cluster.model.EtcdTool;
 import dev.runbook.etcd.cluster.model.MemberDataLocation;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
@@ -222,7 +222,9 @@ public final class RecoverMemberDataStep extends ControlPlaneStep<RecoverMemberD
             } else {
                 RecoverySource.checkIsNewest(
                                 best.toSource(),
-                                "the selected data on " + best.name(), known, context.cluster(),
+                                "the selected data on " + best.name(),
+                                known,
+                                context.cluster(),
                                 "to use that data, pass ")
                         .ifPresent(warnings::add);
             }
@@ -512,14 +514,20 @@ public final class RecoverMemberDataStep extends ControlPlaneStep<RecoverMemberD
                         exclusions.add(new Exclusion(each.host(), each.data().folder() + " has never stored a key")));
             }
             // A restore has replaced the obsolete data on purpose, however long its log is.
- var answer = context.cluster().findCurrent();
- for (var candidate : List.copyOf(found)) {
- if (parameters.survivor().isEmpty() && candidate.ownData() && answer.isObsolete(candidate.host()) && answer.reason() instanceof CurrentCluster.Successor) {
- found.remove(candidate);
- exclusions.add(new Exclusion(candidate.host(), "its data is obsolete, and is used only with -e survivor=" + candidate.host() + ": " + answer.describe()));
- }
- }
- found.sort(BY_LOG);
+            var answer = context.cluster().findCurrent();
+            for (var candidate : List.copyOf(found)) {
+                if (parameters.survivor().isEmpty()
+                        && candidate.ownData()
+                        && answer.isObsolete(candidate.host())
+                        && answer.reason() instanceof CurrentCluster.Successor) {
+                    found.remove(candidate);
+                    exclusions.add(new Exclusion(
+                            candidate.host(),
+                            "its data is obsolete, and is used only with -e survivor=" + candidate.host() + ": "
+                                    + answer.describe()));
+                }
+            }
+            found.sort(BY_LOG);
             var leader = context.cluster()
                     .memberStatuses()
                     .flatMap(status -> status.leaderId().stream())

@@ -1,8 +1,8 @@
 package dev.runbook.etcd.operations.restore;
-import dev.runbook.engine.runtime.plan.Plan;
 
 import dev.runbook.api.action.Effect;
 import dev.runbook.engine.runtime.journal.RunPlan;
+import dev.runbook.engine.runtime.plan.Plan;
 import dev.runbook.etcd.cluster.datadir.MoveMemberData;
 import dev.runbook.etcd.cluster.model.MemberDataLocation;
 import java.util.List;
@@ -77,19 +77,19 @@ public final class ReplacedDataFinder {
     }
 
     /** Returns where the data at a location of a host is after the plan has run. */
- public static MemberDataLocation followMoves(Plan plan, String host, MemberDataLocation data) {
- var location = data;
- for (var step : plan.steps()) {
- for (var action : step.actionsOn(host)) {
- for (var move : action.streamEffects(Effect.MovesPath.class).toList()) {
- location = applyMove(move, location);
- }
- }
- }
- return location;
- }
+    public static MemberDataLocation followMoves(Plan plan, String host, MemberDataLocation data) {
+        var location = data;
+        for (var step : plan.steps()) {
+            for (var action : step.actionsOn(host)) {
+                for (var move : action.streamEffects(Effect.MovesPath.class).toList()) {
+                    location = applyMove(move, location);
+                }
+            }
+        }
+        return location;
+    }
 
- private static MemberDataLocation applyMove(Effect.MovesPath move, MemberDataLocation data) {
+    private static MemberDataLocation applyMove(Effect.MovesPath move, MemberDataLocation data) {
         var member = applyMove(move, data.dataDirectory() + "/member");
         return new MemberDataLocation(
                 member.substring(0, member.lastIndexOf('/')),

@@ -36,7 +36,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 
 final class RestorePlanner {
     /**
@@ -320,8 +319,10 @@ final class RestorePlanner {
                                 + describeFaultTolerance((members - 1) / 2) + " until " + names
                                 + (missing.size() == 1 ? " has" : " have") + " joined",
                         "keep etcd and the API server on " + names + " stopped or isolated, and run "
- + SuggestedCommand.apply("rejoin").withInputs("member=" + String.join(",", missing), "wait=24h").inBackticks()
- + ", which stops them as soon as a login works, and joins the members")
+                                + SuggestedCommand.apply("rejoin")
+                                        .withInputs("member=" + String.join(",", missing), "wait=24h")
+                                        .inBackticks()
+                                + ", which stops them as soon as a login works, and joins the members")
                 .asWarning());
         int before = context.cluster().hostsInGroup("etcd").size();
         if (2 * missing.size() > before) {

@@ -34,19 +34,7 @@ public record RunSequence(
         /** Applies a plan that leaves the cluster unchanged, and whose result the user confirms with the next plan. */
         boolean applyUnconfirmed(PlanResult.PreparedPlan planned) throws UsageException, IOException;
 
-        /** Shows a plan with additional lines and asks for confirmation, without applying the plan. */
- boolean confirm(PlanResult planned, List<String> details) throws UsageException, IOException;
-
- /** Applies a plan that an earlier confirmation covers. */
- boolean applyConfirmed(PlanResult planned) throws UsageException, IOException;
-
- /** Returns whether the last plan was refused or rolled back, so that it has left no unfinished run. */
- boolean canRetry();
-
- /** Reports that the goal of the command does not hold, although its runs may have changed hosts. */
- void reportUnfinished(Problem problem);
-
- void announce(String text);
+        void announce(String text);
 
         /** Says what to try after the log of no survivor could be replayed. */
         void advise(FailedLogReplay failure);
@@ -157,7 +145,7 @@ public record RunSequence(
         return false;
     }
 
-    public PlanResult plan(RunbookLoadRequest request) throws UsageException, IOException {
+    private PlanResult plan(RunbookLoadRequest request) throws UsageException, IOException {
         return engine.planToApply(request, RunIdentityGenerator.createRunIdentity(store, clock), strict, listener);
     }
 }

@@ -136,7 +136,7 @@ public final class ClusterFactCollector implements FactGatherer {
         if (collected.values().stream().noneMatch(ClusterFactCollector::hasMemberWithLeader)) {
             collected.replaceAll((_, facts) -> addMemberDataOnDisk(fleet, facts));
         }
-        return new RunningClusterReader(fleet, new ClusterFacts(collected, groups)).addOriginsOfLoneMembers();
+        return new RunningClusterReader(fleet, new ClusterFacts(collected, groups)).addOrigins();
     }
 
     private static boolean hasMemberWithLeader(HostFacts host) {

@@ -127,7 +127,7 @@ public final class HostFactCollector {
         }
         var certificates = new CertificateFactCollector(host, problems).collect(manifests.isPresent(), member);
         problems.addAll(host.listProblems(HostFactCollector::buildHint));
-        var lineage = readLineage(member, problems);
+        var lineage = readLineage(problems);
         var needs = new ArrayList<>(start.needs());
         needs.addAll(StartupFactCollector.checkOnHost(host.node(), listRunningUnitsThatAreNotLoaded()));
         return new HostFacts(
@@ -151,7 +151,7 @@ public final class HostFactCollector {
                 Optional.of(lineage));
     }
 
-    private MemberLineage readLineage(Optional<MemberFacts> member, List<Problem> problems) {
+    private MemberLineage readLineage(List<Problem> problems) {
         var text = host.getResult(
                 CachingHostQueryClient.buildTextQuery(ClusterRecord.PATH), HostQueryResult.TextResult.class);
         var lineage = text.flatMap(found -> Lineage.parse(found.text()));
@@ -164,11 +164,8 @@ public final class HostFactCollector {
                             "copy that file from another member's host, or remove the file")
                     .asWarning());
         }
-        // The directory has only the entries "snap" and "wal", which etcd creates at its first start.
-        var created = member.flatMap(found -> host.getResult(
-                        new HostQuery.FileStatQuery(found.data().path() + "/member"), HostQueryResult.PathInfo.class))
-                .map(HostQueryResult.PathInfo::modified);
-        return new MemberLineage(lineage.map(Lineage::records).orElse(List.of()), created, false);
+
+        return new MemberLineage(lineage.map(Lineage::records).orElse(List.of()), Optional.empty(), false);
     }
 
     public static String buildHint(HostQuery query) {

@@ -78,21 +78,23 @@ public record RunningClusterReader(NodeSet fleet, ClusterFacts facts) {
                 result = found.isEmpty() ? result : result.withHost(host.withMemberDataOnDisk(found));
             }
         }
-        return new RunningClusterReader(fleet, result).addOriginsOfLoneMembers();
+        return new RunningClusterReader(fleet, result).addOrigins();
     }
 
-    /** Marks each member that runs alone next to other sides, and that has started without the data of any of them. */
-    ClusterFacts addOriginsOfLoneMembers() {
-        var sides = facts.findCurrent().sides();
+    /** Adds where the data of each member comes from, if the members form several sides. */
+    ClusterFacts addOrigins() {
+        var answer = facts.findCurrent();
         var result = facts;
         for (var host : facts.hosts().values()) {
-            if (sides.size() > 1
-                    && host.runsAlone()
-                    && host.isLeader()
+            if (answer.sides().size() > 1
+                    && answer.findSideOf(host.host()).isPresent()
                     && host.lineage().isPresent()) {
-                var known = host.lineage().get();
+                var created = new BirthTimeQuery(
+                                host.member().orElseThrow().data().path() + "/member")
+                        .read(fleet.node(host.host()));
+                boolean startedEmpty = host.runsAlone() && host.isLeader() && hasStartedEmpty(host);
                 result = result.withHost(
-                        host.withLineage(new MemberLineage(known.records(), known.created(), hasStartedEmpty(host))));
+                        host.withLineage(new MemberLineage(host.lineage().get().records(), created, startedEmpty)));
             }
         }
         return result;
