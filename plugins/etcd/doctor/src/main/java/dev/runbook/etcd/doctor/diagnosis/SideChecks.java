@@ -2,6 +2,7 @@ package dev.runbook.etcd.doctor.diagnosis;
 
 import dev.runbook.api.model.Severity;
 import dev.runbook.etcd.cluster.components.HeldComponents;
+import dev.runbook.etcd.cluster.facts.ControlPlaneComponent;
 import dev.runbook.etcd.cluster.facts.PeerUrls;
 import dev.runbook.etcd.cluster.lineage.ClusterSide;
 import dev.runbook.etcd.cluster.lineage.CurrentCluster;
@@ -33,6 +34,10 @@ record SideChecks(ClusterView cluster, ShellCommandBuilder commands) {
                 .skip(1)
                 .flatMap(side -> side.hosts().stream())
                 .filter(host -> cluster.dataStateOf(cluster.facts().of(host)) == ClusterView.MemberDataState.FOREIGN)
+                // The other manifest may point to the right data.
+                .filter(host -> !new HostChecks(
+                                cluster, commands, cluster.facts().of(host))
+                        .isOverriddenByStrayManifest(ControlPlaneComponent.ETCD))
                 .toList();
         if (others.isEmpty()) {
             return causes;

@@ -172,7 +172,11 @@ class DiagnoserTest {
     @Test
     void prefersSurvivorToDataThatRestoreReplaced() {
         assertCauses(
-                keepOneSurvivor().addCopy("cp2", "/var/lib/etcd.runbook-r1/old", "c0", 700), ClusterStatus.OUTAGE, """
+                keepOneSurvivor()
+                        .addCopy("cp2", "/var/lib/etcd.runbook-r1/old", "c0", 700)
+                        .recordRestore("cp2", "c1", "c0"),
+                ClusterStatus.OUTAGE,
+                """
                 quorum is lost: it needs 2 members with intact data, and 1 is available
                   runbook apply restore-lost-quorum -i prod.yml
                   runbook apply restore-lost-quorum -i prod.yml -e data=cp2:/var/lib/etcd.runbook-r1/old -e survivor=cp2:/var/lib/etcd.runbook-r1/old
@@ -304,15 +308,14 @@ class DiagnoserTest {
     }
 
     @Test
-    void asksBeforeDiscardingSeparateClusterWithNewerData() {
-        assertCauses(stacked().runAlone("cp3", "c2", 90_000), ClusterStatus.DEGRADED, """
-            cp3: the member leads a separate cluster, which may have newer data than the other hosts
-              runbook apply backup -i prod.yml --limit cp3 -e to=cp3-r90000.db
-              runbook apply restore -i prod.yml -e snapshot=cp3-r90000.db
-            cp3: the member belongs to a different cluster
-              runbook apply backup -i prod.yml --limit cp3 -e to=cp3-r90000.db
-              runbook apply rejoin -i prod.yml -e member=cp3
-            """);
+    void asksForSurvivorWhateverRevisionSeparateClusterHas() {
+        for (long revision : List.of(300L, 90_000L)) {
+            assertCauses(stacked().runAlone("cp3", "c2", revision), ClusterStatus.DEGRADED, """
+                cp3: the member belongs to a different cluster, and only you can decide which cluster is current
+                  runbook apply rejoin -i prod.yml -e member=cp3 -e survivor=cp1
+                  runbook apply rejoin -i prod.yml -e member=cp1,cp2 -e survivor=cp3
+                """);
+        }
     }
 
     @Test
@@ -562,35 +565,67 @@ class DiagnoserTest {
     }
 
     @Test
-    void suggestsRejoiningMemberThatWasRestoredIntoSeparateCluster() {
-        assertCauses(stacked().runAlone("cp3", "c2", 300), ClusterStatus.DEGRADED, """
-            cp3: the member belongs to a different cluster
-              runbook apply backup -i prod.yml --limit cp3 -e to=cp3-r300.db
-              runbook apply rejoin -i prod.yml -e member=cp3
-            """);
-    }
-
-    @Test
-    void suggestsBackingUpSeparateClusterBeforeStartingStoppedMembers() {
+    void offersEitherSideBeforeStartingStoppedMembers() {
         assertCauses(
                 external().stopMember("etcd1").stopMember("etcd2").runAlone("etcd3", "c2", 300),
                 ClusterStatus.OUTAGE,
                 """
-                etcd3: the member leads a separate cluster, which may have newer data than the other hosts
-                  runbook apply backup -i prod.yml --limit etcd3 -e to=etcd3-r300.db
-                  runbook apply restore -i prod.yml -e snapshot=etcd3-r300.db
+                etcd3: the member belongs to a different cluster, and only you can decide which cluster is current
+                  runbook apply restore-lost-quorum -i prod.yml -e survivor=etcd1 -e data=etcd1:/var/lib/etcd/default
+                  runbook apply rejoin -i prod.yml -e member=etcd1,etcd2 -e survivor=etcd3
                 etcd1, etcd2: etcd is stopped
                   ssh etcd1 'systemctl start --no-block etcd.service'
                   ssh etcd2 'systemctl start --no-block etcd.service'
-                etcd3: the member belongs to a different cluster
-                  runbook apply backup -i prod.yml --limit etcd3 -e to=etcd3-r300.db
-                  runbook apply rejoin -i prod.yml -e member=etcd3
                 """);
     }
 
     @Test
+    void keepsRecoveredMemberWhenOldMajorityReturns() {
+        assertCauses(
+                stacked().runAlone("cp1", "c2", 300).recordRestore("cp1", "c2", "c1", "cp2", "cp3"),
+                ClusterStatus.DEGRADED,
+                """
+                cp2, cp3: the member belongs to an obsolete cluster, which still accepts writes
+                  runbook apply rejoin -i prod.yml -e member=cp2,cp3
+                  runbook apply rejoin -i prod.yml -e member=cp1 -e survivor=cp2
+                """);
+    }
+
+    @Test
+    void startsRecoveredMemberInsteadOfRejoiningItToOldMajority() {
+        assertCauses(
+                external()
+                        .stopMember("etcd1")
+                        .setDataOnDisk("etcd1", "c2")
+                        .recordRestore("etcd1", "c2", "c1", "etcd2", "etcd3"),
+                ClusterStatus.OUTAGE,
+                """
+                etcd2, etcd3: the member belongs to an obsolete cluster, which still accepts writes
+                  runbook apply rejoin -i prod.yml -e member=etcd2,etcd3
+                  runbook apply rejoin -i prod.yml -e member=etcd1 -e survivor=etcd2
+                etcd1: etcd is stopped
+                  ssh etcd1 'systemctl start --no-block etcd.service'
+                """);
+    }
+
+    @Test
+    void rejoinsHostThatHasStartedEmptyWithoutAskingForSurvivor() {
+        assertCauses(stacked().runAlone("cp1", "c1", 300).markAsStartedEmpty("cp1"), ClusterStatus.DEGRADED, """
+            cp1: the member belongs to an obsolete cluster, which still accepts writes
+              runbook apply rejoin -i prod.yml -e member=cp1
+            """);
+    }
+
+    @Test
     void suggestsRestoreFromIntactMemberWhenAnotherMemberHasFormedEmptyCluster() {
-        assertCauses(stacked().eraseData("cp2").loseLeader().runAlone("cp1", "c1", 300), ClusterStatus.OUTAGE, """
+        assertCauses(
+                stacked()
+                        .eraseData("cp2")
+                        .loseLeader()
+                        .runAlone("cp1", "c1", 300)
+                        .markAsStartedEmpty("cp1"),
+                ClusterStatus.OUTAGE,
+                """
             quorum is lost: it needs 2 members with intact data, and 1 is available
               runbook apply restore-lost-quorum -i prod.yml -e survivor=cp3 -e data=cp3:/var/lib/etcd
             """);
@@ -598,9 +633,9 @@ class DiagnoserTest {
 
     @Test
     void doesNotStartStoppedMemberThatWasExcludedFromRestore() {
-        assertCauses(external().stopMember("etcd3").setDataOnDisk("etcd3", "old"), ClusterStatus.DEGRADED, """
-            etcd3: the member belongs to a different cluster
-              runbook apply remove-member -i prod.yml -e member=etcd3
+        var cluster = external().stopMember("etcd3").setDataOnDisk("etcd3", "old");
+        assertCauses(cluster.recordRestore("etcd1", "c1", "old", "etcd3"), ClusterStatus.DEGRADED, """
+            etcd3: the member belongs to an obsolete cluster
               runbook apply rejoin -i prod.yml -e member=etcd3
             """);
     }

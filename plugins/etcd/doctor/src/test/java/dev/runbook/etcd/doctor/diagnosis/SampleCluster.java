@@ -19,6 +19,7 @@ import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.FactEdits;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberDataOnDisk;
+import dev.runbook.etcd.cluster.facts.MemberLineage;
 import dev.runbook.etcd.cluster.facts.MemberStatusResult;
 import dev.runbook.etcd.cluster.facts.MemberStatusResult.ClusterMember;
 import dev.runbook.etcd.cluster.facts.MemberStatusResult.ReachableMemberStatus;
@@ -26,6 +27,7 @@ import dev.runbook.etcd.cluster.facts.OnDemandFacts;
 import dev.runbook.etcd.cluster.facts.SampleFacts;
 import dev.runbook.etcd.cluster.health.HealthIndicator;
 import dev.runbook.etcd.cluster.health.MemberHealth;
+import dev.runbook.etcd.cluster.lineage.ClusterRecord;
 import dev.runbook.etcd.cluster.model.MemberDataFiles;
 import dev.runbook.etcd.cluster.wal.WalReach;
 import dev.runbook.etcd.core.copies.DataFingerprint;
@@ -278,7 +280,8 @@ final class SampleCluster {
     }
 
     SampleCluster setDataOnDisk(String host, String clusterId, long term, long index) {
-        var data = createData(host, "/var/lib/etcd", clusterId, term, index, 900, 500);
+        var path = facts.of(host).member().orElseThrow().data().path();
+        var data = createData(host, path, clusterId, term, index, 900, 500);
         return editFacts(host, found -> found.withMemberDataOnDisk(List.of(data)));
     }
 
@@ -422,6 +425,32 @@ final class SampleCluster {
         facts.hostsInGroup("kube_control_plane")
                 .forEach(host -> setEvidence(host, "apiServerFailure", Optional.of("server returned HTTP/1.1 500")));
         return setStatus("leaderId", Optional.empty());
+    }
+
+    /** Gives a host the record of a restore that has excluded the given hosts. */
+    SampleCluster recordRestore(String host, String clusterId, String replacedId, String... excluded) {
+        var members = Stream.of(excluded)
+                .map(name -> new ClusterRecord.ExcludedMember(name, List.of(), Optional.empty()))
+                .toList();
+        var record = new ClusterRecord(
+                "r1",
+                clusterId,
+                List.of(replacedId),
+                members,
+                List.of(),
+                Optional.of(new ClusterRecord.RestoredRevisions(200, 200)));
+        return editFacts(host, found -> found.withLineage(new MemberLineage(List.of(record), Optional.empty(), false)));
+    }
+
+    /** Shows that a member that runs alone has started without data, after all other members. */
+    SampleCluster markAsStartedEmpty(String lone) {
+        for (var host : List.copyOf(facts.hosts().keySet())) {
+            var created = SampleFacts.NOW.minusSeconds(host.equals(lone) ? 60 : 86_400);
+            editFacts(
+                    host,
+                    found -> found.withLineage(new MemberLineage(List.of(), Optional.of(created), host.equals(lone))));
+        }
+        return this;
     }
 
     /** Makes a member the leader of a cluster of its own. */
