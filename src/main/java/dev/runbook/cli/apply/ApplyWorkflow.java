@@ -176,8 +176,11 @@ public final class ApplyWorkflow {
         @Override
         public boolean confirm(PlanResult planned, List<String> details) throws UsageException, IOException {
             lastExitCode = printer.handlePlanResult(planned, ready -> {
-                new PlanPrinter(terminal, settings.details())
-                        .print(ready.plan(), ready.call(), DowntimeEstimate.of(ready.plan(), store), List::of);
+                // Before a wait, the first run has nothing to do yet.
+                if (ready.plan().hasChanges()) {
+                    new PlanPrinter(terminal, settings.details())
+                            .print(ready.plan(), ready.call(), DowntimeEstimate.of(ready.plan(), store), List::of);
+                }
                 terminal.printLines(details);
                 return settings.yes() || terminal.confirm("Continue?")
                         ? ExitCode.DONE

@@ -1,5 +1,6 @@
 package dev.runbook.etcd.operations.members;
 
+import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.RunIdentity;
 import dev.runbook.engine.controller.Engine;
@@ -13,19 +14,27 @@ import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.language.RunbookLoadResult;
 import dev.runbook.engine.language.RunbookLoader;
 import dev.runbook.engine.language.inventory.InventoryHost;
+import dev.runbook.engine.runtime.facts.FactCollector;
 import dev.runbook.engine.runtime.plan.Plan;
+import dev.runbook.engine.transport.ChangedHostKeyException;
 import dev.runbook.engine.transport.NodeSet;
+import dev.runbook.engine.transport.ShellRefusedException;
+import dev.runbook.engine.transport.UnknownHostKeyException;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.lineage.ClusterSide;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * The work of a rejoin that is more than the join of one broken member, as the operator sees it before the confirmation.
@@ -68,11 +77,11 @@ public record Rejoin(
             return Optional.empty();
         }
         var hosts = new ArrayList<>(loaded.selectHostsOf(loaded.selectedSteps().getFirst()));
+        hosts.removeIf(host -> loaded.unreachable().contains(host.name()));
         var members = new ArrayList<>(new LinkedHashSet<>(readMembers(loaded)));
         var patience = readPatience(loaded);
         for (var member : members) {
-            if (hosts.stream().noneMatch(host -> host.name().equals(member))
-                    || loaded.unreachable().contains(member)) {
+            if (hosts.stream().noneMatch(host -> host.name().equals(member))) {
                 throw new UsageException(
                         Problem.onCommandLine(
                                 "no-such-member",
@@ -80,8 +89,18 @@ public record Rejoin(
                                 "name hosts of the inventory, and do not exclude them with --limit, --unreachable or `expect: unreachable`"));
             }
         }
+        var reached = new HashSet<String>();
+        NodeSet.runInParallel(hosts, host -> isResponding(engine, host)).forEach((host, responds) -> {
+            if (responds) {
+                reached.add(host.name());
+            }
+        });
+        // The ordinary run reports why each host is unreachable.
+        if (members.containsAll(reached) || (!patience.isPositive() && Collections.disjoint(members, reached))) {
+            return Optional.empty();
+        }
         var deferred = new DeferredProblems(listener);
-        var planned = engine.plan(createStopRequest(request, request.limit()), run, /* strict= */ false, deferred);
+        var planned = engine.plan(createStopRequest(request, reached), run, /* strict= */ false, deferred);
         if (!(planned instanceof PlanResult.PreparedPlan stop)) {
             deferred.report();
             var none = new ClusterFacts(new LinkedHashMap<>(), Map.of());
@@ -89,14 +108,11 @@ public record Rejoin(
         }
         var facts = ClusterFacts.from(stop.plan().facts());
         var serving = facts.listServingHosts().stream().map(HostFacts::host).toList();
-        boolean isPlain = members.size() <= 1
+        boolean isPlain = members.size() == 1
+                && reached.containsAll(members)
                 && facts.findCurrent().sides().size() <= 1
-                && facts.hosts().keySet().containsAll(members)
                 && !stop.plan().hasChanges();
-        boolean lacksHost = !patience.isPositive()
-                && !facts.hosts().keySet().containsAll(members)
-                && !stop.plan().hasChanges();
-        if (serving.containsAll(members) || lacksHost || (isPlain && !patience.isPositive())) {
+        if (serving.containsAll(members) || isPlain) {
             stop.close();
             return Optional.empty();
         }
@@ -188,7 +204,10 @@ public record Rejoin(
         var down = members.stream()
                 .filter(member -> !facts.hosts().containsKey(member))
                 .toList();
-        if (patience.isPositive() && !down.isEmpty()) {
+        if (!patience.isPositive() && !down.isEmpty()) {
+            lines.add("Down: " + String.join(", ", down)
+                    + ". To stop and join a host as soon as it returns, pass -e wait=DURATION.");
+        } else if (!down.isEmpty()) {
             lines.add(
                     "Wait: up to " + Durations.format(patience) + " for " + String.join(", ", down)
                             + ", without a lock. Each host is stopped as soon as a login works, and may accept writes until then.");
@@ -211,12 +230,26 @@ public record Rejoin(
         }
     }
 
-    static RunbookLoadRequest createStopRequest(RunbookLoadRequest request, Optional<String> limit) {
+    /** Tries a login. Also returns true if the host refuses it, so that the next plan reports why. */
+    static boolean isResponding(Engine engine, InventoryHost host) {
+        // Several hosts are tried at once, and a question could take the answer that is meant for another question.
+        try (var fleet = engine.connector().withKnownHostKeysOnly().open(List.of(host))) {
+            var _ = FactCollector.collectLoginFacts(fleet.node(host.name()), engine.clock());
+            return true;
+        } catch (UnknownHostKeyException | ChangedHostKeyException | ShellRefusedException | UsageException e) {
+            return true;
+        } catch (NodeUnreachableException e) {
+            return false;
+        }
+    }
+
+    /** Returns the request that stops the obsolete members on the given hosts. The others may be down. */
+    static RunbookLoadRequest createStopRequest(RunbookLoadRequest request, Set<String> reached) {
         return new RunbookLoadRequest(
                 request.runbook().resolveSibling(STOP_RUNBOOK),
                 request.inventories(),
                 request.values(),
-                limit,
+                Optional.of(String.join(",", new TreeSet<>(reached))),
                 RunOptions.DEFAULT,
                 request.unreachable(),
                 request.environment(),

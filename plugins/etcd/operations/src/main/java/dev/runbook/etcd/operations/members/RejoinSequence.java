@@ -1,19 +1,13 @@
 package dev.runbook.etcd.operations.members;
 
-import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.RunIdentity;
 import dev.runbook.engine.controller.caller.UsageException;
-import dev.runbook.engine.controller.hosts.HostConnector;
 import dev.runbook.engine.controller.planning.PlanResult;
 import dev.runbook.engine.controller.store.RunIdentityGenerator;
 import dev.runbook.engine.language.inventory.InventoryHost;
-import dev.runbook.engine.runtime.facts.FactCollector;
 import dev.runbook.engine.runtime.plan.Plan;
-import dev.runbook.engine.transport.ChangedHostKeyException;
-import dev.runbook.engine.transport.ShellRefusedException;
-import dev.runbook.engine.transport.UnknownHostKeyException;
 import dev.runbook.etcd.cluster.components.HeldComponents;
 import dev.runbook.etcd.cluster.datadir.RecoverySource;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
@@ -34,7 +28,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -186,8 +179,7 @@ public final class RejoinSequence {
 
     private Attempt stopOnReachedHosts() throws UsageException, IOException {
         logins.drainPermits();
-        // A host that is still down would delay the plan by the timeout of its connection.
-        var request = Rejoin.createStopRequest(rejoin.request(), Optional.of(String.join(",", new TreeSet<>(reached))));
+        var request = Rejoin.createStopRequest(rejoin.request(), reached);
         var listener = new Rejoin.DeferredProblems(_ -> {});
         var planned = runs.engine().plan(request, selectIdentity(), /* strict= */ false, listener);
         if (!(planned instanceof PlanResult.PreparedPlan plan)) {
@@ -231,12 +223,11 @@ public final class RejoinSequence {
     }
 
     private void awaitLogin(InventoryHost host) {
-        // A question from the background could take an answer that is meant for another question.
-        var connector = runs.engine().connector().withKnownHostKeysOnly();
+
         try {
-            while (!isResponding(connector, host)) {
+            while (!Rejoin.isResponding(runs.engine(), host)) {
                 Thread.sleep(LOGIN_PAUSE);
-                connector.forgetFailures();
+                runs.engine().connector().forgetFailures();
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -244,18 +235,6 @@ public final class RejoinSequence {
         }
         reached.add(host.name());
         logins.release();
-    }
-
-    /** Also returns true if the host refuses the login. The next plan then reports why, and is repeated less often. */
-    private boolean isResponding(HostConnector connector, InventoryHost host) {
-        try (var fleet = connector.open(List.of(host))) {
-            var _ = FactCollector.collectLoginFacts(fleet.node(host.name()), runs.clock());
-            return true;
-        } catch (UnknownHostKeyException | ChangedHostKeyException | ShellRefusedException | UsageException e) {
-            return true;
-        } catch (NodeUnreachableException e) {
-            return false;
-        }
     }
 
     private void awaitNextLogin(Duration limit) throws InterruptedIOException {

@@ -76,18 +76,13 @@ public final class StopObsoleteStep extends ControlPlaneStep<StopObsoleteStep.Pa
                 Parameters.class,
                 "Stops the members of every cluster that is not the current one, and the control plane components that use"
                         + " only those members. They stay stopped after a reboot, until they rejoin. Static pods are stopped"
-                        + " together with the kubelet. Hosts that are down are skipped.",
+                        + " together with the kubelet. ",
                 StepExecutionRole.DECLARES_OUTAGE);
     }
 
     @Override
     public StepConditions declarePreAndPostconditions(RawStepParameter parameters) {
         return StepConditions.of(StepConditions.StepCategory.CHANGES);
-    }
-
-    @Override
-    public boolean toleratesUnreachableHosts(RawStepParameter parameters) {
-        return true;
     }
 
     @Override
