@@ -9,7 +9,7 @@ Data or quorum is lost:
   restore-elsewhere: All hosts are lost, and you have an off-site backup.
   install-etcdutl: A restore is rejected because a host lacks etcdutl.
 One member is broken:
-  rejoin: The member's data is lost or corrupt.
+  rejoin: A member's data is lost, corrupt or obsolete.
   replace-member: The member's host is permanently lost.
 Backups:
   backup: You need a snapshot in a local file.

@@ -115,6 +115,23 @@ class ArchitectureTest {
         return Stream.of(modules).map(module -> "dev.runbook." + module + "..").toArray(String[]::new);
     }
 
+    /** A class that looks at cluster IDs may begin to rank clusters, so each one is listed with what it does instead. */
+    @Test
+    void decidesOnlyInOnePlaceWhichClusterIsCurrent() {
+        var deciders = new TreeSet<String>();
+        for (var type : ALL.that(resideOutsideOfPackages("dev.runbook.etcd.cluster.lineage"))) {
+            for (var unit : type.getCodeUnits()) {
+                var targets = new HashSet<String>();
+                unit.getAccessesFromSelf().forEach(access -> targets.add(access.getTarget().getName()));
+                boolean ranks = !Collections.disjoint(targets, Set.of("max", "min", "sort", "sorted", "groupingBy"));
+                if (ranks && !Collections.disjoint(targets, Set.of("clusterId", "sides", "listServing", "timelines"))) {
+                    deciders.add(type.getSimpleName() + "." + unit.getName());
+                }
+            }
+        }
+        assertThat(deciders).containsExactly("X");
+    }
+
     @Test
     void forbidsPackageCyclesInEveryModule() {
         slices().matching("dev.runbook.(**)").should().beFreeOfCycles().check(ALL);

@@ -68,12 +68,10 @@ public record Rejoin(
     public static Optional<Rejoin> prepare(
             Engine engine, RunbookLoadRequest request, RunIdentity run, PlanListener listener) throws UsageException {
         if (!request.runbook().endsWith("rejoin.yml")
-                || !Files.exists(request.environment()
-                        .resolvePath(
-                                request.runbook().resolveSibling(STOP_RUNBOOK).toString()))
                 || request.inventories().isEmpty()
                 || !(new RunbookLoader(engine.catalog()).load(request)
-                        instanceof RunbookLoadResult.LoadedRunbook loaded)) {
+                        instanceof RunbookLoadResult.LoadedRunbook loaded)
+|| loaded.runbook().inputs().stream().noneMatch(input -> input.position().file().endsWith(STOP_RUNBOOK))) {
             return Optional.empty();
         }
         var hosts = new ArrayList<>(loaded.selectHostsOf(loaded.selectedSteps().getFirst()));
