@@ -145,15 +145,17 @@ class DirectMemberSelectorTest {
         chooseWhenReady(one);
         chooseWhenReady(other);
         for (var member : List.of(one, other)) {
-            started.get(member.equals(one) ? 0 : 1)
-                    .etcdctl(
+            LocalBinaries.run(
+                    directory,
+                    List.of(
+                            "etcdctl",
                             "--endpoints=" + member.url(),
-                            "--cacert=" + directory.resolve("ca.crt"),
-                            "--cert=" + directory.resolve("client.crt"),
-                            "--key=" + directory.resolve("client.key"),
+                            "--cacert=ca.crt",
+                            "--cert=client.crt",
+                            "--key=client.key",
                             "put",
                             "/key",
-                            "value");
+                            "value"));
         }
         var selected = selector.orElseThrow()
                 .selectMembersForBackup(List.of(one, other), new BackupSides(List.of(), List.of()));
