@@ -34,10 +34,10 @@ record SnapshotSource(
     static List<SnapshotSource> choose(ControlPlaneContext context, boolean isBackup) {
         var cluster = context.cluster();
         var answer = cluster.findCurrentWithOtherMembers();
-        // With --limit, the user has asked for the data of these hosts, whichever side they are on.
-        boolean isLimited = cluster.hostsInGroup("etcd").stream()
-                .anyMatch(host -> !context.stepHosts().contains(host)
-                        && !cluster.unreachable().contains(host));
+        // With --limit HOST, the user has asked for the data of that member, whichever side it is on.
+        boolean isLimited = context.stepHosts().size() == 1
+                && cluster.hostsInGroup("etcd").size()
+                        > 1 + cluster.findUnreachableInGroup("etcd").size();
         var sides = isBackup && !isLimited && !answer.listServing().isEmpty() ? answer.listServing() : answer.sides();
         var sources = new ArrayList<SnapshotSource>();
         for (var side : sides) {
