@@ -16,6 +16,7 @@ import dev.runbook.etcd.cluster.archive.ArchiverStatus;
 import dev.runbook.etcd.cluster.archive.ClusterArchive;
 import dev.runbook.etcd.cluster.archive.RecoverableWindow;
 import dev.runbook.etcd.cluster.archive.Timeline;
+import dev.runbook.etcd.cluster.lineage.ClusterRecord;
 import dev.runbook.etcd.cluster.lineage.CurrentCluster;
 import dev.runbook.etcd.cluster.snapshot.CachingSnapshotReader;
 import dev.runbook.etcd.core.client.LocalEtcd;
@@ -89,6 +90,8 @@ class ArchivedWeekTest {
     private ArchivingHost a;
     private ArchivingHost b;
     private ArchivingHost c;
+
+    private List<ClusterRecord> records = List.of();
 
     @TempDir
     private Path directory;
@@ -249,6 +252,42 @@ class ArchivedWeekTest {
                         refusal -> assertThat(refusal.hint()).endsWith("until=" + revision));
         a.archive(now.plus(Duration.ofDays(8)), "");
         assertThat(findWindows(a)).extracting(RecoverableWindow::standing).containsExactly(Timeline.Standing.CURRENT);
+    }
+
+    @Test
+    void prefersRestoredClusterToObsoleteMembersWithLaterMarks() throws Exception {
+        write();
+        a.archive(now, "--now");
+        b.archive(now, "--now");
+        var replaced = Long.toHexString(list(a).timelines().getFirst().clusterId());
+        var snapshot = saveSnapshot(a.member(), directory.resolve("restored.db"));
+        a.kill();
+        var alone = Map.of("a", LocalEtcd.newPeerUrl());
+        restore(a.disk, snapshot, "a", alone, "restored");
+        a.start(alone, "restored");
+        readAllKeys(a.member());
+        a.archive(now.plusSeconds(60), "--now");
+        long revision = put("after", "the restore");
+        a.archive(now.plusSeconds(120), "");
+        b.member().etcdctl("put", "obsolete", "1");
+        b.member().etcdctl("put", "obsolete", "2");
+        b.archive(now.plusSeconds(180), "");
+
+        assertThatThrownBy(() -> findPoint(new ArchiveReader(list(a, b, c)), new RecoveryTarget.Latest()))
+                .isInstanceOfSatisfying(
+                        UnreachablePointException.class,
+                        refusal -> assertThat(refusal.hint())
+                                .contains("until=" + revision + " or -e until=" + (revision + 1)));
+        assertReplays(revision);
+
+        var restored = Long.toHexString(list(a).timelines().getFirst().clusterId());
+        records =
+                List.of(new ClusterRecord("run", restored, List.of(replaced), List.of(), List.of(), Optional.empty()));
+        assertThatThrownBy(() -> findPoint(new ArchiveReader(list(a, b, c)), new RecoveryTarget.Latest()))
+                .isInstanceOfSatisfying(
+                        UnreachablePointException.class,
+                        refusal -> assertThat(refusal.hint()).endsWith("writes, pass -e until=" + revision));
+        assertReplays(revision);
     }
 
     /** Writes the segments of a day, and returns the revision of a Lease renewal with the new time. */
@@ -570,7 +609,7 @@ class ArchivedWeekTest {
         for (var host : sources) {
             directories.put(host.name, host.archive.toString());
         }
-        return new ClusterArchive(nodes, directories, CurrentCluster.decide(List.of(), List.of(), Optional.empty()));
+        return new ClusterArchive(nodes, directories, CurrentCluster.decide(List.of(), records, Optional.empty()));
     }
 
     private void startMembers(String token) throws Exception {

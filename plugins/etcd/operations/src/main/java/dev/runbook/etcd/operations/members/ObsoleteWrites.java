@@ -61,7 +61,7 @@ public sealed interface ObsoleteWrites {
                             .withInventory()
                     + "  # copies an object to the current cluster");
         }
-        commands.add(SuggestedCommand.of("snapshot", "get", file, "KEY") + "  # prints the value of a key");
+        commands.add(SuggestedCommand.of("snapshot", "get", file, "KEY") + "  # prints any other value, in Base64");
         return commands;
     }
 

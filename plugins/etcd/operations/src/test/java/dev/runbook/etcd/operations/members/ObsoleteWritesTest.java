@@ -20,6 +20,7 @@ import dev.runbook.etcd.cluster.facts.MemberUnreachableReason;
 import dev.runbook.etcd.cluster.facts.OnDemandFacts;
 import dev.runbook.etcd.cluster.facts.SampleFacts;
 import dev.runbook.etcd.cluster.facts.gather.ClusterFactCollector;
+import dev.runbook.etcd.cluster.lineage.ClusterRecord;
 import dev.runbook.etcd.cluster.lineage.ClusterSide;
 import dev.runbook.etcd.cluster.lineage.ObservedMember;
 import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
@@ -52,6 +53,7 @@ class ObsoleteWritesTest {
     private final Map<String, String> peers = new TreeMap<>();
     private final Map<String, LocalEtcd> running = new HashMap<>();
     private final SequencedMap<String, Node> nodes = new TreeMap<>();
+    private List<ClusterRecord> records = List.of();
     private Path binary = Path.of("etcd");
 
     @AfterEach
@@ -77,7 +79,10 @@ class ObsoleteWritesTest {
                             new JetcdMemberDialer()));
         }
         start("a", "b", "c");
-        put("a", "changed", "deleted", "changed-by-current", "deleted-by-current", "shared");
+        put("a", "changed", "deleted", "shared", "changed-by-current", "deleted-by-current");
+        long fork = readStatus("a").revision();
+        var excluded = new ClusterRecord.ExcludedMember(
+                "b", List.of(), Optional.of(readStatus("b").memberId()));
         // A log records a commit only with its next entry, and --force-new-cluster drops what is not recorded.
         run("a", "lease", "grant", "600");
         run("a", "lease", "grant", "600");
@@ -103,6 +108,16 @@ class ObsoleteWritesTest {
         run("a", "del", "deleted-by-current");
         // The sides make the same write at the same revision here, which must not count as shared history.
         put("a", "new", "new", "on-both");
+        assertThat(read().describe())
+                .as("without a record, the last shared writes are in doubt")
+                .contains(BEFORE + "2 keys were changed only on the obsolete side: changed, changed-by-current");
+        records = List.of(new ClusterRecord(
+                "run",
+                "new",
+                List.of(),
+                List.of(excluded),
+                List.of(),
+                Optional.of(new ClusterRecord.RestoredRevisions(fork, fork))));
         var lost = List.of(
                 BEFORE + "1 key was created only on the obsolete side: configmaps/shop/lost",
                 BEFORE + "1 key was changed only on the obsolete side: changed",
@@ -187,7 +202,8 @@ class ObsoleteWritesTest {
                             : ClusterFactCollector.addMemberDataOnDisk(fleet, describe(name)));
         }
         var cluster = new ClusterFacts(hosts, Map.of())
-                .withOnDemandFacts(OnDemandFacts.NONE.withHistory(HistoryFacts.NONE.withSurvivor("a")));
+                .withOnDemandFacts(OnDemandFacts.NONE.withHistory(
+                        HistoryFacts.NONE.withRecords(records).withSurvivor("a")));
         var side = cluster.findCurrent().listObsolete().getFirst();
         // The side may have been observed before the data of a member became unreadable.
         var members = new ArrayList<>(side.members());
