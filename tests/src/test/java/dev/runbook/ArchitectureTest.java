@@ -28,6 +28,8 @@ import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -122,7 +124,8 @@ class ArchitectureTest {
         for (var type : ALL.that(resideOutsideOfPackages("dev.runbook.etcd.cluster.lineage"))) {
             for (var unit : type.getCodeUnits()) {
                 var targets = new HashSet<String>();
-                unit.getAccessesFromSelf().forEach(access -> targets.add(access.getTarget().getName()));
+                unit.getAccessesFromSelf()
+                        .forEach(access -> targets.add(access.getTarget().getName()));
                 boolean ranks = !Collections.disjoint(targets, Set.of("max", "min", "sort", "sorted", "groupingBy"));
                 if (ranks && !Collections.disjoint(targets, Set.of("clusterId", "sides", "listServing", "timelines"))) {
                     deciders.add(type.getSimpleName() + "." + unit.getName());

@@ -1,6 +1,7 @@
 package dev.runbook.cli.inventory;
 
 import dev.runbook.api.model.Problem;
+import dev.runbook.cli.options.BackupKeyOptions;
 import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.RunbookTargetOptions;
 import dev.runbook.cli.terminal.Terminal;
@@ -115,8 +116,11 @@ public record ClusterSession(NodeSet fleet, ClusterFacts facts) implements AutoC
             terminal.printProblems(unreachable.stream().map(Problem::asWarning).toList());
             terminal.printNote("Continuing with " + String.join(", ", facts.keySet()) + ".");
         }
+        var journals = new BackupStoreConnector(new BackupKeyOptions(), connections);
+        var withRecords = new ClusterFacts(facts, Map.of())
+                .withRecordsFrom(fleet.isSimulated() ? List::of : journals::readJournalLineages);
         try {
-            return new ClusterSession(fleet, selectSide(terminal, fleet, new ClusterFacts(facts, Map.of())));
+            return new ClusterSession(fleet, selectSide(terminal, fleet, withRecords));
         } catch (UsageException e) {
             fleet.close();
             throw e;

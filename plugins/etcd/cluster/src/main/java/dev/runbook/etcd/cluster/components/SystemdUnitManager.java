@@ -7,6 +7,7 @@ import dev.runbook.api.action.FileAction;
 import dev.runbook.api.action.Probe;
 import dev.runbook.api.action.SystemdUnitAction;
 import dev.runbook.api.facts.SystemdUnitFacts;
+import dev.runbook.api.model.CommandText;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.planning.ActionListBuilder;
@@ -14,9 +15,11 @@ import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
 import dev.runbook.etcd.cluster.planning.RunDirectories;
 import dev.runbook.etcd.core.config.MemberConfigException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -127,6 +130,16 @@ public final class SystemdUnitManager {
     public static boolean isHeldByEarlierRun(HostFacts host, String unit) {
         var facts = host.units().get(unit);
         return facts != null && !facts.isActive() && listDropIns(facts).anyMatch(path -> path.endsWith(DROP_IN_NAME));
+    }
+
+    /** Returns the shell command with which a person starts a unit that an earlier run has left stopped. */
+    public static String formatReleaseCommand(HostFacts host, String unit) {
+        var remove = new ArrayList<>(List.of("rm"));
+        remove.addAll(listDropIns(Objects.requireNonNull(host.units().get(unit)))
+                .filter(path -> path.endsWith(DROP_IN_NAME))
+                .toList());
+        return CommandText.formatCommandLine(remove) + " && systemctl daemon-reload && "
+                + CommandText.formatCommandLine(List.of("systemctl", "start", "--no-block", unit));
     }
 
     /** Lets a unit start again if an earlier run has left it stopped. */

@@ -296,7 +296,16 @@ public record ClusterFacts(
         return hosts.values().stream().flatMap(host -> host.memberStatus().stream());
     }
 
-    /** Returns the highest revision of any member, or empty if no member is reachable. */
+    /** Returns the revision of the current cluster, or 0 if no member has a leader. */
+    public long readServingRevision() {
+        return listServingHosts().stream()
+                .flatMap(host -> host.memberStatus().stream())
+                .mapToLong(MemberStatusResult.ReachableMemberStatus::revision)
+                .max()
+                .orElse(0);
+    }
+
+    /** Returns the highest revision that any member of any side has shown to clients, or empty if no member is reachable. */
     public OptionalLong highestRevision() {
         return memberStatuses()
                 .mapToLong(MemberStatusResult.ReachableMemberStatus::revision)

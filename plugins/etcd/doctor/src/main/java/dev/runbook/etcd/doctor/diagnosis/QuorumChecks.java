@@ -455,9 +455,13 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
                         SHORT_DOWNTIME + "; writes that never reached " + copy.host()
                                 + " are lost, but the old files are kept")
                 .withDataLoss(premises);
+        var inputs = new ArrayList<>(List.of("member=" + copy.host(), "allow=" + DataConflict.CODE));
+        if (cluster.answer().isUnknown() && cluster.hasQuorum()) {
+            inputs.add("survivor=" + cluster.healthyHosts().getFirst().host());
+        }
         var rejoin = new NextStep(
                         "To keep the data of the running members, rejoin " + copy.host() + ".",
-                        List.of(commands.formatApply("rejoin", "member=" + copy.host(), "allow=" + DataConflict.CODE)),
+                        List.of(commands.formatApply("rejoin", inputs.toArray(String[]::new))),
                         "writes that only " + copy.host()
                                 + " has are lost, but the salvage runbook can read its old files")
                 .withDataLoss(premises);

@@ -102,7 +102,7 @@ record SideChecks(ClusterView cluster, ShellCommandBuilder commands) {
         boolean hasUserData = answer.reason() instanceof CurrentCluster.Successor;
         if (hasUserData) {
             for (var side : answer.listObsolete()) {
-                if (side.hasLeader()) {
+                if (side.hasLeader() || answer.sides().getFirst().members().isEmpty()) {
                     buildKeepStep(side)
                             .ifPresent(step -> steps.add(
                                     step.withPrefix("Only if the recovery was a mistake, or its data is lost:")));
@@ -110,7 +110,9 @@ record SideChecks(ClusterView cluster, ShellCommandBuilder commands) {
             }
         }
         return new Cause(
-                isServing && hasUserData ? CauseKind.SPLIT_CLUSTER : CauseKind.FOREIGN_MEMBER,
+                hasUserData && (isServing || answer.sides().getFirst().members().isEmpty())
+                        ? CauseKind.SPLIT_CLUSTER
+                        : CauseKind.FOREIGN_MEMBER,
                 Severity.ERROR,
                 others,
                 "the member belongs to an obsolete cluster" + (isServing ? ", which still accepts writes" : ""),

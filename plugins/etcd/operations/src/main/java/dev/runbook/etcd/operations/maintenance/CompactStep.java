@@ -85,7 +85,7 @@ public final class CompactStep extends ControlPlaneStep<CompactStep.Parameters> 
 
     @Override
     public StepPlan plan(Parameters parameters, ControlPlaneContext context) {
-        long revision = context.cluster().highestRevision().orElse(0) - parameters.keep();
+        long revision = context.cluster().readServingRevision() - parameters.keep();
         // Compact a full database even if automatic compaction is configured, because automatic compaction is evidently
         // not keeping up.
         boolean full = context.cluster().hasAlarms();

@@ -18,6 +18,7 @@ import dev.runbook.etcd.cluster.availability.MemberWithOutdatedVersion;
 import dev.runbook.etcd.cluster.binaries.EtcdServerBinary;
 import dev.runbook.etcd.cluster.binaries.EtcdctlLocator;
 import dev.runbook.etcd.cluster.components.EtcdConfigEditor;
+import dev.runbook.etcd.cluster.components.HeldComponents;
 import dev.runbook.etcd.cluster.datadir.DataConflict;
 import dev.runbook.etcd.cluster.datadir.DataDiskChecks;
 import dev.runbook.etcd.cluster.datadir.RestoreDirectoryLayout;
@@ -36,10 +37,10 @@ import dev.runbook.etcd.cluster.planning.MemberDiagnostics;
 import dev.runbook.etcd.cluster.planning.SuggestedCommands;
 import dev.runbook.etcd.core.config.MemberConfigException;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** Prepares a stopped member to join the running cluster as a learner with an empty data directory. */
 public final class AddMemberStep extends ControlPlaneStep<AddMemberStep.Parameters> {
@@ -122,7 +123,7 @@ public final class AddMemberStep extends ControlPlaneStep<AddMemberStep.Paramete
             MemberFacts member,
             LiveEtcdCluster cluster,
             EtcdTool.EtcdBinary etcdctl) {
-        var membersToRemove = findMembersToRemove(parameters, member, cluster);
+        var membersToRemove = findMembersToRemove(parameters, context, member, cluster);
         var initial = cluster.buildInitialCluster(membersToRemove)
                 .withMember(member.name(), member.peerUrls())
                 .toString();
@@ -164,14 +165,24 @@ public final class AddMemberStep extends ControlPlaneStep<AddMemberStep.Paramete
                 .build();
     }
 
-    /** Returns the etcd members to remove, which are the host's former member and the member being replaced. */
+    /**
+     * Returns the members to remove: the host's former member, the member being replaced, and the members that an earlier run
+     * keeps stopped until they rejoin. etcd adds no member while one of those is listed.
+     */
     private static List<ClusterMember> findMembersToRemove(
-            Parameters parameters, MemberFacts member, LiveEtcdCluster cluster) {
-        return Stream.concat(
-                        cluster.findMemberListEntry(member).stream(),
-                        parameters.replaces().stream().flatMap(removed -> cluster.findByNameOrId(removed).stream()))
-                .distinct()
-                .toList();
+            Parameters parameters, ControlPlaneContext context, MemberFacts member, LiveEtcdCluster cluster) {
+        var removed = new LinkedHashSet<ClusterMember>();
+        cluster.findMemberListEntry(member).ifPresent(removed::add);
+        parameters.replaces().ifPresent(name -> removed.addAll(cluster.findByNameOrId(name)));
+        for (var host : context.cluster().hosts().values()) {
+            if (HeldComponents.findMemberUnit(host).isPresent()) {
+                host.member()
+                        .flatMap(cluster::findMemberListEntry)
+                        .filter(entry -> !cluster.isServing(entry))
+                        .ifPresent(removed::add);
+            }
+        }
+        return List.copyOf(removed);
     }
 
     private static List<String> buildPlanNotes(
@@ -247,7 +258,7 @@ public final class AddMemberStep extends ControlPlaneStep<AddMemberStep.Paramete
                 .replaces()
                 .ifPresent(replacedMember -> checkMemberCanBeReplaced(context, replacedMember, cluster)
                         .ifPresent(problems::add));
-        var membersToRemove = findMembersToRemove(parameters, member, cluster);
+        var membersToRemove = findMembersToRemove(parameters, context, member, cluster);
         cluster.members().stream()
                 .filter(peer -> !membersToRemove.contains(peer))
                 .forEach(peer -> checkPeerAllowsJoin(context, peer, cluster).ifPresent(problems::add));

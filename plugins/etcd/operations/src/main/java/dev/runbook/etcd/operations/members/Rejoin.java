@@ -2,6 +2,7 @@ package dev.runbook.etcd.operations.members;
 
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.RunIdentity;
 import dev.runbook.engine.controller.Engine;
 import dev.runbook.engine.controller.caller.PlanListener;
@@ -21,9 +22,8 @@ import dev.runbook.engine.transport.NodeSet;
 import dev.runbook.engine.transport.ShellRefusedException;
 import dev.runbook.engine.transport.UnknownHostKeyException;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
-import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.lineage.ClusterSide;
-import java.nio.file.Files;
+import dev.runbook.etcd.cluster.planning.LiveEtcdCluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -71,7 +71,8 @@ public record Rejoin(
                 || request.inventories().isEmpty()
                 || !(new RunbookLoader(engine.catalog()).load(request)
                         instanceof RunbookLoadResult.LoadedRunbook loaded)
-|| loaded.runbook().inputs().stream().noneMatch(input -> input.position().file().endsWith(STOP_RUNBOOK))) {
+                || loaded.runbook().inputs().stream()
+                        .noneMatch(input -> input.position().file().endsWith(STOP_RUNBOOK))) {
             return Optional.empty();
         }
         var hosts = new ArrayList<>(loaded.selectHostsOf(loaded.selectedSteps().getFirst()));
@@ -105,7 +106,8 @@ public record Rejoin(
             return Optional.of(new Rejoin(request, members, patience, hosts, none, true, run, planned, List.of()));
         }
         var facts = ClusterFacts.from(stop.plan().facts());
-        var serving = facts.listServingHosts().stream().map(HostFacts::host).toList();
+        var serving =
+                facts.findCurrent().current().map(ClusterSide::listServingHosts).orElse(List.of());
         boolean isPlain = members.size() == 1
                 && reached.containsAll(members)
                 && facts.findCurrent().sides().size() <= 1
@@ -114,8 +116,15 @@ public record Rejoin(
             stop.close();
             return Optional.empty();
         }
-        members.removeIf(
-                member -> serving.contains(member) && !facts.findCurrent().isObsolete(member));
+        members.removeAll(serving);
+        if (patience.isPositive() && !reached.containsAll(members) && !canDecideLater(facts)) {
+            stop.close();
+            throw new UsageException(Problem.onCommandLine(
+                    LiveEtcdCluster.SEVERAL_CLUSTERS,
+                    "the awaited hosts may return as another cluster, and no record would show which cluster is current",
+                    "to keep the cluster that is running now, add -e survivor="
+                            + (serving.isEmpty() ? "HOST" : serving.getFirst())));
+        }
         boolean needsStop = stop.plan().hasChanges() || !facts.hosts().keySet().containsAll(members);
         var details = new ArrayList<>(describeSides(stop, facts));
         details.addAll(describeRuns(members, patience, facts, needsStop));
@@ -127,6 +136,48 @@ public record Rejoin(
         stop.close();
         var join = engine.plan(rejoin.createJoinRequest(members.getFirst(), facts), run, /* strict= */ false, listener);
         return Optional.of(new Rejoin(request, members, patience, hosts, facts, false, run, join, details));
+    }
+
+    /** Returns false after a recovery by hand, which has removed the awaited members and has left no record. */
+    private static boolean canDecideLater(ClusterFacts facts) {
+        var answer = facts.findCurrent();
+        return facts.forSteps().historyOrNone().survivor().isPresent()
+                || answer.current()
+                        .filter(side -> !side.listMissingMembers().isEmpty())
+                        .isPresent()
+                || answer.lineage().listLatest().stream()
+                        .anyMatch(record -> !record.excluded().isEmpty()
+                                && answer.current()
+                                        .filter(side -> side.clusterId().equals(record.cluster()))
+                                        .isPresent());
+    }
+
+    /** A join cannot raise the revision, as a restore does. */
+    static Optional<String> warnAboutLowerRevision(ClusterFacts facts) {
+        var answer = facts.findCurrent();
+        long highest = answer.listObsolete().stream()
+                .mapToLong(ClusterSide::revision)
+                .max()
+                .orElse(0);
+        return answer.current()
+                .filter(side -> side.revision() < highest)
+                .map(
+                        side -> "Warning: clients of the obsolete side have seen revision " + highest
+                                + ", but the current cluster is at revision " + side.revision()
+                                + ", so their watches miss events. After the rejoin, restart every client that has used that side, including API servers, kubelets and controllers.");
+    }
+
+    /** Returns the command that rejoins other members with the options of this command, and without a wait. */
+    SuggestedCommand suggestCommand(List<String> hosts) {
+        var inputs = new ArrayList<>(List.of("member=" + String.join(",", hosts)));
+        for (var value : request.values()) {
+            if (value.text().startsWith("survivor=") || value.text().startsWith("allow=")) {
+                inputs.add(value.text());
+            }
+        }
+        return SuggestedCommand.apply("rejoin")
+                .withInputs(inputs)
+                .withUnreachable(request.unreachable().stream().toList());
     }
 
     private static List<String> readMembers(RunbookLoadResult.LoadedRunbook loaded) {
@@ -187,6 +238,7 @@ public record Rejoin(
                 lines.addAll(describe(side, ObsoleteWrites.read(stop.fleet(), facts, side, stop.files())));
             }
         }
+        warnAboutLowerRevision(facts).ifPresent(lines::add);
         return lines;
     }
 
@@ -254,7 +306,7 @@ public record Rejoin(
                 request.sudoPassword());
     }
 
-    /** Returns the request for one join. A host that is still down is no obstacle if a restore has excluded it. */
+    /** Returns the request for one join. A host that is still down is no obstacle unless the cluster lacks a member. */
     RunbookLoadRequest createJoinRequest(String member, ClusterFacts seen) {
         var down = new ArrayList<String>();
         request.unreachable().ifPresent(down::add);
@@ -263,9 +315,7 @@ public record Rejoin(
                 .filter(side -> side.listMissingMembers().isEmpty())
                 .isPresent();
         for (var host : hosts) {
-            if (isComplete
-                    && !seen.hosts().containsKey(host.name())
-                    && seen.hostsInGroup("etcd").contains(host.name())) {
+            if (isComplete && !seen.hosts().containsKey(host.name())) {
                 down.add(host.name());
             }
         }

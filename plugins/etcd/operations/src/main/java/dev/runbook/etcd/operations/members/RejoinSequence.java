@@ -1,19 +1,21 @@
 package dev.runbook.etcd.operations.members;
 
 import dev.runbook.api.model.Problem;
-import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.RunIdentity;
 import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.controller.planning.PlanResult;
 import dev.runbook.engine.controller.store.RunIdentityGenerator;
 import dev.runbook.engine.language.inventory.InventoryHost;
+import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.plan.Plan;
 import dev.runbook.etcd.cluster.components.HeldComponents;
+import dev.runbook.etcd.cluster.components.SystemdUnitManager;
 import dev.runbook.etcd.cluster.datadir.RecoverySource;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.DataDirectoryFacts;
 import dev.runbook.etcd.cluster.lineage.ClusterSide;
 import dev.runbook.etcd.cluster.model.MemberDataLocation;
+import dev.runbook.etcd.cluster.planning.LiveEtcdCluster;
 import dev.runbook.etcd.operations.restore.ReplacedDataFinder;
 import dev.runbook.etcd.operations.restore.RunSequence;
 import java.io.IOException;
@@ -23,7 +25,9 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,7 +35,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 
 /**
  * Performs a {@link Rejoin}: one run stops the obsolete members, and one run joins each member. Every run is planned
@@ -46,7 +49,6 @@ public final class RejoinSequence {
     private final Rejoin rejoin;
     private final Operator operator;
     private final List<String> remaining;
-    private final List<String> stopRuns = new ArrayList<>();
 
     /** The value for the input {@code data} of a salvage, by host. A join moves the data. */
     private final Map<String, String> dataLocations = new HashMap<>();
@@ -55,8 +57,11 @@ public final class RejoinSequence {
     private final Set<String> reached = ConcurrentHashMap.newKeySet();
 
     private final Semaphore logins = new Semaphore(0);
+    private final List<Thread> watchers = new ArrayList<>();
+    private final Map<String, Duration> delays = new HashMap<>();
     private List<Problem> reportedProblems = List.of();
     private ClusterFacts facts;
+    private boolean isStopComplete;
 
     /** The ID that the confirmed plan has shown, until a run has used it. */
     private Optional<RunIdentity> shownRun;
@@ -93,12 +98,13 @@ public final class RejoinSequence {
         if (!operator.confirm(rejoin.firstPlan(), rejoin.details())) {
             return;
         }
-        boolean hasSeenAllMembers = reached.containsAll(remaining);
+
         var stopped = stopObsoleteMembers();
         if (stopped.isEmpty()) {
             reportUnfinished("the obsolete members were not all stopped, and may accept writes");
             return;
         }
+        isStopComplete = true;
         var writes = new LinkedHashMap<ClusterSide, ObsoleteWrites>();
         try (var plan = stopped.get()) {
             for (var side : facts.findCurrent().listObsolete()) {
@@ -112,7 +118,10 @@ public final class RejoinSequence {
                 dataLocations.put(directory.host(), directory.location());
             }
         }
-        var obstacle = hasSeenAllMembers ? Optional.<String>empty() : findReasonToAsk(writes.values());
+        boolean isConfirmedData = facts.hosts().values().stream()
+                .allMatch(host ->
+                        host.member().isEmpty() || rejoin.facts().hosts().containsKey(host.host()));
+        var obstacle = isConfirmedData ? Optional.<String>empty() : findReasonToAsk(writes.values());
         if (obstacle.isEmpty()) {
             obstacle = joinMembers();
         }
@@ -127,39 +136,56 @@ public final class RejoinSequence {
      */
     private Optional<PlanResult.PreparedPlan> stopObsoleteMembers() throws UsageException, IOException {
         long deadline = System.nanoTime() + rejoin.patience().toNanos();
-        var watchers = new ArrayList<Thread>();
         var down = rejoin.hosts().stream()
-                .filter(host -> !reached.contains(host.name()))
+                .map(InventoryHost::name)
+                .filter(host -> !reached.contains(host))
                 .toList();
         if (rejoin.patience().isPositive() && !down.isEmpty()) {
-            operator.announce(
-                    "Waiting for " + down.stream().map(InventoryHost::name).collect(Collectors.joining(", "))
-                            + ". Ctrl-C ends the wait.");
-            down.forEach(host -> watchers.add(Thread.startVirtualThread(() -> awaitLogin(host))));
+            operator.announce("Waiting for " + String.join(", ", down) + ". Ctrl-C ends the wait.");
+            down.forEach(this::watch);
         }
         try {
             var pause = LOGIN_PAUSE;
             while (true) {
                 var attempt = stopOnReachedHosts();
                 var left = Duration.ofNanos(deadline - System.nanoTime());
-                if (attempt instanceof NothingToStop(var plan)) {
-                    if (!left.isPositive() || facts.hosts().keySet().containsAll(remaining)) {
-                        return Optional.of(plan);
+                switch (attempt) {
+                    case NothingToStop(var plan) -> {
+                        if (!left.isPositive() || facts.hosts().keySet().containsAll(remaining)) {
+                            return Optional.of(plan);
+                        }
+                        plan.close();
+                        var _ = awaitNextLogin(left);
                     }
-                    plan.close();
-                    // A host that has responded and is missing again may be rebooting.
-                    pause = facts.hosts().keySet().containsAll(reached) ? LOGIN_PAUSE : extend(pause);
-                    awaitNextLogin(pause.equals(LOGIN_PAUSE) ? left : Collections.min(List.of(pause, left)));
-                } else if (attempt instanceof Refused && left.isPositive()) {
-                    pause = extend(pause);
-                    awaitNextLogin(Collections.min(List.of(pause, left)));
-                } else if (!(attempt instanceof Stopped)) {
-                    return Optional.empty();
+                    case Refused(var hosts)
+                    when left.isPositive() -> {
+                        // One host that is booting or down again must not keep the others running.
+                        if (!hosts.isEmpty() && reached.size() > hosts.size()) {
+                            hosts.forEach(this::watch);
+                        } else {
+                            pause = awaitNextLogin(Collections.min(List.of(pause, left))) ? LOGIN_PAUSE : extend(pause);
+                        }
+                    }
+                    case Refused _, Failed _ -> {
+                        return Optional.empty();
+                    }
+                    case Stopped _ -> pause = LOGIN_PAUSE;
                 }
             }
         } finally {
             watchers.forEach(Thread::interrupt);
         }
+    }
+
+    /** Leaves a host out of the plans until a login works. Each further wait begins later, because sshd may count refusals. */
+    private void watch(String name) {
+        reached.remove(name);
+        var host = rejoin.hosts().stream()
+                .filter(found -> found.name().equals(name))
+                .findFirst()
+                .orElseThrow();
+        var delay = delays.merge(name, LOGIN_PAUSE, (last, _) -> extend(last));
+        watchers.add(Thread.startVirtualThread(() -> awaitLogin(host, delay)));
     }
 
     private static Duration extend(Duration pause) {
@@ -172,8 +198,8 @@ public final class RejoinSequence {
 
     private record Stopped() implements Attempt {}
 
-    /** Another attempt may succeed, as on a host that is still booting. */
-    private record Refused() implements Attempt {}
+    /** Another attempt may succeed, possibly without the given hosts. */
+    private record Refused(Set<String> hosts) implements Attempt {}
 
     private record Failed() implements Attempt {}
 
@@ -187,26 +213,38 @@ public final class RejoinSequence {
                 reportedProblems = listener.problems();
                 runs.listener().onProblems(reportedProblems);
             }
-            return new Refused();
+            var hosts = new HashSet<String>();
+            for (var problem : listener.problems()) {
+                if (problem.isError() && problem.code().equals(LiveEtcdCluster.SEVERAL_CLUSTERS)) {
+                    return new Failed();
+                }
+                if (problem.isError()
+                        && problem.where() instanceof Problem.ProblemLocation.HostLocation(var host, var _)
+                        && reached.contains(host)) {
+                    hosts.add(host);
+                }
+            }
+            return new Refused(hosts);
         }
         var now = ClusterFacts.from(plan.plan().facts());
         if (!isConfirmedClusterCurrent(now)) {
             plan.close();
             runs.listener()
                     .onNotice("The cluster that you have confirmed as the current one is down or has been replaced.");
-            return now.hosts().keySet().containsAll(rejoin.facts().hosts().keySet()) ? new Failed() : new Refused();
+            return now.hosts().keySet().containsAll(rejoin.facts().hosts().keySet())
+                    ? new Failed()
+                    : new Refused(Set.of());
         }
         facts = now;
         if (!plan.plan().hasChanges()) {
             return new NothingToStop(plan);
         }
-        var run = plan.plan().run().id();
         shownRun = Optional.empty();
         if (operator.applyConfirmed(plan)) {
-            stopRuns.add(run);
+
             return new Stopped();
         }
-        return operator.canRetry() ? new Refused() : new Failed();
+        return operator.canRetry() ? new Refused(Set.of()) : new Failed();
     }
 
     private RunIdentity selectIdentity() {
@@ -222,9 +260,10 @@ public final class RejoinSequence {
                 && !Collections.disjoint(confirmed.get().hosts(), current.get().hosts());
     }
 
-    private void awaitLogin(InventoryHost host) {
-
+    private void awaitLogin(InventoryHost host, Duration delay) {
         try {
+            Thread.sleep(delay);
+            runs.engine().connector().forgetFailures();
             while (!Rejoin.isResponding(runs.engine(), host)) {
                 Thread.sleep(LOGIN_PAUSE);
                 runs.engine().connector().forgetFailures();
@@ -237,9 +276,9 @@ public final class RejoinSequence {
         logins.release();
     }
 
-    private void awaitNextLogin(Duration limit) throws InterruptedIOException {
+    private boolean awaitNextLogin(Duration limit) throws InterruptedIOException {
         try {
-            var _ = logins.tryAcquire(limit.toNanos(), TimeUnit.NANOSECONDS);
+            return logins.tryAcquire(limit.toNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted while waiting for the hosts");
@@ -283,16 +322,24 @@ public final class RejoinSequence {
                 ready.close();
                 return Optional.of("the current cluster has changed since the confirmation");
             }
-            if (!operator.applyConfirmed(planned)) {
-                return Optional.of("the join of " + member + " has not succeeded");
+            boolean succeeded = operator.applyConfirmed(planned);
+            if (planned instanceof PlanResult.PreparedPlan ready && (succeeded || hasCommitted(ready.plan()))) {
+                remaining.remove(member);
+                noteRetainedData(member, ready.plan());
             }
-            remaining.remove(member);
-            noteRetainedData(member, ((PlanResult.PreparedPlan) planned).plan());
+            if (!succeeded) {
+                return Optional.of("the run that joins " + member + " has not succeeded");
+            }
         }
         return remaining.isEmpty()
                 ? Optional.empty()
                 : Optional.of("no login has worked on " + String.join(", ", remaining)
                         + ", whose members may start with their old data");
+    }
+
+    private boolean hasCommitted(Plan plan) throws UsageException {
+        return runs.store().readEvents(plan.run().id()).orElse(List.of()).stream()
+                .anyMatch(RunEvent.RunCommitted.class::isInstance);
     }
 
     private void noteRetainedData(String member, Plan plan) {
@@ -318,42 +365,53 @@ public final class RejoinSequence {
                         .forEach(command -> lines.add("  " + command));
             }
         }
-        var stopped = new ArrayList<String>();
-        for (var host : facts.hosts().values()) {
-            boolean hasJoined = rejoin.members().contains(host.host()) && !remaining.contains(host.host());
-            if (HeldComponents.findMemberUnit(host).isPresent() && !hasJoined) {
-                stopped.add(host.host());
-            }
-        }
-        if (!stopped.isEmpty()) {
-            lines.add("The members on " + String.join(", ", stopped) + " stay stopped, also after a reboot.");
-            if (remaining.isEmpty()) {
-                lines.add("next: "
-                        + SuggestedCommand.apply("rejoin")
-                                .withInputs("member=" + String.join(",", stopped))
-                                .inBackticks());
-            }
-            for (var run : stopRuns.reversed()) {
-                lines.add("way back: " + SuggestedCommand.of("revert", run).inBackticks()
-                        + " starts the obsolete members again");
-            }
-        } else if (!writes.isEmpty()) {
+        lines.addAll(describeHeldHosts());
+        if (remaining.isEmpty() && !writes.isEmpty()) {
+            Rejoin.warnAboutLowerRevision(facts).ifPresent(lines::add);
             lines.add("next: take a new backup");
         }
         return lines;
     }
 
+    private List<String> describeHeldHosts() {
+        var members = new ArrayList<String>();
+        var commands = new ArrayList<String>();
+        for (var host : facts.hosts().values()) {
+            if (rejoin.members().contains(host.host()) && !remaining.contains(host.host())) {
+                continue;
+            }
+            HeldComponents.findMemberUnit(host).ifPresent(_ -> members.add(host.host()));
+            var units = new LinkedHashSet<String>();
+            HeldComponents.findUnitOfMember(host).ifPresent(units::add);
+            units.addAll(HeldComponents.listApiUnits(host));
+            for (var unit : units) {
+                if (SystemdUnitManager.isHeldByEarlierRun(host, unit)) {
+                    commands.add("  " + host.host() + ": " + SystemdUnitManager.formatReleaseCommand(host, unit));
+                }
+            }
+        }
+        if (members.isEmpty()) {
+            return List.of();
+        }
+        var lines = new ArrayList<String>();
+        lines.add("The members on " + String.join(", ", members)
+                + " stay stopped, also after a reboot. To start them again with their old data, run as root:");
+        lines.addAll(commands);
+        if (remaining.isEmpty()) {
+            lines.add("next: " + rejoin.suggestCommand(members).inBackticks());
+        }
+        return lines;
+    }
+
     private void reportUnfinished(String reason) {
-        var command = SuggestedCommand.apply("rejoin").withInputs("member=" + String.join(",", remaining));
-        if (!facts.hosts().keySet().containsAll(remaining)) {
-            command = command.withInputs("wait=24h");
-        }
-        if (stopRuns.isEmpty()
-                && rejoin.facts().forSteps().historyOrNone().survivor().isPresent()) {
-            command = command.withInputs("survivor="
-                    + rejoin.facts().forSteps().historyOrNone().survivor().get());
-        }
-        operator.reportUnfinished(Problem.onCommandLine(
-                UNFINISHED, reason, "after you have read the output above, continue with " + command.inBackticks()));
+        // Without a wait, the operator confirms a plan that shows the data of every named member.
+        var available = remaining.stream().filter(facts.hosts()::containsKey).toList();
+        var command = available.isEmpty() || !isStopComplete
+                ? rejoin.suggestCommand(remaining).withInputs("wait=24h")
+                : rejoin.suggestCommand(available);
+        var hint = remaining.isEmpty()
+                ? "finish that run as its result says"
+                : "after you have read the output above, continue with " + command.inBackticks();
+        operator.reportUnfinished(Problem.onCommandLine(UNFINISHED, reason, hint));
     }
 }

@@ -26,7 +26,7 @@ import dev.runbook.etcd.cluster.facts.ClusterFactRequest;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.ControlPlaneComponent;
 import dev.runbook.etcd.cluster.facts.HostFacts;
-import dev.runbook.etcd.cluster.facts.MemberFacts;
+import dev.runbook.etcd.cluster.facts.MemberDataOnDisk;
 import dev.runbook.etcd.cluster.facts.PeerUrls;
 import dev.runbook.etcd.cluster.lineage.ClusterSide;
 import dev.runbook.etcd.cluster.lineage.CurrentCluster;
@@ -107,6 +107,10 @@ public final class StopObsoleteStep extends ControlPlaneStep<StopObsoleteStep.Pa
 
     @Override
     public StepPlan plan(Parameters parameters, ControlPlaneContext context) {
+        var unanswered = context.facts().findUnansweredUnitQuery();
+        if (unanswered.isPresent()) {
+            return StepPlan.PlanningFailure.createFailure(unanswered.get());
+        }
         var cluster = context.cluster();
         var answer = cluster.findCurrent();
         var members = listMembersToStop(parameters, cluster);
@@ -131,37 +135,33 @@ public final class StopObsoleteStep extends ControlPlaneStep<StopObsoleteStep.Pa
     }
 
     /**
-     * Returns the hosts of the obsolete members. Joining hosts without readable data count too, unless one such host joins
-     * at once, because they could found a cluster before their turn.
+     * Returns the hosts of the obsolete members. Unless one member joins at once, the members that the current
+     * cluster has removed count too, and so do joining hosts without readable data, because they could form a cluster meanwhile.
      */
     private static List<String> listMembersToStop(Parameters parameters, ClusterFacts cluster) {
         var answer = cluster.findCurrent();
-        boolean joinsLater =
-                parameters.joining().size() > 1 || parameters.waitFor().isPositive();
+        boolean joinsLater = !cluster.listServingHosts().isEmpty()
+                && (parameters.joining().size() > 1 || parameters.waitFor().isPositive());
         var hosts = new ArrayList<String>();
         for (var host : cluster.hosts().values()) {
             var name = host.host();
-            boolean isOutside = joinsLater
-                    && parameters.joining().contains(name)
-                    && answer.findSideOf(name).isEmpty()
-                    && host.member()
-                            .filter(member -> !isListed(member, cluster))
-                            .isPresent();
-            if (answer.isObsolete(name) || isOutside) {
+            boolean isOutside = answer.findSideOf(name).isEmpty()
+                    ? parameters.joining().contains(name) && host.member().isPresent()
+                    : isRemoved(host, cluster);
+            if (answer.isObsolete(name) || (joinsLater && isOutside)) {
                 hosts.add(name);
             }
         }
         return hosts;
     }
 
-    private static boolean isListed(MemberFacts member, ClusterFacts cluster) {
-        return cluster.listServingHosts().isEmpty()
-                || member.findInMemberList(cluster.listServingHosts()
-                                .getFirst()
-                                .memberStatus()
-                                .orElseThrow()
-                                .members())
-                        .isPresent();
+    private static boolean isRemoved(HostFacts host, ClusterFacts cluster) {
+        var id = host.findOwnData().map(MemberDataOnDisk.RecoverableData::memberId);
+        return id.isPresent()
+                && host.findMemberStatusIfLeaderKnown().isEmpty()
+                && cluster.listServingHosts().stream()
+                        .flatMap(serving -> serving.memberStatus().orElseThrow().members().stream())
+                        .noneMatch(entry -> entry.id().equals(id.get()));
     }
 
     private static List<Problem> findProblems(Parameters parameters, ClusterFacts cluster, List<String> members) {
