@@ -1,22 +1,13 @@
 package dev.runbook.cli.colleague;
 
-import dev.runbook.cli.testing.ClusterShell;
+import dev.runbook.cli.testing.GatewayClient;
 import dev.runbook.fleet.Poller;
 import dev.runbook.fleet.TestCluster;
 import dev.runbook.fleet.TestClusterNode;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.CertificateFactory;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -25,9 +16,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
-import javax.net.ssl.KeyManagerFactory;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 
 /**
  * Writes unique values through every member, and records those that were acknowledged. The client runs outside the
@@ -37,10 +25,8 @@ final class WritingClient implements AutoCloseable {
     static final String PREFIX = "/ledger/";
 
     private static final Duration PAUSE = Duration.ofMillis(500);
-    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(3);
-    private static final String PASSWORD = "test";
 
-    private final HttpClient client;
+    private final GatewayClient client;
     private final ExecutorService writers = Executors.newVirtualThreadPerTaskExecutor();
     private final AtomicLong lastNumber = new AtomicLong();
     private final Set<String> acknowledged = ConcurrentHashMap.newKeySet();
@@ -48,38 +34,16 @@ final class WritingClient implements AutoCloseable {
     /** The number of the latest acknowledged write, by host. */
     private final Map<TestClusterNode, Long> latest = new ConcurrentHashMap<>();
 
-    private WritingClient(SSLContext tls) {
-        client = HttpClient.newBuilder()
-                .version(HttpClient.Version.HTTP_1_1)
-                .sslContext(tls)
-                .build();
+    private WritingClient(GatewayClient client) {
+        this.client = client;
     }
 
     static WritingClient start(TestCluster fleet, Path directory) throws IOException, GeneralSecurityException {
-        var writer = new WritingClient(createTlsContext(fleet.directory(), directory));
+        var writer = new WritingClient(new GatewayClient(fleet, directory));
         for (var node : fleet.nodes()) {
             writer.writers.execute(() -> writer.writeUntilStopped(node));
         }
         return writer;
-    }
-
-    private static SSLContext createTlsContext(Path credentials, Path directory)
-            throws IOException, GeneralSecurityException {
-        new ClusterShell(directory, Map.of("PKI", credentials.toString()))
-                .run("openssl pkcs12 -export -in \"$PKI/etcd-client.crt\" -inkey \"$PKI/etcd-client.key\""
-                        + " -out client.p12 -passout pass:" + PASSWORD);
-        var store = KeyStore.getInstance(directory.resolve("client.p12").toFile(), PASSWORD.toCharArray());
-        try (var ca = Files.newInputStream(credentials.resolve("etcd-ca.crt"))) {
-            store.setCertificateEntry(
-                    "ca", CertificateFactory.getInstance("X.509").generateCertificate(ca));
-        }
-        var keys = KeyManagerFactory.getInstance("PKIX");
-        keys.init(store, PASSWORD.toCharArray());
-        var trust = TrustManagerFactory.getInstance("PKIX");
-        trust.init(store);
-        var tls = SSLContext.getInstance("TLS");
-        tls.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
-        return tls;
     }
 
     private void writeUntilStopped(TestClusterNode node) {
@@ -99,25 +63,14 @@ final class WritingClient implements AutoCloseable {
     }
 
     /** Returns whether the member has acknowledged the write. A member that is down or has no quorum does not. */
-    private boolean put(TestClusterNode node, String value) throws InterruptedException {
-        var body = "{\"key\":\"%s\",\"value\":\"%s\"}".formatted(encode(PREFIX + value), encode(value));
-        var request = HttpRequest.newBuilder(URI.create("https://" + node.address() + ":2379/v3/kv/put"))
-                .timeout(REQUEST_TIMEOUT)
-                .POST(HttpRequest.BodyPublishers.ofString(body))
-                .build();
-        try {
-            return client.send(request, HttpResponse.BodyHandlers.discarding()).statusCode() == 200;
-        } catch (IOException noResponse) {
-            return false;
-        }
+    private boolean put(TestClusterNode node, String value) {
+        var body = "{\"key\":\"%s\",\"value\":\"%s\"}"
+                .formatted(GatewayClient.encode(PREFIX + value), GatewayClient.encode(value));
+        return client.post(node, "kv/put", body).isPresent();
     }
 
     private static String formatValue(TestClusterNode node, long number) {
         return "%05d-%s".formatted(number, node.name());
-    }
-
-    private static String encode(String text) {
-        return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Waits until each host has acknowledged a write that began after this call, and returns those values. */
@@ -155,6 +108,6 @@ final class WritingClient implements AutoCloseable {
     public void close() {
         writers.shutdownNow();
         writers.close();
-        client.shutdownNow();
+        client.close();
     }
 }
