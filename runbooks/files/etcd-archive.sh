@@ -456,6 +456,15 @@ $(list_expendable_logs | xargs -r -I LOG find LOG -maxdepth 1 -type f -links 1 \
 END
 }
 
+# Succeeds if the live database passes the check of its pages now. The disk has no room for a snapshot, and etcdctl
+# cannot write one to a pipe. A write to the file during the check can make it fail, so the next run tries again.
+can_replace_last_snapshot() {
+    corrupt_page=$(if [ "$client" = gateway ]; then stream_snapshot; else cat -- "$database"; fi | find_corrupt_page) &&
+        [ -z "$corrupt_page" ] && return 0
+    echo "the last snapshot is kept, because page $corrupt_page of $database is corrupt or could not be read" >&2
+    return 1
+}
+
 # Deletes the oldest history if etcd lacks room, unless etcd would still lack room afterwards.
 free_space_for_etcd() {
     is_on_disk_of_etcd || return 0
@@ -475,6 +484,7 @@ free_space_for_etcd() {
     for old in $(list_expendable_logs); do
         while [ -n "$(list "$old"/0*.wal* "$old"/snapshot-* "$old"/damaged-*)" ]; do
             [ "$history_size" -gt "$kept_size" ] || [ "$history_files" -gt "$kept_files" ] || return 0
+            has_newer_snapshot "$old" || can_replace_last_snapshot || return 0
             drop_early "$old" disk-full
             measure_history
         done
@@ -636,14 +646,21 @@ is_snapshot_due() {
     [ "$growth" != 0 ] && { [ "$growth" -gt $((max_size / 4)) ] || is_above_size_limit; }
 }
 
+# While a snapshot is being read, etcd cannot reuse free pages, so a slow transfer is abandoned.
+compute_time_limit() {
+    echo $((120 + database_size / 5000))
+}
+
+stream_snapshot() {
+    call_gateway snapshot "$(compute_time_limit)" |
+        awk -F '"' '{ for (i = 2; i < NF; i++) if ($i == "blob") print $(i + 2) }' | base64 -d
+}
+
 download_snapshot() {
-    # While a snapshot is being read, etcd cannot reuse free pages, so a slow transfer is abandoned.
-    time_limit=$((120 + database_size / 5000))
     if [ "$client" = gateway ]; then
-        call_gateway snapshot "$time_limit" | awk -F '"' '{ for (i = 2; i < NF; i++) if ($i == "blob") print $(i + 2) }' |
-            base64 -d | compress "$size_limit"
+        stream_snapshot | compress "$size_limit"
     else
-        (ulimit -f $((2 * size_limit)) && call_etcdctl "$time_limit" snapshot save partial.db) || fail "etcdctl cannot save a snapshot"
+        (ulimit -f $((2 * size_limit)) && call_etcdctl "$(compute_time_limit)" snapshot save partial.db) || fail "etcdctl cannot save a snapshot"
         compress "$size_limit" <partial.db
         rm partial.db
     fi
@@ -654,11 +671,11 @@ download_snapshot() {
 
 # etcd computes the checksum of a snapshot from whatever it reads, so the checksum does not reveal a corrupt database.
 # This prints a page that the tree of the database refers to, but that lacks its header. Unlike etcdutl, which kubeadm
-# hosts lack, it reads the snapshot once, in order and without a copy. bbolt's internal/common defines the format.
+# hosts lack, it reads standard input once, in order and without a copy. bbolt's internal/common defines the format.
 find_corrupt_page() {
     page_size=$(od -An -tu4 -j 24 -N 4 -- "$database" | xargs)
     # awk cannot read binary data, and od is ten times slower than base64. Each line has three pages.
-    "$compressor" -dc <partial | base64 -w $((4 * page_size)) | awk -v page_size="$page_size" '
+    base64 -w $((4 * page_size)) | awk -v page_size="$page_size" '
         function read_byte(at,    digit) {
             digit = int(at * 4 / 3) + 1
             return int((digits[substr($0, digit, 1)] * 64 + digits[substr($0, digit + 1, 1)]) / 4 ^ (2 - at % 3)) % 256
@@ -686,6 +703,7 @@ find_corrupt_page() {
         NR == 1 && read(16, 4) == 3977042669 { root = read(32, 8) }
         { for (page = 3 * NR - 3; page < 3 * NR; page++) read_page() }
         END {
+            if (NR == 0) print 0
             if (root) pending[++top] = root
             while (top) {
                 page = pending[top--]
@@ -715,7 +733,7 @@ take_snapshot() {
     write_line "$log/next-snapshot" "$((now + members * SNAPSHOT_PAUSE)) attempted"
     first_index=$(printf %016x "$index")
     download_snapshot
-    corrupt_page=$(find_corrupt_page)
+    corrupt_page=$("$compressor" -dc <partial | find_corrupt_page)
     if [ -n "$corrupt_page" ]; then
         echo "page $corrupt_page of the snapshot is corrupt" >&2
         write_line "$log/corrupt" "$corrupt_page"

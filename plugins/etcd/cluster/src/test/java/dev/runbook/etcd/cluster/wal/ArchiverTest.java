@@ -100,6 +100,11 @@ class ArchiverTest {
         assertPauses(2000, FailureKind.BELOW_FLOOR);
         assertWindow(third, third);
         assertThat(readStatus().losses()).isEmpty();
+
+        // The database is sound, so even the last snapshot may go.
+        leaveFree(ETCD_MIN_KIB - 4);
+        assertPauses(2000, FailureKind.BELOW_FLOOR);
+        assertThat(readStatus().losses()).hasSize(1);
     }
 
     @Test
@@ -198,6 +203,11 @@ class ArchiverTest {
             done
             """);
         long last = write();
+        // No snapshot has revealed the damage yet.
+        leaveFree(ETCD_MIN_KIB - 4);
+        assertPauses(2000, FailureKind.BELOW_FLOOR);
+        assertThat(readStatus().losses()).isEmpty();
+        leaveFree(1_000_000);
 
         now = now.plus(Duration.ofDays(1));
         assertPauses(2000, FailureKind.CORRUPT_DATABASE);
