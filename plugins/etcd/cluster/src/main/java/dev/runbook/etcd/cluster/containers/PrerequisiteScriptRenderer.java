@@ -25,7 +25,10 @@ final class PrerequisiteScriptRenderer {
                             case PROGRAM -> "executable";
                         },
                         normalizePath(at.path()),
-                        at.user().orElse(""));
+                        // Only a systemd unit has a user, and the unit may add groups.
+                        at.user()
+                                .map(user -> user + ":" + at.component() + ".service")
+                                .orElse(""));
             case StartupRequirement.RequiredImage image -> List.of("image", image.name(), "");
             case StartupRequirement.RequiredUnit unit -> List.of("unit", unit.unit(), String.join("\n", unit.flags()));
             case StartupRequirement.RequiredUnitReload unit -> List.of("loaded-unit", unit.unit(), "");

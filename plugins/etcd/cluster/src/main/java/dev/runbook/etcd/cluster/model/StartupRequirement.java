@@ -28,6 +28,7 @@ public sealed interface StartupRequirement {
 
     /**
      * A path that a component needs to read as {@code user}, or as root if no user is set. Symbolic links are followed.
+     * With a user, {@code component} is the name of a systemd service, whose groups apply.
      */
     @StoredName("requirement.path")
     record RequiredPath(String component, RequiredFileType fileType, String path, Optional<String> user)

@@ -28,7 +28,7 @@ rb_check_existing_path() { # kind path user
     executable) { [ -f "$2" ] && [ -x "$2" ]; } || rb_problem="the file is not executable" ;;
     esac
     if [ -z "$rb_problem" ] && [ -n "$3" ]; then
-        rb_can_read "$3" "$2" || rb_problem="user $3 cannot read it"
+        rb_can_read "$3" "$2" || rb_problem="user ${3%%:*} cannot read it"
     fi
 }
 
@@ -49,21 +49,71 @@ rb_check_missing_path() { # kind path
     esac
 }
 
-# Succeeds if the user can read the path. The kernel performs the check, so that groups, ACLs and all parent directories
-# are taken into account.
-rb_can_read() { # user path [operator of test]
+# Succeeds if a service can read the path. The kernel performs the check, so that groups, ACLs and all parent directories
+# are taken into account. The groups are those that systemd would give the unit (systemd.exec(5)).
+# shellcheck disable=SC3043 # local is in dash, bash and busybox
+rb_can_read() { # user[:unit] path [operator of test]
+    local user="${1%%:*}" path="$2" operator="${3:--r}" settings='' line group='' extra='' is_dynamic=no uid gid groups
     [ "$rb_uid" = 0 ] || return 0
-    case $1 in root | 0)
-        [ -r "$2" ]
+    case $user in root | 0)
+        [ -r "$path" ]
         return
         ;;
     esac
-    if rb_has_command setpriv; then
-        rb_group=$(id -g -- "$1" 2>/dev/null) || return 1
-        setpriv --reuid "$1" --regid "$rb_group" --init-groups -- test "${3:--r}" "$2" </dev/null 2>/dev/null
-    elif rb_has_command runuser; then
-        runuser -u "$1" -- test "${3:--r}" "$2" </dev/null 2>/dev/null
+    case $1 in *:*)
+        settings=$(timeout 10 systemctl show -p Group,SupplementaryGroups,DynamicUser,AmbientCapabilities \
+            -- "${1#*:}" 2>/dev/null) || return 0
+        ;;
+    esac
+    while IFS= read -r line; do
+        case $line in
+        Group=*) group=${line#*=} ;;
+        SupplementaryGroups=*) extra=${line#*=} ;;
+        DynamicUser=*) is_dynamic=${line#*=} ;;
+        AmbientCapabilities=*cap_dac_*) return 0 ;;
+        esac
+    done <<EOF
+$settings
+EOF
+    if [ "$is_dynamic" = yes ]; then
+        # systemd gives these directories to the user at each start, and only the unit can enter their parents.
+        case $(readlink -f -- "$path") in /var/lib/private/* | /var/cache/private/* | /var/log/private/*) return 0 ;; esac
     fi
+    if uid=$(id -u -- "$user" 2>/dev/null) && gid=$(id -g -- "$user"); then
+        groups=$(id -G -- "$user") || return 0
+    elif [ "$is_dynamic" = yes ]; then
+        # A dynamic user exists only while its unit runs. It owns no files and is in no group, like nobody.
+        uid=65534 gid=65534 groups=''
+        [ "$group" != "$user" ] || group=''
+    else
+        return 1
+    fi
+    if [ -n "$group" ]; then
+        # Group= replaces the primary group, which remains only if it lists the user as a member.
+        case ,$(getent group "$gid" | cut -d : -f 4), in
+        *,"$user",*) ;;
+        *) groups=$(printf '%s\n' "$groups" | tr ' ' '\n' | grep -vx "$gid" | xargs) ;;
+        esac
+        gid=$(rb_print_group_id "$group") || return 1
+    fi
+    for group in $extra; do
+        groups="$groups $(rb_print_group_id "$group")" || return 1
+    done
+    if rb_has_command setpriv; then
+        setpriv --reuid "$uid" --regid "$gid" --groups "$(echo "$gid $groups" | xargs | tr ' ' ,)" \
+            -- test "$operator" "$path" </dev/null 2>/dev/null
+    elif rb_has_command chroot; then
+        chroot --userspec "+$uid:+$gid" --groups "$(echo "$gid $groups" | xargs | tr ' ' ,)" \
+            / test "$operator" "$path" </dev/null 2>/dev/null
+    fi
+}
+
+# Fails if the group does not exist, in which case systemd does not start the unit. A number needs no entry.
+rb_print_group_id() { # name-or-number
+    case $1 in
+    *[!0-9]*) getent group -- "$1" | cut -d : -f 3 | grep . ;;
+    *) echo "$1" ;;
+    esac
 }
 
 # Sets the rb_need_ variables to the properties of a unit. Fails if systemd does not answer.
@@ -98,8 +148,8 @@ rb_check_unit() { # unit flags
     fi
     # A missing binary is a prerequisite of its own.
     [ -x "$rb_need_binary" ] || return 0
-    if [ -n "$rb_need_user" ] && ! rb_can_read "$rb_need_user" "$rb_need_binary" -x; then
-        rb_problem="user $rb_need_user does not exist or cannot execute $rb_need_binary"
+    if [ -n "$rb_need_user" ] && ! rb_can_read "$rb_need_user:$1" "$rb_need_binary" -x; then
+        rb_problem="user $rb_need_user or one of the unit's groups does not exist, or the user cannot execute $rb_need_binary"
         return 0
     fi
     case $rb_need_pid:${rb_need_binary##*/} in

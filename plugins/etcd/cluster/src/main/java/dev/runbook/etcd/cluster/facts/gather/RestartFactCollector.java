@@ -82,9 +82,11 @@ final class RestartFactCollector {
                 .filter(name -> !name.isBlank() && host.memberStatus().isPresent());
         if (user.isPresent()) {
             MemberFacts member = host.member().orElseThrow();
+            String component =
+                    ControlPlaneService.ETCD.findUnit(host).orElseThrow().replaceFirst("\\.service$", "");
             for (String directory : List.of(member.data().path(), member.data().path() + "/member", member.walPath())) {
                 needs.add(new StartupRequirement.RequiredPath(
-                        "etcd", StartupRequirement.RequiredFileType.FOLDER_OR_NOTHING, directory, user));
+                        component, StartupRequirement.RequiredFileType.FOLDER_OR_NOTHING, directory, user));
             }
         }
         return StartupFactCollector.checkOnHost(node, needs);
