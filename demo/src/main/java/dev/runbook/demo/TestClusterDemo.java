@@ -195,7 +195,7 @@ public final class TestClusterDemo implements ContainerDemo {
                             history.changes(), "", false, Optional.empty(), Long.MAX_VALUE, Long.MAX_VALUE),
                     2,
                     true);
-            new HistoryPrinter(terminal, history, List.of(), Optional.of(List.of())).print(rows);
+            new HistoryPrinter(terminal, history, session.facts(), List.of(), Optional.of(List.of())).print(rows);
             terminal.println("");
             return rows.marked().orElseThrow();
         } catch (UnreachablePointException | InvalidSnapshotException e) {

@@ -224,7 +224,12 @@ public final class HistoryCommand implements Callable<Integer> {
         history.backup()
                 .or(() -> Optional.ofNullable(from))
                 .ifPresent(name -> undoOptions.addAll(List.of("--from", name)));
-        new HistoryPrinter(terminal, history, keys.toArguments(), all ? Optional.empty() : Optional.of(undoOptions))
+        new HistoryPrinter(
+                        terminal,
+                        history,
+                        sources.facts(),
+                        keys.toArguments(),
+                        all ? Optional.empty() : Optional.of(undoOptions))
                 .print(rows);
     }
 

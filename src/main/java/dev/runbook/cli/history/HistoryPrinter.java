@@ -1,10 +1,13 @@
 package dev.runbook.cli.history;
 
+import dev.runbook.api.model.CommandText;
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.cli.snapshot.DisplayFormatter;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.formats.text.OutputStyle;
 import dev.runbook.engine.runtime.text.ControlCharacterEscaper;
+import dev.runbook.etcd.cluster.facts.ClusterFacts;
+import dev.runbook.etcd.cluster.facts.EtcdctlHints;
 import dev.runbook.etcd.core.history.LogClock;
 import dev.runbook.etcd.core.history.LoggedChange;
 import dev.runbook.etcd.core.objects.RegistryKey;
@@ -25,7 +28,11 @@ import java.util.stream.Stream;
  * @param undoOptions the further options of {@code history undo}, or empty if that command does not know these groups
  */
 public record HistoryPrinter(
-        Terminal terminal, ClusterHistory source, List<String> options, Optional<List<String>> undoOptions) {
+        Terminal terminal,
+        ClusterHistory source,
+        ClusterFacts cluster,
+        List<String> options,
+        Optional<List<String>> undoOptions) {
     private static final int LISTED_CHANGES = 10;
 
     /** Prints the rows, and the commands that undo the marked one. */
@@ -106,6 +113,20 @@ public record HistoryPrinter(
         buildUndoCommand(group)
                 .ifPresent(command -> terminal.printLines(
                         List.of("  Reverse only this change, without downtime:", "    " + escape(command))));
+        var read = buildReadCommand(group);
+        read.ifPresent(command -> terminal.printLines(List.of(
+                "  These keys are not Kubernetes objects. Read their old values before etcd compacts its history, and"
+                        + " write them back with `etcdctl put`:",
+                "    " + escape(command))));
+        if (read.isPresent() && needsUnnamedBackup(group)) {
+            terminal.println(
+                    "  If you have a backup from before the change, pass --from BACKUPS to get the command for a restore.");
+            return;
+        }
+        if (read.isEmpty() && hasOldValuesOutsideKubernetes(group)) {
+            terminal.println(
+                    "  These keys are not Kubernetes objects, and the running etcd cannot return their old values.");
+        }
         terminal.printLines(buildRestoreCommand(group)
                 .map(command -> List.of(
                         "  With a backup, return the whole cluster to the revision before the change, which drops all later"
@@ -113,6 +134,39 @@ public record HistoryPrinter(
                         "    " + escape(command)))
                 .orElse(List.of("  The log alone does not show the exact revision. Pass --from BACKUPS to get"
                         + " the command for a restore.")));
+    }
+
+    private boolean needsUnnamedBackup(ChangeGroup group) {
+        return source.backup().isEmpty() && !source.isAfterArchiveStart(group.first());
+    }
+
+    private static boolean hasOldValuesOutsideKubernetes(ChangeGroup group) {
+        return group.first().object().resource().isEmpty() && !group.onlyCreates();
+    }
+
+    /** Returns the command that reads keys as they were before a change, if etcd still has that revision. */
+    private Optional<String> buildReadCommand(ChangeGroup group) {
+        long before = group.first().revision() - 1;
+        if (!hasOldValuesOutsideKubernetes(group) || !isExact(group) || !source.isRevisionInEtcd(before)) {
+            return Optional.empty();
+        }
+        var keys = Stream.concat(group.changes().stream(), group.consequences().stream())
+                .map(each -> each.change().key())
+                .distinct()
+                .toList();
+        // A key may have any bytes, so the command names only a printable prefix of the keys.
+        var prefix = keys.getFirst().replaceFirst("(?s)[^ -_a-~].*", "");
+        for (var key : keys) {
+            while (!key.startsWith(prefix)) {
+                prefix = prefix.substring(0, prefix.length() - 1);
+            }
+        }
+        var arguments = new ArrayList<>(List.of("get", "--rev=" + before));
+        if (!keys.equals(List.of(prefix))) {
+            arguments.add("--prefix");
+        }
+        arguments.addAll(List.of("--", prefix));
+        return Optional.of(EtcdctlHints.formatCommand(cluster, CommandText.formatCommandLine(arguments)));
     }
 
     private Optional<String> buildRestoreCommand(ChangeGroup group) {

@@ -10,6 +10,7 @@ import dev.runbook.engine.formats.io.DurableFile;
 import dev.runbook.engine.formats.io.TemporaryDirectory;
 import dev.runbook.etcd.backup.catalog.BackupDownloadCache;
 import dev.runbook.etcd.cluster.archive.ClusterArchive;
+import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.wal.ClusterLogs;
 import dev.runbook.etcd.cluster.wal.HistoryCache;
 import dev.runbook.etcd.cluster.wal.LiveHistory;
@@ -43,6 +44,7 @@ public final class HistorySession {
     }
 
     private final Terminal terminal;
+    private final ClusterFacts facts;
     private final ClusterLogs logs;
     private final ClusterArchive archive;
     private final ClusterHistory history;
@@ -60,7 +62,8 @@ public final class HistorySession {
         this.terminal = terminal;
         this.scratch = scratch;
         var cache = openCache(terminal, directories.cache(), scratch);
-        logs = new ClusterLogs(cluster.fleet(), cluster.facts());
+        facts = cluster.facts();
+        logs = new ClusterLogs(cluster.fleet(), facts);
         archive = logs.archive();
         var live =
                 readLiveHistory(logs, cache, hasBackups || !archive.timelines().isEmpty());
@@ -99,6 +102,10 @@ public final class HistorySession {
             return new LiveHistory(
                     new InferredHistory(new WriteAheadLog(List.of()).lastSpan(), Optional.empty()), new ClusterId(0));
         }
+    }
+
+    public ClusterFacts facts() {
+        return facts;
     }
 
     public ClusterHistory history() {

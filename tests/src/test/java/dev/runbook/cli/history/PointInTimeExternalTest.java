@@ -120,6 +120,12 @@ class PointInTimeExternalTest {
         assertThat(shell.run("find state -name '*.wal' -o -name '*.unverified'").stdout())
                 .isEmpty();
         fleet.runEtcdctl(first, "del", "--prefix", "point/").requireSuccess("delete the keys");
+
+        var withoutBackup = shell.run("runbook history HOSTS");
+        assertThat(withoutBackup.stdout()).doesNotContain("snapshot=BACKUPS");
+        assertThat(first.exec(OperatorShell.findCommand(withoutBackup, "get --rev="))
+                        .requireSuccess("read the old values"))
+                .contains("point/after-backup\ncanary-value", "point/in-backup\nvalue");
     }
 
     private static List<String> listKeys(TestCluster fleet) {

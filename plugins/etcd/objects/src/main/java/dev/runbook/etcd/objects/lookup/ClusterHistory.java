@@ -53,6 +53,7 @@ public final class ClusterHistory {
     private final ChangeHistory live;
     private final HistoryCache cache;
     private final Consumer<String> notes;
+    private final long compactRevision;
     private final String uid;
     private final String name;
     private final KeptChanges kept;
@@ -74,6 +75,9 @@ public final class ClusterHistory {
         this.live = history.changes();
         this.cache = cache;
         this.notes = notes;
+        compactRevision = live.keyspace().isPresent()
+                ? live.keyspace().get().restoredKeyspaceSummary().compactRevision()
+                : Long.MAX_VALUE;
         uid = live.keyspace().isPresent() ? ClusterIdentity.read(live.keyspace().get(), live.clock()) : "";
         name = history.clusterId() + "-" + Sha256.hashText(uid).substring(0, 8);
         kept = new KeptChanges(keptDirectory, name, notes);
@@ -121,9 +125,9 @@ public final class ClusterHistory {
                     "warning: no database could be read, so the old values of recent changes were not secured. etcd discards them 5 to 10 minutes after a change.");
             return;
         }
-        long compacted = live.keyspace().get().restoredKeyspaceSummary().compactRevision();
+
         var seen = new HashSet<String>();
-        keep(change -> change.revision() > compacted
+        keep(change -> change.revision() > compactRevision
                 && change.previousValue().filter(value -> value.byteSize() > 0).isPresent()
                 && (seen.add(change.key()) || change.isPartOfDeletion()));
     }
@@ -175,6 +179,11 @@ public final class ClusterHistory {
     /** Returns whether the changes are from before a restore, so that the running cluster does not continue them. */
     public boolean isReplaced() {
         return replaced;
+    }
+
+    /** Returns whether the running cluster could still be read at a revision when its history was secured. */
+    public boolean isRevisionInEtcd(long revision) {
+        return !replaced && revision >= Math.max(1, compactRevision);
     }
 
     /** Returns the reasons why the changes or their old values may be incomplete. */
