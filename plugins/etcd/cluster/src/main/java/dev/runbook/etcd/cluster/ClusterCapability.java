@@ -132,6 +132,7 @@ public final class ClusterCapability implements Capability {
         var probes = new HashMap<String, List<Probe>>();
         boolean withStoppedMembers = false;
         boolean withExcludedMembers = false;
+        boolean withOmittedMembers = false;
         for (var each : requests) {
             if (each.request() instanceof ClusterFactRequest own) {
                 switch (own) {
@@ -144,11 +145,12 @@ public final class ClusterCapability implements Capability {
                                 .withHistory(facts.forSteps().historyOrNone().withSurvivor(host)));
                     case ClusterFactRequest.StoppedMembersRequest _ -> withStoppedMembers = true;
                     case ClusterFactRequest.ExcludedMembersRequest _ -> withExcludedMembers = true;
+                    case ClusterFactRequest.OmittedMembersRequest _ -> withOmittedMembers = true;
                 }
             }
         }
-        if (withExcludedMembers) {
-            facts = UnreachableMemberCheck.checkExcludedMembersAreDown(fleet, facts);
+        if (withExcludedMembers || withOmittedMembers) {
+            facts = UnreachableMemberCheck.checkExcludedMembersAreDown(fleet, facts, withOmittedMembers);
         }
         if (withStoppedMembers) {
             facts = new RunningClusterReader(fleet, facts).addDataOutsideCluster();

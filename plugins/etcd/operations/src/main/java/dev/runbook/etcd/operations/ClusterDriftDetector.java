@@ -126,7 +126,12 @@ public final class ClusterDriftDetector implements DriftDetector<HostFacts> {
                 .ifPresent(host ->
                         changes.add(new HostChange(host, "the ConfigMap kube-system/kubeadm-config has changed")));
         if (plan.steps().stream().anyMatch(step -> step.roles().contains(StepExecutionRole.STOPS_MEMBERS))) {
-            changes.addAll(UnreachableMemberCheck.findReturnedMembers(fleet, ClusterFacts.from(plan.facts())));
+            boolean restores = plan.steps().stream()
+                    .flatMap(step -> step.hosts().values().stream())
+                    .flatMap(host -> host.actions().stream())
+                    .anyMatch(RestoreSnapshot.class::isInstance);
+            changes.addAll(
+                    UnreachableMemberCheck.findReturnedMembers(fleet, ClusterFacts.from(plan.facts()), restores));
         }
         return changes;
     }

@@ -20,7 +20,6 @@ import dev.runbook.etcd.cluster.planning.SuggestedCommands;
 import dev.runbook.etcd.cluster.probes.BestEffortConsistencyProbe;
 import dev.runbook.etcd.cluster.probes.MemberConsistencyProbe;
 import dev.runbook.etcd.cluster.probes.MemberStateProbe;
-import dev.runbook.etcd.core.config.startup.BackendQuota;
 import dev.runbook.etcd.core.config.startup.EtcdVersion;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -160,10 +159,7 @@ public record MemberOperationPlanner(
 
     /** Returns the database size limit in bytes, or infinity if there is no limit. */
     public double quotaBytes() {
-        return BackendQuota.parseQuotaBytes(Optional.ofNullable(member.flags().get("quota-backend-bytes"))).stream()
-                .asDoubleStream()
-                .findFirst()
-                .orElse(Double.POSITIVE_INFINITY);
+        return member.findQuotaBytes().stream().asDoubleStream().findFirst().orElse(Double.POSITIVE_INFINITY);
     }
 
     public EtcdVersion runningEtcdVersion() {

@@ -501,8 +501,7 @@ public final class VerifyStep extends ControlPlaneStep<VerifyStep.Parameters> {
 
         private void verifyVersion(MemberFacts member, String version) {
             // etcd sets the cluster version only when every member reports its own version.
-            boolean allReachable =
-                    context.cluster().findUnreachableInGroup("etcd").isEmpty();
+            boolean allReachable = context.cluster().countExcludedMembers() == 0;
             var clusterVersion = EtcdVersion.find(version).map(EtcdVersion::toClusterVersion);
             addWaitAction(
                     new MemberVersionProbe(member.access(), version, allReachable ? clusterVersion : Optional.empty()));

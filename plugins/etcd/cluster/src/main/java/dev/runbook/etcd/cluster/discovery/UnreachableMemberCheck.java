@@ -32,15 +32,19 @@ public final class UnreachableMemberCheck {
 
     private UnreachableMemberCheck() {}
 
-    /** Probes the members that are supposed to be down, and reports an error for each one that is still running. */
-    public static ClusterFacts checkExcludedMembersAreDown(NodeSet fleet, ClusterFacts gathered) {
+    /**
+     * Probes the members that are supposed to be down, and reports an error for each one that is still running.
+     *
+     * @param restores whether the run creates a new cluster, which also excludes the members that the inventory omits
+     */
+    public static ClusterFacts checkExcludedMembersAreDown(NodeSet fleet, ClusterFacts gathered, boolean restores) {
         var probingHosts = gathered.hosts().values().stream()
                 .filter(host -> host.member().isPresent())
                 .map(host -> fleet.node(host.host()))
                 .toList();
         boolean hasMemberList = gathered.memberStatuses().findAny().isPresent();
-        // With the member list of a running member, the pre-flight checks reject an incomplete inventory.
-        if (probingHosts.isEmpty() || (hasMemberList && gathered.unreachable().isEmpty())) {
+        if (probingHosts.isEmpty()
+                || (!restores && hasMemberList && gathered.unreachable().isEmpty())) {
             return gathered;
         }
         var facts = hasMemberList
@@ -63,13 +67,10 @@ public final class UnreachableMemberCheck {
      */
     public static Optional<ExcludedMembersDownProbe> createProbeBeforeCommit(
             ClusterFacts facts, List<SnapshotFacts> snapshots) {
-        var urls = new LinkedHashSet<>(listExcludedPeerUrls(facts));
-        for (var snapshot : snapshots) {
-            urls.addAll(listPeerUrlsOnlyIn(snapshot, facts));
-        }
+        var urls = listExcludedPeerUrls(facts, snapshots);
         return urls.isEmpty() || !canExcludedMembersFormQuorum(facts, urls.size())
                 ? Optional.empty()
-                : Optional.of(new ExcludedMembersDownProbe(List.copyOf(urls)));
+                : Optional.of(new ExcludedMembersDownProbe(urls));
     }
 
     private static boolean canExcludedMembersFormQuorum(ClusterFacts facts, int peerUrlCount) {
@@ -101,8 +102,20 @@ public final class UnreachableMemberCheck {
                 < facts.findUnreachableInGroup("etcd").size();
     }
 
+    /**
+     * Returns the peer URLs of all members that a restore excludes, whether their hosts are unreachable or the
+     * inventory omits them, and whether a member or only a snapshot lists them.
+     */
+    public static List<String> listExcludedPeerUrls(ClusterFacts facts, List<SnapshotFacts> snapshots) {
+        var urls = new LinkedHashSet<>(listExcludedPeerUrls(facts));
+        for (var snapshot : snapshots) {
+            urls.addAll(listPeerUrlsOnlyIn(snapshot, facts));
+        }
+        return List.copyOf(urls);
+    }
+
     /** Returns the peer URLs of the listed members that run on none of the reachable hosts. */
-    public static List<String> listExcludedPeerUrls(ClusterFacts facts) {
+    private static List<String> listExcludedPeerUrls(ClusterFacts facts) {
         return facts.listExcludedMembers().stream()
                 .flatMap(member -> member.peerUrls().stream())
                 .toList();
@@ -170,9 +183,10 @@ public final class UnreachableMemberCheck {
     }
 
     /** Probes the excluded members again, and returns those that respond now although they did not during planning. */
-    public static List<DriftDetector.HostChange> findReturnedMembers(NodeSet fleet, ClusterFacts planned) {
+    public static List<DriftDetector.HostChange> findReturnedMembers(
+            NodeSet fleet, ClusterFacts planned, boolean restores) {
         var changes = new ArrayList<DriftDetector.HostChange>();
-        checkExcludedMembersAreDown(fleet, planned).hosts().forEach((host, now) -> {
+        checkExcludedMembersAreDown(fleet, planned, restores).hosts().forEach((host, now) -> {
             var added = new ArrayList<>(now.problems());
             added.removeAll(planned.of(host).problems());
             if (!added.isEmpty()) {

@@ -20,4 +20,10 @@ public sealed interface ClusterFactRequest extends FactRequest.PluginRequest {
 
     /** Requests the members that run on none of the reachable hosts, and an error for each of them that responds. */
     record ExcludedMembersRequest() implements ClusterFactRequest {}
+
+    /**
+     * Like {@link ExcludedMembersRequest}, but the members that the inventory omits must be down too. A step makes this
+     * request if it creates a cluster without those members. Other runs leave such members in the cluster.
+     */
+    record OmittedMembersRequest() implements ClusterFactRequest {}
 }

@@ -133,6 +133,14 @@ public record ClusterFacts(
         return hosts.values().stream().flatMap(facts -> facts.member().stream()).toList();
     }
 
+    /** Returns the largest quota of the members that have one, in bytes, or 0. */
+    public long largestQuotaBytes() {
+        return members().stream()
+                .mapToLong(member -> member.findQuotaBytes().orElse(0))
+                .max()
+                .orElse(0);
+    }
+
     public long largestDatabaseBytes() {
         return members().stream()
                 .mapToLong(member -> member.data().databaseBytes())
@@ -151,6 +159,12 @@ public record ClusterFacts(
      */
     public List<MemberStatusResult.ClusterMember> listExcludedMembers() {
         return memberStatuses().findAny().isPresent() ? findMembersOnOtherHosts() : forSteps.storedPeers();
+    }
+
+    /** Counts the members that take no part in the run, because their hosts are unreachable or are not in the run. */
+    public int countExcludedMembers() {
+        return Math.max(
+                listExcludedMembers().size(), findUnreachableInGroup("etcd").size());
     }
 
     /** Returns the etcd members that were added but never started, and that are not on any of the play's hosts. */

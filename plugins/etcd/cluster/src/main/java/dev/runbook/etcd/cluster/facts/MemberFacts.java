@@ -2,9 +2,11 @@ package dev.runbook.etcd.cluster.facts;
 
 import dev.runbook.api.model.MissingMount;
 import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
+import dev.runbook.etcd.core.config.startup.BackendQuota;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /**
@@ -104,5 +106,10 @@ public record MemberFacts(
         return Optional.ofNullable(flags.get("listen-client-http-urls"))
                 .flatMap(urls -> EtcdConnectionConfig.fromUrl(urls.split(",", 2)[0].strip(), access.tls()))
                 .map(http -> new EtcdConnectionConfig(access.host(), http.port(), http.tls()));
+    }
+
+    /** Returns the size limit of the database in bytes, or empty if the member has no limit. */
+    public OptionalLong findQuotaBytes() {
+        return BackendQuota.parseQuotaBytes(Optional.ofNullable(flags.get("quota-backend-bytes")));
     }
 }

@@ -3,8 +3,10 @@ package dev.runbook.etcd.cluster.lifecycle;
 import dev.runbook.api.model.Problem;
 import dev.runbook.etcd.cluster.components.EtcdConfigEditor;
 import dev.runbook.etcd.cluster.components.EtcdServersFlag;
+import dev.runbook.etcd.cluster.discovery.UnreachableMemberCheck;
 import dev.runbook.etcd.cluster.facts.ApiServerFacts;
 import dev.runbook.etcd.cluster.facts.PeerUrls;
+import dev.runbook.etcd.cluster.model.ControlPlaneFlag;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
 import dev.runbook.etcd.core.config.MemberConfigException;
 import dev.runbook.etcd.core.config.StaticPodManifest;
@@ -12,8 +14,9 @@ import java.util.HashSet;
 import java.util.Optional;
 
 /**
- * Removes the members of unreachable hosts from the API server's {@code --etcd-servers}. If such a member starts again,
- * it has the old data, and the API server would send it a share of the requests.
+ * Removes the excluded members from the API server's {@code --etcd-servers}: those on unreachable hosts, and in a
+ * restore also those that the inventory omits. If such a member starts again, it has the old data, and the API server
+ * would send it a share of the requests.
  */
 public final class ExcludedEndpoints {
     private ExcludedEndpoints() {}
@@ -41,7 +44,14 @@ public final class ExcludedEndpoints {
         boolean coversCluster = cluster.hostsInGroup("etcd").stream()
                 .allMatch(host -> cluster.hosts().containsKey(host)
                         || cluster.unreachable().contains(host));
-        if (cluster.unreachable().isEmpty() || !coversCluster) {
+        var snapshots = context.snapshots().listSnapshots();
+        var excludedUrls = UnreachableMemberCheck.listExcludedPeerUrls(cluster, snapshots);
+        // A host with only an API server does not see the later steps of the etcd hosts, but sees their snapshot.
+        boolean restores = !snapshots.isEmpty()
+                || context.isStateFlagSetByEarlierStep(ControlPlaneFlag.NEW_DATA)
+                || context.isStateFlagSetByLaterStep(ControlPlaneFlag.NEW_DATA);
+        boolean excludesMembers = !cluster.unreachable().isEmpty() || (restores && !excludedUrls.isEmpty());
+        if (!excludesMembers || !coversCluster) {
             return Optional.empty();
         }
         var flag = manifest.isPresent()
@@ -53,10 +63,7 @@ public final class ExcludedEndpoints {
             reachable.addAll(PeerUrls.listRemoteHosts(member.peerUrls()));
             reachable.addAll(PeerUrls.listRemoteHosts(member.clientUrls()));
         }
-        var excluded = new HashSet<String>();
-        for (var member : cluster.listExcludedMembers()) {
-            excluded.addAll(PeerUrls.listRemoteHosts(member.peerUrls()));
-        }
+        var excluded = new HashSet<>(PeerUrls.listRemoteHosts(excludedUrls));
         excluded.removeAll(reachable);
         var remaining = current.withoutHosts(excluded);
         int removed = current.urls().size() - remaining.urls().size();
@@ -73,8 +80,7 @@ public final class ExcludedEndpoints {
         }
         // A member list on disk may be missing, and clients may reach a member at another address than its peers do.
         var unknown = PeerUrls.listRemoteHosts(remaining.withoutHosts(reachable).urls());
-        if (!unknown.isEmpty()
-                && removed < cluster.findUnreachableInGroup("etcd").size()) {
+        if (!unknown.isEmpty() && removed < Math.max(cluster.countExcludedMembers(), excluded.size())) {
             return Optional.of(
                     warnAboutEndpoints(context, "no known member has the address " + String.join(" or ", unknown)));
         }
@@ -85,8 +91,8 @@ public final class ExcludedEndpoints {
         return Problem.onHost(
                         context.host(),
                         "etcd-servers-not-updated",
-                        "cannot remove the members on unreachable hosts from --etcd-servers: " + reason,
-                        "list only the members on reachable hosts in --etcd-servers before the other hosts start again")
+                        "cannot remove the excluded members from --etcd-servers: " + reason,
+                        "list only the remaining members in --etcd-servers before the other hosts start again")
                 .asWarning();
     }
 }

@@ -8,6 +8,7 @@ import dev.runbook.api.step.StepPlan;
 import dev.runbook.api.step.StepPlan.PlannedActions;
 import dev.runbook.etcd.cluster.binaries.EtcdctlLocator;
 import dev.runbook.etcd.cluster.components.LeaderLeases;
+import dev.runbook.etcd.cluster.discovery.UnreachableMemberCheck;
 import dev.runbook.etcd.cluster.etcdctl.PutAndDeleteKeys;
 import dev.runbook.etcd.cluster.model.ControlPlaneFlag;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
@@ -50,9 +51,12 @@ public final class ReleaseLeaderLeasesStep extends ControlPlaneStep<ReleaseLeade
             return PlannedActions.routineNoOp("no controller manager or scheduler with leader election was found");
         }
         // A leader on another host would keep working next to the new leader until its next renewal fails.
-        if (!context.cluster().unreachable().isEmpty()) {
+        if (!context.cluster().unreachable().isEmpty()
+                || !UnreachableMemberCheck.listExcludedPeerUrls(
+                                context.cluster(), context.snapshots().listSnapshots())
+                        .isEmpty()) {
             return PlannedActions.noOp(
-                    "the Leases are left to expire, because a leader may still run on an unreachable host");
+                    "the Leases are left to expire, because a leader may still run on an excluded host");
         }
         var members = context.listEtcdMemberHosts();
         if (members.isEmpty() || !members.getFirst().equals(context.host())) {

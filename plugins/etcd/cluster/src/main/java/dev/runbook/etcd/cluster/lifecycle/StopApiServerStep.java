@@ -94,7 +94,7 @@ public final class StopApiServerStep extends ControlPlaneStep<StopApiServerStep.
         var diffs = edit.fileDiffs();
         var notes = diffs.isEmpty()
                 ? List.<String>of()
-                : List.of("members on unreachable hosts are removed from --etcd-servers; "
+                : List.of("the excluded members are removed from --etcd-servers; "
                         + SuggestedCommand.of("apply", "rejoin").inBackticks() + " adds them again");
         return StepPlan.PlannedActions.builder()
                 .actions(actions.toList())

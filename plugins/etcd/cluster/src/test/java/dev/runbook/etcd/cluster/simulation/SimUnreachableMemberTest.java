@@ -68,9 +68,26 @@ class SimUnreachableMemberTest {
         others.remove("cp3");
         var planned = new ClusterFacts(others, facts.groups()).withUnreachableHosts(Set.of("cp3"));
 
-        assertThat(UnreachableMemberCheck.findReturnedMembers(nodes, planned)).hasSize(1);
-        var known = UnreachableMemberCheck.checkExcludedMembersAreDown(nodes, planned);
-        assertThat(UnreachableMemberCheck.findReturnedMembers(nodes, known)).isEmpty();
+        assertThat(UnreachableMemberCheck.findReturnedMembers(nodes, planned, false))
+                .hasSize(1);
+        var known = UnreachableMemberCheck.checkExcludedMembersAreDown(nodes, planned, false);
+        assertThat(UnreachableMemberCheck.findReturnedMembers(nodes, known, false))
+                .isEmpty();
+    }
+
+    @Test
+    void requiresOmittedMemberToBeDownOnlyInRestore() {
+        var facts = SampleFacts.stacked();
+        var nodes = new NodeSet(SimulatedNodeSet.of(facts.toFacts(), SimulationContext.createForDryRun())
+                .asNodes());
+        var others = new LinkedHashMap<>(facts.hosts());
+        others.remove("cp3");
+        var planned = new ClusterFacts(others, facts.groups());
+
+        assertThat(UnreachableMemberCheck.findReturnedMembers(nodes, planned, true))
+                .hasSize(1);
+        assertThat(UnreachableMemberCheck.findReturnedMembers(nodes, planned, false))
+                .isEmpty();
     }
 
     @ParameterizedTest
@@ -91,7 +108,7 @@ class SimUnreachableMemberTest {
         var planned = new ClusterFacts(survivor, facts.groups())
                 .withUnreachableHosts(isInInventory ? Set.of("etcd2", "etcd3") : Set.of());
 
-        assertThat(UnreachableMemberCheck.checkExcludedMembersAreDown(nodes, planned)
+        assertThat(UnreachableMemberCheck.checkExcludedMembersAreDown(nodes, planned, false)
                         .of("etcd1")
                         .problems())
                 .filteredOn(problem -> problem.code().equals("excluded-member-running"))

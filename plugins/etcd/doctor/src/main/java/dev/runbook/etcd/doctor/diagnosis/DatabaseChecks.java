@@ -114,7 +114,12 @@ record DatabaseChecks(ClusterView cluster, ShellCommandBuilder commands) {
     private Optional<Cause> checkSize(HostFacts fullest) {
         var size = databaseSizeOf(fullest);
         long quota = backendQuotaOf(fullest);
-        var figures = describeSize(fullest);
+        long largest = cluster.facts().largestQuotaBytes();
+        var figures = describeSize(fullest)
+                + (quota < largest
+                        ? " Another member has a quota of " + ByteSizeFormatter.format(largest)
+                                + ", but the smallest quota limits the whole cluster."
+                        : "");
         if (cluster.alarms().stream().anyMatch(alarm -> EtcdAlarms.isNoSpace(alarm) && !isStale(alarm))) {
             return Optional.of(describeFullDatabase(figures, size, quota));
         }
@@ -197,7 +202,10 @@ record DatabaseChecks(ClusterView cluster, ShellCommandBuilder commands) {
     }
 
     private NextStep buildQuotaStep(String description, DatabaseSize size, long quota) {
-        long larger = Math.min(2 * Math.max(quota, size.inUse()), BackendQuota.RECOMMENDED_MAXIMUM);
+        // make-room sets one quota on all members, and refuses to lower any of them.
+        long larger = Math.max(
+                Math.min(2 * Math.max(quota, size.inUse()), BackendQuota.RECOMMENDED_MAXIMUM),
+                cluster.facts().largestQuotaBytes());
         if (larger <= quota) {
             return new NextStep(
                     "The quota is already at the recommended maximum. The plan of make-room shows which objects use"

@@ -158,20 +158,31 @@ public final class CompactStep extends ControlPlaneStep<CompactStep.Parameters> 
             return StepPlan.PlanningFailure.createFailure(problem);
         }
         var usage = parameters.snapshot().map(context.snapshots()::analyzeSpaceUsage);
-        var largest = usage.map(SnapshotReader.SpaceUsageSummary::largest).orElse(List.of());
-        double quota = parameters.quota() > 0 ? (double) parameters.quota() : serving.quotaBytes();
-        if (quota < serving.quotaBytes()) {
+
+        // The member with the smallest quota raises the alarm for all, and a new quota is set on every member.
+        double smallest = context.cluster().members().stream()
+                .flatMapToLong(member -> member.findQuotaBytes().stream())
+                .asDoubleStream()
+                .min()
+                .orElse(Double.POSITIVE_INFINITY);
+        double largest = Math.max(smallest, (double) context.cluster().largestQuotaBytes());
+        double quota = parameters.quota() > 0 ? (double) parameters.quota() : smallest;
+        if (parameters.quota() > 0 && quota < largest) {
             return StepPlan.PlanningFailure.createFailure(Problem.onCommandLine(
                     "quota-insufficient",
                     "the new quota of " + EtcdMetric.formatValueWithUnit(quota) + " is lower than the current quota of "
-                            + EtcdMetric.formatValueWithUnit(serving.quotaBytes()),
-                    "specify a larger quota, or omit the quota to keep the current value"));
+                            + EtcdMetric.formatValueWithUnit(largest) + (smallest < largest ? " on some members" : ""),
+                    (Double.isInfinite(largest)
+                                    ? ""
+                                    : "specify at least " + Math.ceilDiv((long) largest, 1 << 20) + " MiB, or ")
+                            + "omit the quota to keep the current value"));
         }
         var tooFull = usage.flatMap(found -> checkLiveDataFitsInQuota(serving, found, quota));
         if (tooFull.isPresent()) {
             return StepPlan.PlanningFailure.createFailure(tooFull.get());
         }
-        var notes = new ArrayList<>(largest);
+        var notes = new ArrayList<>(
+                usage.map(SnapshotReader.SpaceUsageSummary::largest).orElse(List.of()));
         if (context.cluster().hasAlarms()) {
             AutoCompaction.of(context.cluster()).describeGap().ifPresent(notes::add);
         }
@@ -189,7 +200,9 @@ public final class CompactStep extends ControlPlaneStep<CompactStep.Parameters> 
             return Optional.empty();
         }
         var remedies = new ArrayList<String>();
-        long largerQuota = Math.min(2 * liveBytes, BackendQuota.RECOMMENDED_MAXIMUM);
+        long largerQuota = Math.max(
+                Math.min(2 * liveBytes, BackendQuota.RECOMMENDED_MAXIMUM),
+                serving.context().cluster().largestQuotaBytes());
         if (liveBytes <= FILL_RATIO * largerQuota) {
             remedies.add("increase the quota with -e quota_mib=" + Math.ceilDiv(largerQuota, 1 << 20)
                     + ", which restarts every member");

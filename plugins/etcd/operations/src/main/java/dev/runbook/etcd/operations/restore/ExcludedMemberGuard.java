@@ -5,6 +5,7 @@ import dev.runbook.api.action.ActionExecutionPhase;
 import dev.runbook.api.action.WaitForProbeAction;
 import dev.runbook.api.model.Problem;
 import dev.runbook.etcd.cluster.discovery.UnreachableMemberCheck;
+import dev.runbook.etcd.cluster.facts.PeerUrls;
 import dev.runbook.etcd.cluster.model.ControlPlaneFlag;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
 import dev.runbook.etcd.cluster.probes.ExcludedMembersDownProbe;
@@ -28,15 +29,9 @@ record ExcludedMemberGuard(ControlPlaneContext context, SnapshotFacts snapshot) 
                 .toList();
     }
 
-    /** Returns a probe of the excluded members that were not probed for the plan. It runs before anything is stopped. */
+    /** Returns a probe of the members that only the snapshot lists. All others were probed when the facts were gathered. */
     Optional<Action> createProbe() {
-        var cluster = context.cluster();
-        var urls = new ArrayList<>(UnreachableMemberCheck.listPeerUrlsOnlyIn(snapshot, cluster));
-        // If a member responds and no host is unreachable, planning has not probed the omitted members.
-        if (cluster.unreachable().isEmpty()
-                && cluster.memberStatuses().findAny().isPresent()) {
-            urls.addAll(UnreachableMemberCheck.listExcludedPeerUrls(cluster));
-        }
+        var urls = UnreachableMemberCheck.listPeerUrlsOnlyIn(snapshot, context.cluster());
         if (isAccepted() || urls.isEmpty()) {
             return Optional.empty();
         }
@@ -49,16 +44,22 @@ record ExcludedMemberGuard(ControlPlaneContext context, SnapshotFacts snapshot) 
         var cluster = context.cluster();
         var hosts = cluster.findUnreachableInGroup("etcd");
         var onlyInSnapshot = UnreachableMemberCheck.listPeerUrlsOnlyIn(snapshot, cluster);
-        var urls = new ArrayList<>(UnreachableMemberCheck.listExcludedPeerUrls(cluster));
-        urls.addAll(onlyInSnapshot);
+        var urls = UnreachableMemberCheck.listExcludedPeerUrls(cluster, List.of(snapshot));
         var warnings = new ArrayList<Problem>();
         // A list on disk or in a snapshot may be outdated, so it must not block a recovery.
         if (cluster.listExcludedMembers().size() > hosts.size() || (hosts.isEmpty() && !onlyInSnapshot.isEmpty())) {
             warnings.add(Problem.onCommandLine(
                             "member-not-in-inventory",
                             "the restored cluster excludes the members at " + String.join(", ", urls),
-                            "if those members still exist, keep them stopped and remove them from --etcd-servers of every API server, because they have the old data")
+                            "if those members still exist, keep etcd and the API server on their hosts stopped, because they have the old data. To use such a host again, add the host to the inventory, and rejoin its member")
                     .asWarning());
+            int excluded = Math.max(cluster.countExcludedMembers(), onlyInSnapshot.size());
+            int remaining = cluster.members().size();
+            // The restore has warned already if the unreachable hosts alone are a majority.
+            if (excluded > remaining && hosts.size() <= remaining) {
+                warnings.add(describeMajority(
+                        String.join(", ", PeerUrls.listRemoteHosts(urls)), excluded, excluded + remaining));
+            }
         }
         if (isAccepted() && !urls.isEmpty()) {
             warnings.add(describeMissingProbe("will not check that etcd stays stopped at " + String.join(", ", urls)
@@ -69,6 +70,19 @@ record ExcludedMemberGuard(ControlPlaneContext context, SnapshotFacts snapshot) 
                     + ", because no member list has the peer URL of every excluded host"));
         }
         return warnings;
+    }
+
+    static Problem describeMajority(String hosts, int excluded, int total) {
+        return Problem.onCommandLine(
+                        "unreachable-majority",
+                        "the excluded hosts " + hosts + " hold a majority of the old members (" + excluded + " of "
+                                + total
+                                + "); if they are running or start again, they will elect their own leader and"
+                                + " serve the old data alongside the new cluster",
+                        "keep " + hosts
+                                + " powered off, or isolated from all clients and load balancers, until they have"
+                                + " joined the new cluster")
+                .asWarning();
     }
 
     private static Problem describeMissingProbe(String summary) {

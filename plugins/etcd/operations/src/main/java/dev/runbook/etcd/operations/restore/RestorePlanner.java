@@ -326,16 +326,7 @@ final class RestorePlanner {
                 .asWarning());
         int before = context.cluster().hostsInGroup("etcd").size();
         if (2 * missing.size() > before) {
-            warnings.add(Problem.onCommandLine(
-                            "unreachable-majority",
-                            "the excluded hosts " + names + " hold a majority of the old members (" + missing.size()
-                                    + " of " + before
-                                    + "); if they are running or start again, they will elect their own leader and"
-                                    + " serve the old data alongside the new cluster",
-                            "keep " + names
-                                    + " powered off, or isolated from all clients and load balancers, until they have"
-                                    + " joined the new cluster")
-                    .asWarning());
+            warnings.add(ExcludedMemberGuard.describeMajority(names, missing.size(), before));
         }
         return warnings;
     }

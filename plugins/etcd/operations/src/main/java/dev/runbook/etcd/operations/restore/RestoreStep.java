@@ -16,6 +16,7 @@ import dev.runbook.api.step.StepOutputDeclaration;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.api.step.ValueType;
 import dev.runbook.etcd.cluster.binaries.TargetEtcdVersion;
+import dev.runbook.etcd.cluster.facts.ClusterFactRequest;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.kubeadm.KubeadmConfigUpdate;
 import dev.runbook.etcd.cluster.model.ControlPlaneFlag;
@@ -119,6 +120,7 @@ public final class RestoreStep extends ControlPlaneStep<RestoreStep.Parameters> 
                 && KubeadmConfigUpdate.findCustomDataDirectory(host).isPresent()) {
             requests.add(new RestoreTargets.ConfigurationRequest(parameters.snapshot()));
         }
+        requests.add(new ClusterFactRequest.OmittedMembersRequest());
         return requests;
     }
 

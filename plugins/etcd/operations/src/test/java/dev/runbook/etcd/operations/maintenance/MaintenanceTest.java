@@ -106,6 +106,19 @@ class MaintenanceTest {
     }
 
     @Test
+    void considersQuotasOfAllMembers() throws IOException {
+        var unequal =
+                FactEdits.editHost(FULL, "cp2", FactEdits.withFlag("quota-backend-bytes", Long.toString(256 * MIB)));
+
+        assertThat(errors(planMakeRoom(unequal, 29 * MIB)).getFirst().next()).contains("-e quota_mib=256");
+        assertThat(errors(planMakeRoom(unequal, 29 * MIB, "quota_mib=64"))
+                        .getFirst()
+                        .next())
+                .contains("at least 256 MiB");
+        SamplePlans.requirePlan(planMakeRoom(unequal, 29 * MIB, "quota_mib=256"));
+    }
+
+    @Test
     void neverSuggestsQuotaAboveRecommendedMaximum() throws IOException {
         assertThat(errors(planMakeRoom(FULL, 5000 * MIB)).getFirst().next()).contains("quota_mib=8192");
         assertThat(errors(planMakeRoom(FULL, 9500 * MIB)).getFirst().next())

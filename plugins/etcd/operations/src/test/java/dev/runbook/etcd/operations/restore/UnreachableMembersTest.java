@@ -227,17 +227,25 @@ class UnreachableMembersTest {
     }
 
     @Test
-    void probesMembersThatInventoryOmitsBeforeAnythingIsStopped() throws IOException {
+    void treatsMembersThatInventoryOmitsLikeUnreachableOnes() throws IOException {
         var facts = new ClusterFacts(
-                new LinkedHashMap<>(Map.of("cp1", STACKED.of("cp1"))),
+                new LinkedHashMap<>(Map.of(
+                        "cp1",
+                        FactEdits.replaceInManifests(
+                                        "- kube-apiserver\n",
+                                        "- kube-apiserver\n    - --etcd-servers=https://10.0.0.1:2379,https://10.0.0.2:2379\n")
+                                .apply(STACKED.of("cp1")))),
                 Map.of("etcd", List.of("cp1"), "kube_control_plane", List.of("cp1")));
         var omitted = List.of("https://10.0.0.2:2380", "https://10.0.0.3:2380");
 
         var plan = SamplePlans.requirePlan(
                 planRestore(facts, "allow=[\"member-not-in-inventory\", \"api-server-not-in-inventory\"]"));
 
-        assertThat(listProbedUrls(plan)).isEqualTo(Map.of("restore", omitted, "verify", omitted));
-        assertThat(plan.warnings()).anyMatch(warning -> warning.next().contains("--etcd-servers"));
+        assertThat(listProbedUrls(plan)).isEqualTo(Map.of("verify", omitted));
+        assertThat(plan.warnings())
+                .extracting(Problem::code)
+                .contains("member-not-in-inventory", "unreachable-majority");
+        assertThat(notes(plan, 3, "cp1")).anyMatch(note -> note.contains("are removed from --etcd-servers"));
         var wait = (WaitForProbeAction) plan.steps().get(13).actionsOn("cp1").getFirst();
         assertThat(((LeaseRenewalProbe) wait.probe()).excludedNodes()).contains(List.of("cp2", "cp3"));
     }
