@@ -1543,14 +1543,20 @@ evidence:
       openLogs: []
       dataElsewhere: []
       leftovers: {}
+      mislaid: []
+      renamed: []
     etcd2:
       openLogs: []
       dataElsewhere: []
       leftovers: {}
+      mislaid: []
+      renamed: []
     etcd3:
       openLogs: []
       dataElsewhere: []
       leftovers: {}
+      mislaid: []
+      renamed: []
   connectionFailures: {}
   measurements: []
   services:

@@ -120,6 +120,51 @@ class DoctorExternalTest {
     }
 
     @Test
+    void findsDataThatTheMembersStartedWithout() {
+        var nodes = cluster.fleet().nodes();
+        var stop = "systemctl kill -s KILL etcd; systemctl stop etcd; ";
+        // The members also get their key through a group of the unit, which the check of a restart must allow.
+        nodes.forEach(node -> run(node, stop + """
+                mkdir -p /srv/disk/etcd /run/systemd/system/etcd.service.d; mv %s/member /srv/disk/etcd/
+                printf '[Service]\\nSupplementaryGroups=adm\\n' >/run/systemd/system/etcd.service.d/group.conf
+                chown root:adm /etc/etcd/pki/peer.key; chmod 640 /etc/etcd/pki/peer.key
+                systemctl daemon-reload""".formatted(DATA)));
+        nodes.forEach(node -> run(node, "systemctl start --no-block etcd"));
+        cluster.awaitHealthy();
+
+        assertThat(operator.expectCause("the cluster may lack writes that etcd\\d has")
+                        .text())
+                .contains(":/srv/disk/etcd is at revision", "restore-lost-quorum", "the search for mislaid etcd data");
+
+        // The data of the empty start stays on the disks, and is no reason for an alarm.
+        cluster.fleet().putKey("after-empty-start", "value");
+        nodes.forEach(node ->
+                run(node, stop + "mv " + DATA + "/member /srv/disk/member.bad; mv /srv/disk/etcd/member " + DATA));
+        nodes.forEach(node -> run(node, "systemctl start --no-block etcd"));
+        operator.expectHealthy();
+        assertThat(cluster.objectPresence(object)).isEqualTo(cluster.sameForAllNodes(true));
+    }
+
+    @Test
+    @Tag("thorough")
+    void signsExpiredCaAgain() throws IOException {
+        var key = Files.readString(cluster.fleet().directory().resolve("etcd-ca.key"));
+        for (var node : cluster.fleet().nodes()) {
+            run(
+                    node,
+                    "cd /etc/etcd/pki; echo '" + key + "' >ca.key\n"
+                            + "openssl x509 -in ca.crt -signkey ca.key -days 0 >expired; cat expired >ca.crt\n"
+                            + "sleep 1; systemctl restart --no-block etcd");
+        }
+
+        var report = operator.expectCause("the certificate authority CN=etcd-ca has expired");
+
+        assertThat(report.text()).contains("Outage: ");
+        operator.followFirstStep(report);
+        assertThat(cluster.objectPresence(object)).isEqualTo(cluster.sameForAllNodes(true));
+    }
+
+    @Test
     void movesMemberToNewAddressOfItsHost() throws IOException {
         var first = etcd3.address();
         var second = first.replaceFirst("\\d+$", "53");

@@ -47,7 +47,7 @@ public record DataConflict(Directory directory, DataFingerprint others) {
                 .cluster()
                 .filter(running -> running.mayLackWritesOf(own))
                 .filter(running -> running.clusterId().equals(own.clusterId())
-                        || (own.isAheadOf(running) && !running.sharesWriteWith(own)));
+                        || ((own.isAheadOf(running) || !directory.ownData()) && !running.sharesWriteWith(own)));
     }
 
     /** A member may lag behind, but every write that one member has applied must be in the logs of a majority. */

@@ -206,7 +206,7 @@ public record MembershipReader(Node node, HostFacts facts) {
     }
 
     /** Thrown when the database file is missing or empty. */
-    static final class MissingDatabaseException extends Exception {}
+    public static final class MissingDatabaseException extends Exception {}
 
     /** Reads the member list from the database of an unreachable member, fetching only a few pages. */
     public static ClusterMembership readMemberList(Node node, String path)

@@ -1,6 +1,7 @@
 package dev.runbook.etcd.cluster.facts;
 
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.etcd.core.client.PemCertificates;
 import java.time.Instant;
 import java.util.List;
@@ -75,6 +76,16 @@ public record CertificateFile(
     /** Returns whether this certificate has expired and will be renewed by the run. */
     public boolean isExpiredAndWillBeRenewed(Instant now) {
         return renewal.isPresent() && notAfter.isBefore(now);
+    }
+
+    /** Returns the error for a CA certificate that has expired. */
+    public Problem createExpiredCaProblem() {
+        return Problem.onCommandLine(
+                "ca-expires",
+                "the certificate authority " + subject + " expired at " + notAfter
+                        + ", which invalidates all certificates that it has signed",
+                SuggestedCommand.of("doctor").withInventory().inBackticks()
+                        + " prints the commands that sign the CA's certificate again");
     }
 
     /** Returns the error that reports the expiry of this CA certificate. Renewing leaf certificates does not help. */

@@ -37,6 +37,17 @@ record CertificateChecks(ClusterView cluster, ShellCommandBuilder commands, Dura
                 .anyMatch(file -> isUsedByComponent(file) && (file.host().equals(host.host()) || !cluster.hasQuorum()));
     }
 
+    /** Returns whether so many members use an expired certificate or CA that the others have no quorum. */
+    boolean blocksQuorum() {
+        long blocked = listExpiringWithin(Duration.ZERO).stream()
+                .filter(CertificateChecks::isUsedByComponent)
+                .filter(file -> CaRenewal.listReaders(cluster, file).contains(ControlPlaneComponent.ETCD))
+                .map(CertificateFile::host)
+                .distinct()
+                .count();
+        return blocked > 0 && cluster.countVoters() - blocked < cluster.quorumSize();
+    }
+
     private static boolean isUsedByComponent(CertificateFile file) {
         return file.role() == CertificateFile.CertificateRole.CONTROL_PLANE
                 && !file.path().endsWith("admin.conf");
@@ -45,10 +56,16 @@ record CertificateChecks(ClusterView cluster, ShellCommandBuilder commands, Dura
     List<Cause> findCauses() {
         var due = listExpiringWithin(warningPeriod);
         var causes = new ArrayList<Cause>();
-        due.stream().filter(CertificateFile::authority).forEach(file -> {
-            var cause = Cause.fromProblem(CauseKind.CA_EXPIRY, file.createCaExpiryProblem());
-            causes.add(hasExpired(file) ? cause : cause.asWarning());
-        });
+        var expiredAuthorities = due.stream()
+                .filter(file -> file.authority() && hasExpired(file))
+                .toList();
+        if (!expiredAuthorities.isEmpty()) {
+            causes.add(new CaRenewal(cluster, commands, expiredAuthorities).describe());
+        }
+        due.stream()
+                .filter(file -> file.authority() && !hasExpired(file))
+                .forEach(file -> causes.add(Cause.fromProblem(CauseKind.CA_EXPIRY, file.createCaExpiryProblem())
+                        .asWarning()));
         // A certificate cannot be renewed with a CA that has expired.
         var leaves = due.stream()
                 .filter(file -> !file.authority())

@@ -4,8 +4,10 @@ import dev.runbook.etcd.cluster.facts.ControlPlaneComponent;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberConfigSource;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
+import dev.runbook.etcd.doctor.evidence.DataSearch;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -15,6 +17,69 @@ import java.util.stream.Stream;
 record DataDirectoryChecks(ClusterView cluster, ShellCommandBuilder commands, HostFacts host) {
     /** Matches the paths that are safe in a sed expression. */
     private static final Pattern PLAIN_PATH = Pattern.compile("[\\w/.-]+");
+
+    static final NextStep KEEP_RUNNING_DATA = NextStep.createManualStep(
+            "If the running cluster has the right data, move the other data off the hosts, or pack it into an archive file.");
+
+    /** Reports data that neither etcd nor a runbook can use, because its directory is not called {@code member}. */
+    Optional<Cause> findRenamedData() {
+        return cluster.storageOf(host).renamed().stream().findFirst().map(copy -> {
+            // The directory may be a mount point or the data directory itself, so its content moves down by one level.
+            var from = copy.folder();
+            var to = from + "/found/member";
+            var move = List.of(
+                    List.of("mkdir", "-p", to),
+                    List.of("chown", "--reference=" + from + "/snap", from + "/found", to),
+                    List.of("mv", from + "/snap", from + "/wal", to));
+            var cause = Cause.onHost(
+                    CauseKind.DATA_DIRECTORY_CHANGED,
+                    host,
+                    "the member's earlier data is in a directory that etcd does not read",
+                    List.of(from + " has data at revision "
+                            + copy.data().fingerprint().revision() + ", last written at "
+                            + copy.modified().truncatedTo(ChronoUnit.SECONDS)
+                            + ". etcd reads only a directory called member."),
+                    commands.buildRepair(
+                            "Move the data into a directory of that name. Then run doctor again, which prints the command that recovers the data.",
+                            host,
+                            move),
+                    KEEP_RUNNING_DATA);
+            return copy.data().cluster().stream().allMatch(copy.data().fingerprint()::isAheadOf)
+                    ? cause
+                    : cause.asWarning();
+        });
+    }
+
+    /** States how far the hosts were searched for data, in one note for all hosts with the same result. */
+    static List<String> describeSearches(ClusterView cluster) {
+        var hostsByResult = new LinkedHashMap<String, List<String>>();
+        for (var host : cluster.reachableHosts()) {
+            cluster.storageOf(host)
+                    .search()
+                    .ifPresent(search -> hostsByResult
+                            .computeIfAbsent(describe(search), _ -> new ArrayList<>())
+                            .add(host.host()));
+        }
+        var notes = new ArrayList<String>();
+        hostsByResult.forEach((result, hosts) -> notes.add(Cause.maskSecretsAndEscape(
+                "On " + String.join(", ", hosts) + ", the search for mislaid etcd data " + result + ".")));
+        return notes;
+    }
+
+    private static String describe(DataSearch search) {
+        var roots = search.roots();
+        if (roots.isEmpty()) {
+            return "could not run";
+        }
+        if (search.complete()) {
+            return "covered the local disks to a depth of " + DataSearch.DEPTH
+                    + " directories, apart from container storage and system directories";
+        }
+        return "stopped after " + DataSearch.TIME_LIMIT.toSeconds() + " s in " + roots.getLast()
+                + (roots.size() == 1
+                        ? ""
+                        : ", and covered only " + String.join(", ", roots.subList(0, roots.size() - 1)));
+    }
 
     Cause describeChangedDirectory() {
         var member = host.member().orElseThrow();

@@ -46,6 +46,7 @@ public final class Diagnoser {
             CauseKind.DISK_FULL,
             CauseKind.RUNTIME_DOWN,
             CauseKind.STRAY_MANIFEST,
+            CauseKind.CA_EXPIRY,
             CauseKind.CERTIFICATE_EXPIRY,
             CauseKind.ADDRESS_CHANGED,
             CauseKind.NODE_NAME,
@@ -184,6 +185,7 @@ public final class Diagnoser {
                 .forEach(notes::addAll);
         Stream.of(
                         listClusterNotes(),
+                        DataDirectoryChecks.describeSearches(cluster),
                         new WalChecks(cluster).listNotes(),
                         new ArchiveChecks(cluster, commands).listNotes())
                 .forEach(notes::addAll);
@@ -221,8 +223,15 @@ public final class Diagnoser {
                 causes.addAll(diagnoseServices(host));
             }
         }
-        new QuorumChecks(cluster, commands).findCause().ifPresent(causes::add);
-
+        var renamed = cluster.reachableHosts().stream()
+                .flatMap(host -> new DataDirectoryChecks(cluster, commands, host).findRenamedData().stream())
+                .toList();
+        causes.addAll(renamed);
+        // The data is not lost if it is only in a directory with another name.
+        new QuorumChecks(cluster, commands)
+                .findCause()
+                .filter(cause -> renamed.isEmpty() || cause.kind() != CauseKind.ALL_DATA_LOST)
+                .ifPresent(causes::add);
         causes.addAll(new MembershipChecks(cluster, commands).findCauses());
         var unstarted = new UnstartedMemberChecks(cluster, commands).findCause();
         if (unstarted.filter(UnstartedMemberChecks::offersRestore).isPresent()) {
@@ -359,6 +368,9 @@ public final class Diagnoser {
 
     private Diagnosis.ClusterStatus determineClusterStatus(List<Cause> causes) {
         if (!cluster.facts().listSeparatedHosts().isEmpty() || causes.stream().anyMatch(this::rulesOutQuorum)) {
+            return Diagnosis.ClusterStatus.OUTAGE;
+        }
+        if (!cluster.hasQuorum() && certificates.blocksQuorum()) {
             return Diagnosis.ClusterStatus.OUTAGE;
         }
         if (!cluster.hasQuorum()) {

@@ -412,10 +412,14 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
         var steps = new ArrayList<NextStep>();
         var evidence = new ArrayList<String>();
         conflict.ifPresent(found -> {
-            evidence.add(found.describe() + ". Do not start that member, because the others would overwrite its data.");
+            evidence.add(
+                    found.describe()
+                            + (found.directory().ownData()
+                                    ? ". Do not start that member, because the others would overwrite its data."
+                                    : ". No member uses that directory, so the members seem to have started without their data."));
             steps.addAll(buildConflictSteps(found));
         });
-        boolean isCertain = conflict.isPresent()
+        boolean isCertain = conflict.filter(found -> !isOvertakenCopy(found)).isPresent()
                 || backup.filter(found -> found.isOf(cluster.facts()) && found.isCertainlyMissing())
                         .isPresent();
         backup.ifPresent(found -> {
@@ -441,6 +445,12 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
                 prependCheckOfAbsentMembers(steps)));
     }
 
+    /** Returns whether the cluster has come further than an unused directory, whose data may be the less valuable. */
+    private static boolean isOvertakenCopy(DataConflict conflict) {
+        return !conflict.directory().ownData()
+                && !conflict.directory().fingerprint().isAheadOf(conflict.others());
+    }
+
     private boolean mayHaveDataElsewhere(HostFacts host) {
         return ClusterView.findMissingMount(host).isPresent() || cluster.dataStateOf(host) == MemberDataState.DISPLACED;
     }
@@ -449,10 +459,10 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
         var copy = conflict.directory();
         var premises = List.of(new PremiseBuilder(cluster).buildLackingWrites(copy));
         var restore = NextStep.createRestoreStep(
-                        "To keep the data of " + copy.host() + ", restore that data on every host.",
+                        "To keep the data of " + copy.name() + ", restore that data on every host.",
                         List.of(commands.formatApply(
                                 "restore-lost-quorum", copy.listInputs().toArray(String[]::new))),
-                        SHORT_DOWNTIME + "; writes that never reached " + copy.host()
+                        SHORT_DOWNTIME + "; writes that never reached " + copy.name()
                                 + " are lost, but the old files are kept")
                 .withDataLoss(premises);
         var inputs = new ArrayList<>(List.of("member=" + copy.host(), "allow=" + DataConflict.CODE));
@@ -465,7 +475,12 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
                         "writes that only " + copy.host()
                                 + " has are lost, but the salvage runbook can read its old files")
                 .withDataLoss(premises);
-        if (!cluster.hasQuorum() || !copy.ownData()) {
+        if (!copy.ownData()) {
+            return isOvertakenCopy(conflict)
+                    ? List.of(DataDirectoryChecks.KEEP_RUNNING_DATA, restore)
+                    : List.of(restore, DataDirectoryChecks.KEEP_RUNNING_DATA);
+        }
+        if (!cluster.hasQuorum()) {
             return List.of(restore);
         }
         return conflict.favorsOthers() ? List.of(rejoin, restore) : List.of(restore, rejoin);

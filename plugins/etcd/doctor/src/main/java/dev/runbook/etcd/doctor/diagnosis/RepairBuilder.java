@@ -41,6 +41,11 @@ record RepairBuilder(ClusterView cluster, ShellCommandBuilder commands, HostFact
 
     /** Returns the commands that make components read their files again. */
     List<String> formatRestart(Collection<String> components) {
+        return formatRestart(components, cluster.hasQuorum());
+    }
+
+    /** Returns the same commands. Without {@code waits}, they return before the units are ready. */
+    List<String> formatRestart(Collection<String> components, boolean waits) {
         var pods = new ArrayList<String>();
         var units = new LinkedHashSet<String>();
         for (var component : components) {
@@ -68,7 +73,7 @@ record RepairBuilder(ClusterView cluster, ShellCommandBuilder commands, HostFact
                     "^(/[^ ]*/)?(" + String.join("|", pods) + ") "));
         }
         var restart = new ArrayList<>(List.of("systemctl", "restart"));
-        if (!cluster.hasQuorum()) {
+        if (!waits) {
             restart.add("--no-block");
         }
         restart.addAll(units);

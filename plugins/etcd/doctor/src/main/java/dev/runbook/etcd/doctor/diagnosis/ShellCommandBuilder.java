@@ -90,10 +90,15 @@ public record ShellCommandBuilder(
 
     /** Returns the command that prints a file of a host, for use in a pipeline. */
     String formatReadFile(HostFacts host, String file) {
+        return formatReadOutput(host, List.of("cat", file));
+    }
+
+    /** Returns the command that prints the output of a command that runs as root, for use in a pipeline. */
+    String formatReadOutput(HostFacts host, List<String> arguments) {
         if (!needsTerminal(host.host())) {
-            return formatOnHost(host, "cat", file);
+            return formatSequence(host.host(), List.of(arguments));
         }
-        return "(" + formatSaveOutput(host, List.of("cat", file), TRANSFER_FILE) + " >&2 && "
+        return "(" + formatSaveOutput(host, arguments, TRANSFER_FILE) + " >&2 && "
                 + wrapInSsh(host.host(), false, "cat " + TRANSFER_FILE + " && rm " + TRANSFER_FILE) + ")";
     }
 

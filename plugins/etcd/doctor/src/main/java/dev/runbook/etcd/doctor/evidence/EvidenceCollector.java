@@ -13,6 +13,7 @@ import dev.runbook.etcd.cluster.discovery.MembershipReader;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.ControlPlaneComponent;
 import dev.runbook.etcd.cluster.facts.HostFacts;
+import dev.runbook.etcd.cluster.facts.MemberDataOnDisk;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
 import dev.runbook.etcd.cluster.facts.MemberStatusResult.ClusterMember;
 import dev.runbook.etcd.cluster.facts.PeerUrls;
@@ -121,8 +122,7 @@ public record EvidenceCollector(
 
         var withData = new RunningClusterReader(nodes, new ClusterFacts(reached, groups).withRecordsFrom(otherRecords))
                 .addDataOutsideCluster();
-        var complete = CertificateFileCollector.addCertificatesToFacts(
-                new RunningClusterReader(nodes, withData).addCopiesAheadOfCluster(), nodes);
+        var complete = CertificateFileCollector.addCertificatesToFacts(addMislaidData(withData, storage), nodes);
         return new Evidence(
                 clock.instant(),
                 addresses,
@@ -136,6 +136,21 @@ public record EvidenceCollector(
                 services,
                 MemberComparison.NONE,
                 ArchiveEvidence.collect(nodes, complete));
+    }
+
+    /** Adds the data that the search has found, so that it is compared like any other source. */
+    private static ClusterFacts addMislaidData(ClusterFacts facts, Map<String, MemberStorage> storage) {
+        var result = facts;
+        for (var host : facts.hosts().values()) {
+            var mislaid = storage.getOrDefault(host.host(), MemberStorage.EMPTY).mislaid();
+            if (!mislaid.isEmpty()) {
+                var byFolder = new LinkedHashMap<String, MemberDataOnDisk>();
+                host.surviving().orElse(List.of()).forEach(data -> byFolder.put(data.folder(), data));
+                mislaid.forEach(data -> byFolder.put(data.folder(), data));
+                result = result.withHost(host.withMemberDataOnDisk(List.copyOf(byFolder.values())));
+            }
+        }
+        return result;
     }
 
     /** Probes every peer URL from the host of every member, all at the same time. Returns the results by host and URL. */

@@ -24,7 +24,7 @@ import java.util.Optional;
  * @param movedManifests the path of each missing manifest that was found in another directory, by component name
  * @param wal how far back the write-ahead log of the host's member reaches
  * @param caKeys the path of the private key of each CA whose key is on the host, by the path of the CA's certificate.
- *     The keys are searched for only if the configuration has a fault.
+ *     The keys are searched for only if the configuration has a fault, or a certificate has expired.
  */
 public record HostEvidence(
         HostConfiguration configuration,

@@ -85,7 +85,9 @@ record HostEvidenceCollector(NodeSet nodes, HostFacts host, Clock clock) {
     private Map<String, String> findCaKeys(HostConfiguration configuration) throws NodeUnreachableException {
         var keys = new HashMap<String, String>();
         // A CA key is needed only to reissue a certificate, so a host without faults is not searched.
-        if (configuration.faults().isEmpty()) {
+        boolean hasExpiredCertificate = host.certificates().stream()
+                .anyMatch(certificate -> certificate.notAfter().isBefore(clock.instant()));
+        if (configuration.faults().isEmpty() && !hasExpiredCertificate) {
             return keys;
         }
         var authorities = configuration.settings().values().stream()

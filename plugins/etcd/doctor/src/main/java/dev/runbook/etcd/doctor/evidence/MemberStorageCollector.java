@@ -23,7 +23,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Gathers the {@link MemberStorage} of one member. A healthy member with enough disk space is not queried. */
+/** Gathers the {@link MemberStorage} of one member. */
 record MemberStorageCollector(NodeSet nodes, ClusterFacts cluster, HostFacts host, MemberFacts member) {
     private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(20);
     private static final long AMPLE_FREE_BYTES = 1L << 30;
@@ -41,7 +41,8 @@ record MemberStorageCollector(NodeSet nodes, ClusterFacts cluster, HostFacts hos
 
     MemberStorage collect(List<HostQueryResult.FileSystemInfo> disks, Optional<List<ClusterMember>> memberList)
             throws NodeUnreachableException {
-        boolean works = member.walDir().orElse(member.data()).walBytes() > 0
+        boolean hasLog = member.walDir().orElse(member.data()).walBytes() > 0;
+        boolean works = hasLog
                 && host.findMemberStatusIfLeaderKnown()
                         .filter(status ->
                                 status.members().size() > 1 || cluster.members().size() == 1)
@@ -51,11 +52,29 @@ record MemberStorageCollector(NodeSet nodes, ClusterFacts cluster, HostFacts hos
                                 < Math.max(AMPLE_FREE_BYTES, member.data().databaseBytes())
                         || (disk.totalInodes() > 0 && disk.freeInodes() < AMPLE_FREE_INODES));
         var openLogs = works ? List.<String>of() : listNames(new OpenWalFilesQuery());
+        var elsewhere = works ? List.<DataCopy>of() : findDataElsewhere(openLogs);
+        var mislaid = new ArrayList<DataCopy>();
+        var renamed = new ArrayList<DataCopy>();
+        Optional<DataSearch> search = Optional.empty();
+        if (host.identity().uid() == 0 && !nodes.isSimulated()) {
+            search = Optional.of(
+                    DataSearch.run(nodes.node(host.host()), member.data().path()));
+            var collector = new MislaidDataCollector(nodes, cluster, host, member);
+            boolean hasLeader = cluster.memberStatuses()
+                    .anyMatch(status -> status.leaderId().isPresent());
+            for (var found : collector.readCopies(search.get()).entrySet()) {
+                var copy = found.getValue();
+                // Without a leader, any copy may be the best source for a restore.
+                var relevant = hasLeader ? collector.compareWithCluster(copy, search.get()) : Optional.of(copy);
+                if (!MislaidDataCollector.hasStandardName(found.getKey())) {
+                    relevant.filter(_ -> hasLeader || !hasLog).ifPresent(renamed::add);
+                } else if (elsewhere.stream().noneMatch(known -> known.folder().equals(copy.folder()))) {
+                    relevant.ifPresent(mislaid::add);
+                }
+            }
+        }
         return new MemberStorage(
-                openLogs,
-                works ? List.of() : findDataElsewhere(openLogs),
-                lacksSpace ? findLeftovers() : Map.of(),
-                memberList);
+                openLogs, elsewhere, lacksSpace ? findLeftovers() : Map.of(), memberList, search, mislaid, renamed);
     }
 
     private List<String> listNames(HostQuery query) throws NodeUnreachableException {

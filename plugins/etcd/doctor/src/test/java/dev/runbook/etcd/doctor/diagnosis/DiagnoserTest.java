@@ -15,7 +15,10 @@ import dev.runbook.etcd.cluster.facts.ApiServerFacts;
 import dev.runbook.etcd.cluster.facts.FactEdits;
 import dev.runbook.etcd.cluster.facts.MemberDataOnDisk;
 import dev.runbook.etcd.cluster.facts.MemberStatusResult.ClusterMember;
+import dev.runbook.etcd.cluster.facts.MemberUnreachableReason;
+import dev.runbook.etcd.cluster.facts.StartupPrerequisite;
 import dev.runbook.etcd.cluster.health.HealthIndicator;
+import dev.runbook.etcd.cluster.model.StartupRequirement;
 import dev.runbook.etcd.doctor.diagnosis.Diagnosis.ClusterStatus;
 import dev.runbook.etcd.doctor.evidence.ArchiveEvidence;
 import dev.runbook.etcd.doctor.evidence.ComponentLog;
@@ -650,6 +653,48 @@ class DiagnoserTest {
             the current keys have filled the database (alarm NOSPACE)
               runbook apply make-room -i prod.yml -e quota_mib=4096
             """);
+    }
+
+    @Test
+    void neverSuggestsQuotaBelowThatOfAnotherMember() {
+        var cluster = stacked()
+                .fillDatabase(1_900_000_000)
+                .editFacts("cp2", FactEdits.withFlag("quota-backend-bytes", Long.toString(6L << 30)));
+        assertCauses(cluster, ClusterStatus.OUTAGE, """
+            the current keys have filled the database (alarm NOSPACE)
+              runbook apply make-room -i prod.yml -e quota_mib=6144
+            """);
+    }
+
+    @Test
+    void signsExpiredCaOnHostWithItsKeyAndInstallsItEverywhere() {
+        var cluster = external();
+        var path = "/etc/etcd/pki/ca.crt";
+        var need = new StartupRequirement.RequiredPath(
+                "etcd", StartupRequirement.RequiredFileType.FILE, path, Optional.empty());
+        for (var host : List.of("etcd1", "etcd2", "etcd3")) {
+            cluster.addCertificate(host, path, Duration.ofDays(-1))
+                    .editFacts(host, FactEdits.withUnreachableMember("timed out", MemberUnreachableReason.TIMED_OUT))
+                    .editFacts(
+                            host,
+                            facts -> FactEdits.copy(
+                                    facts,
+                                    Map.of(
+                                            "start",
+                                            Optional.of(List.of(new StartupPrerequisite(need, Optional.empty()))))));
+        }
+        var diagnosis = cluster.setEvidence("etcd2", "caKeys", Map.of(path, "/etc/etcd/pki/ca.key"))
+                .diagnose();
+
+        assertThat(diagnosis.status()).isEqualTo(ClusterStatus.OUTAGE);
+        var cause = diagnosis.causes().getFirst();
+        assertThat(cause.summary()).isEqualTo("the certificate authority CN=ca has expired");
+        var commands = cause.steps().getFirst().commands();
+        assertThat(commands.getFirst()).startsWith("ssh etcd2 ").contains("-signkey", "/etc/etcd/pki/ca.key");
+        assertThat(commands.subList(1, 4)).allMatch(command -> command.endsWith("<renewed-ca.crt"));
+        assertThat(commands.subList(4, commands.size()))
+                .hasSize(3)
+                .allMatch(command -> command.contains("restart --no-block etcd.service"));
     }
 
     @Test

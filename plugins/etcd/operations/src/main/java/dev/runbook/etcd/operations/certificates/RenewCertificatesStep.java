@@ -291,7 +291,7 @@ public final class RenewCertificatesStep extends ControlPlaneStep<RenewCertifica
         return inUse && file.notAfter().isBefore(now.plus(policy.request().validity()))
                 ? Optional.of(
                         file.notAfter().isBefore(now)
-                                ? file.createCaExpiryProblem()
+                                ? file.createExpiredCaProblem()
                                 : file.createCaExpiryProblem().asWarning())
                 : Optional.empty();
     }

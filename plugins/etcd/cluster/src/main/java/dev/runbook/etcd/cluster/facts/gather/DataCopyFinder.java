@@ -17,7 +17,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
-import java.util.function.Predicate;
 
 /** Finds the data that earlier runs retained for a member, and copies such as /var/lib/etcd.bak. */
 public record DataCopyFinder(CachingHostQueryClient host, MemberFacts member) {
@@ -35,17 +34,7 @@ public record DataCopyFinder(CachingHostQueryClient host, MemberFacts member) {
 
     /** Returns the most recently written copies from which a member could start. */
     List<MemberDataOnDisk.DataCopy> findCopies() throws NodeUnreachableException {
-        return findCopies(_ -> true);
-    }
-
-    /** Returns only the copies that no run has retained. */
-    List<MemberDataOnDisk.DataCopy> findCopiesOfOperator() throws NodeUnreachableException {
-        return findCopies(candidate -> candidate.run().isEmpty());
-    }
-
-    private List<MemberDataOnDisk.DataCopy> findCopies(Predicate<Candidate> isWanted) throws NodeUnreachableException {
         var newestFirst = listNewestFirst().stream()
-                .filter(isWanted)
                 .filter(candidate -> findModificationTime(candidate).isPresent())
                 .toList();
         var lastRun = newestFirst.stream()

@@ -35,12 +35,20 @@ public final class MemberDataFactCollector {
 
     private final CachingHostQueryClient host;
     private final String directory;
+    private final String memberDirectory;
     private final String walDirectory;
 
     public MemberDataFactCollector(CachingHostQueryClient host, String directory, Optional<String> walDirectory) {
+        this(host, directory, directory + "/member", walDirectory);
+    }
+
+    /** Reads data whose directory {@code member} may have been renamed. */
+    public MemberDataFactCollector(
+            CachingHostQueryClient host, String directory, String memberDirectory, Optional<String> walDirectory) {
         this.host = host;
         this.directory = directory;
-        this.walDirectory = walDirectory.orElse(directory + "/member/wal");
+        this.memberDirectory = memberDirectory;
+        this.walDirectory = walDirectory.orElse(memberDirectory + "/wal");
     }
 
     /** Thrown when a member's data files are missing or corrupt, so that etcd could not start from them. */
@@ -59,7 +67,7 @@ public final class MemberDataFactCollector {
     }
 
     private MemberDataOnDisk read() throws NodeUnreachableException, IncompleteDataException {
-        var path = directory + "/member/snap/db";
+        var path = memberDirectory + "/snap/db";
         var database = openDatabase(path);
         long applied = decodeLong(database.readValue("meta", "consistent_index"));
         var segments = listMatchingNames(walDirectory, SEGMENT);
@@ -78,7 +86,7 @@ public final class MemberDataFactCollector {
                         Optional.of(new DataFingerprint.LogPosition(log.term(), log.index())),
                         Optional.empty(),
                         Optional.of(writes)));
-        var snapshots = listMatchingNames(directory + "/member/snap", SNAPSHOT);
+        var snapshots = listMatchingNames(memberDirectory + "/snap", SNAPSHOT);
         var size = new HostQuery.FileStatQuery(path);
         var logSize = new HostQuery.DirectorySizeQuery(walDirectory);
         host.query(List.of(size, logSize));

@@ -1,7 +1,6 @@
 package dev.runbook.etcd.cluster.facts.gather;
 
 import dev.runbook.api.action.NodeUnreachableException;
-import dev.runbook.engine.runtime.facts.CachingHostQueryClient;
 import dev.runbook.engine.transport.NodeSet;
 import dev.runbook.etcd.cluster.client.EtcdMemberClient;
 import dev.runbook.etcd.cluster.client.MemberComparison;
@@ -16,7 +15,6 @@ import dev.runbook.etcd.core.copies.DataFingerprint;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /** Reads the evidence with which the members that have a leader are compared, with each other and with other copies. */
 public record RunningClusterReader(NodeSet fleet, ClusterFacts facts) {
@@ -122,39 +120,6 @@ public record RunningClusterReader(NodeSet fleet, ClusterFacts facts) {
             }
         }
         return true;
-    }
-
-    /**
-     * Adds the copies next to the data directories of serving members, if the cluster seems to have started anew without
-     * them: a copy has come further than the cluster, and has no write in common with it.
-     */
-    public ClusterFacts addCopiesAheadOfCluster() {
-        var result = facts;
-        for (var host : facts.listServingHosts()) {
-            if (host.surviving().isEmpty() && host.member().isPresent()) {
-                var ahead = findCopiesAhead(host);
-                result = ahead.isEmpty() ? result : result.withHost(host.withMemberDataOnDisk(ahead));
-            }
-        }
-        return result;
-    }
-
-    private List<MemberDataOnDisk> findCopiesAhead(HostFacts host) {
-        var member = host.member().orElseThrow();
-        try {
-            return new DataCopyFinder(new CachingHostQueryClient(fleet.node(host.host())), member)
-                    .findCopiesOfOperator().stream()
-                            .map(copy ->
-                                    new DataCopy(addCluster(copy.data()), copy.modified(), false, Optional.empty()))
-                            .filter(copy -> copy.data().cluster().stream()
-                                    .anyMatch(
-                                            running -> copy.data().fingerprint().isAheadOf(running)
-                                                    && !running.sharesWriteWith(
-                                                            copy.data().fingerprint())))
-                            .collect(Collectors.toList());
-        } catch (NodeUnreachableException e) {
-            return List.of(new MemberDataOnDisk.UnreadData(member.data().path(), String.valueOf(e.getMessage())));
-        }
     }
 
     private RecoverableData addCluster(RecoverableData data) {
