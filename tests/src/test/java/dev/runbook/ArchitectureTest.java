@@ -117,7 +117,7 @@ class ArchitectureTest {
         return Stream.of(modules).map(module -> "dev.runbook." + module + "..").toArray(String[]::new);
     }
 
-    /** A class that looks at cluster IDs may begin to rank clusters, so each one is listed with what it does instead. */
+    /** A method that orders something and looks at cluster IDs may rank clusters, so each is listed with what it does instead. */
     @Test
     void decidesOnlyInOnePlaceWhichClusterIsCurrent() {
         var deciders = new TreeSet<String>();
@@ -132,7 +132,30 @@ class ArchitectureTest {
                 }
             }
         }
-        assertThat(deciders).containsExactly("X");
+        assertThat(deciders)
+                .containsExactlyInAnyOrder(
+                        // These order revisions, indexes or times within one history.
+                        "DataFingerprint.isRestoreAfter",
+                        "MemberComparison.compareOnce",
+                        "MemberDataFactCollector.read",
+                        "RecoverableData.fingerprint",
+                        "TimelineReader.replay",
+                        "VerificationPlanner.computeExpectedStateAfterJoin",
+                        "WriteAheadLog.addRecord",
+                        "WriteAheadLog.continueWith",
+                        // These find the logs that belong to a given snapshot, or to the cluster that CurrentCluster
+                        // has named.
+                        "ClusterHistory.<init>",
+                        "LiveHistoryReader.<init>",
+                        "ReplayFactCollector.listSnapshots",
+                        "ReplayWindowFinder.find",
+                        "WalChecks.findLongestLog",
+                        // This sorts periods for display, each with the standing that CurrentCluster has given it.
+                        "ArchiveReader.findWindows",
+                        // These simulate an election.
+                        "SimulatedCluster.changeLeader",
+                        "SimulatedCluster.formsQuorum",
+                        "TemporaryClusterSimulator.findLeader");
     }
 
     @Test

@@ -133,7 +133,8 @@ class SuggestedRunbooksTest {
                 editAllHosts(SampleFacts.external(), FactEdits.withTool("etcdctl", "etcdctl version: 3.5.16")),
                 SampleFacts.stacked())) {
             var hosts = healthy.groups().getOrDefault("etcd", List.of());
-            var facts = applyFault(state, healthy, hosts.getLast());
+            var broken = applyFault(state, healthy, hosts.getLast());
+            var facts = state == State.RESTORED_ALONE ? FactEdits.recordChoice(broken, hosts.getFirst()) : broken;
             var plans = new SamplePlans(directory, state == State.HOST_DOWN ? healthy : facts);
             var subject = facts.hosts().containsKey(hosts.getLast()) ? hosts.getLast() : hosts.getFirst();
             for (var runbook : List.of("backup", "maintain", "upgrade-etcd", "rejoin", "add-member", "remove-member")) {

@@ -17,6 +17,13 @@ import java.util.stream.Stream;
 public final class FactEdits {
     private FactEdits() {}
 
+    /** Returns the facts after the operator has chosen the side of a host, and that host has recorded the choice. */
+    public static ClusterFacts recordChoice(ClusterFacts facts, String survivor) {
+        var chosen = facts.withOnDemandFacts(facts.forSteps().withHistory(HistoryFacts.NONE.withSurvivor(survivor)));
+        var records = chosen.findCurrent().recordAnswer("choice").records();
+        return facts.withHost(facts.of(survivor).withLineage(new MemberLineage(records, Optional.empty(), false)));
+    }
+
     public static ClusterFacts editAllHosts(ClusterFacts facts, UnaryOperator<HostFacts> edit) {
         var hosts = new LinkedHashMap<String, HostFacts>();
         facts.hosts().forEach((name, host) -> hosts.put(name, edit.apply(host)));

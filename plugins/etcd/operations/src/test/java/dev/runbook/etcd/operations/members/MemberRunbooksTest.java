@@ -63,7 +63,8 @@ class MemberRunbooksTest {
         var part = runbook.resolveSibling("parts/join-member.yml");
         assertThat(runbook).content().contains(add);
         assertThat(part).content().contains(start);
-        Files.writeString(runbook, Files.readString(runbook).replace(add, start + add));
+        Files.writeString(
+                runbook, Files.readString(runbook).replace(add, start.replace("member }}", "member[0] }}") + add));
         Files.writeString(part, Files.readString(part).replace(start, ""));
 
         var plan = SamplePlans.requirePlan(plans.plan(runbook, "member=etcd3"));

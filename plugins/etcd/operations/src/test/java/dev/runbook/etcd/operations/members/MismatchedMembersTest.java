@@ -211,7 +211,9 @@ class MismatchedMembersTest {
     @Test
     void rejoinsMemberThatLeftWithSameClusterId() throws IOException {
         var facts = editAllHosts(EXTERNAL, FactEdits.withTool("etcdctl", "etcdctl version: 3.5.16"));
-        var result = new SamplePlans(directory, editHost(facts, "etcd3", asSingleMemberCluster("c1", 900)))
+        var result = new SamplePlans(
+                        directory,
+                        FactEdits.recordChoice(editHost(facts, "etcd3", asSingleMemberCluster("c1", 900)), "etcd1"))
                 .planBundled("rejoin.yml", "member=etcd3");
         assertThat(problems(result)).noneMatch(Problem::isError);
 
@@ -225,9 +227,10 @@ class MismatchedMembersTest {
     @Test
     void restartsOnlyApiServerOfRejoinedHost() throws IOException {
         var facts = editAllHosts(SampleFacts.stacked(3), FactEdits.withTool("etcdctl", "etcdctl version: 3.5.16"));
-        var plan = SamplePlans.requirePlan(
-                new SamplePlans(directory, editHost(facts, "cp3", asSingleMemberCluster("c1", 900)))
-                        .planBundled("rejoin.yml", "member=cp3"));
+        var plan = SamplePlans.requirePlan(new SamplePlans(
+                        directory,
+                        FactEdits.recordChoice(editHost(facts, "cp3", asSingleMemberCluster("c1", 900)), "cp1"))
+                .planBundled("rejoin.yml", "member=cp3"));
         assertThat(List.of("cp1", "cp2", "cp3"))
                 .filteredOn(host -> plan.steps().stream()
                         .flatMap(step -> step.actionsOn(host).stream())
@@ -257,11 +260,33 @@ class MismatchedMembersTest {
     }
 
     @Test
-    void rejoinsMemberThatWasRestoredSeparately() throws IOException {
-        var facts = editAllHosts(EXTERNAL, FactEdits.withTool("etcdctl", "etcdctl version: 3.5.16"));
-        var result = new SamplePlans(directory, editHost(facts, "etcd3", asSingleMemberCluster("c9", 900)))
-                .planBundled("rejoin.yml", "member=etcd3");
-        assertThat(problems(result)).noneMatch(Problem::isError);
+    void rejoinsMemberThatWasRestoredSeparatelyOnlyAfterChoice() throws IOException {
+        var facts = editHost(
+                editAllHosts(EXTERNAL, FactEdits.withTool("etcdctl", "etcdctl version: 3.5.16")),
+                "etcd3",
+                asSingleMemberCluster("c9", 900));
+        assertThat(problems(new SamplePlans(directory, facts).planBundled("rejoin.yml", "member=etcd3")))
+                .filteredOn(Problem::isError)
+                .extracting(Problem::code)
+                .containsOnly("members-in-different-clusters");
+        assertThat(problems(new SamplePlans(directory, FactEdits.recordChoice(facts, "etcd1"))
+                        .planBundled("rejoin.yml", "member=etcd3")))
+                .noneMatch(Problem::isError);
+    }
+
+    @Test
+    void refusesToRejoinOnlyMemberOfCurrentCluster() throws IOException {
+        var facts = editHost(
+                editAllHosts(EXTERNAL, FactEdits.withTool("etcdctl", "etcdctl version: 3.5.16")),
+                "etcd3",
+                asSingleMemberCluster("c9", 900));
+        for (var runbook : List.of("rejoin.yml", "remove-member.yml")) {
+            assertThat(problems(new SamplePlans(directory, FactEdits.recordChoice(facts, "etcd3"))
+                            .planBundled(runbook, "member=etcd3")))
+                    .filteredOn(Problem::isError)
+                    .extracting(Problem::code)
+                    .contains("members-in-different-clusters");
+        }
     }
 
     /**
