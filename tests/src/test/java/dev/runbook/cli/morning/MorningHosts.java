@@ -64,7 +64,7 @@ record MorningHosts(ControlPlane cluster) {
 
     /** Restores a local snapshot as a cluster of one member, as etcd's guide describes. */
     void restoreByHand(TestClusterNode node, Path snapshot) throws IOException {
-        new ClusterShell(snapshot.getParent(), Map.of())
+        new ClusterShell(cluster.fleet().directory(), Map.of())
                 .run("docker cp -q '" + snapshot + "' " + node.containerId() + ":" + HOME + "/backup.db");
         call(node, "restore_snapshot https://" + node.address() + ":2380");
     }
