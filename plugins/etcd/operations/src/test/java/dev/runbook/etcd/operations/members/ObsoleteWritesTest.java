@@ -33,6 +33,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.TreeMap;
@@ -171,13 +172,13 @@ class ObsoleteWritesTest {
                             "--backend-batch-interval=1h"));
         }
         for (var name : names) {
-            running.get(name).awaitReady();
+            Objects.requireNonNull(running.get(name)).awaitReady();
         }
     }
 
     private void kill(String... names) {
         for (var name : names) {
-            running.remove(name).kill();
+            Objects.requireNonNull(running.remove(name)).kill();
         }
     }
 
@@ -188,7 +189,7 @@ class ObsoleteWritesTest {
     }
 
     private void run(String member, String... arguments) throws Exception {
-        running.get(member).etcdctl(arguments);
+        Objects.requireNonNull(running.get(member)).etcdctl(arguments);
     }
 
     private ObsoleteWrites read() throws Exception {
@@ -219,7 +220,7 @@ class ObsoleteWritesTest {
     }
 
     private MemberStatusResult.ReachableMemberStatus readStatus(String name) throws Exception {
-        try (var client = EtcdMemberClient.open(nodes.get(name), getAccess(name))) {
+        try (var client = EtcdMemberClient.open(new NodeSet(nodes).node(name), getAccess(name))) {
             var status = client.readStatus();
             var members = client.listMembers().stream()
                     .map(member ->
