@@ -256,7 +256,10 @@ class ArchivedWeekTest {
 
     @Test
     void prefersRestoredClusterToObsoleteMembersWithLaterMarks() throws Exception {
-        write();
+        // With fewer revisions than log entries, the restored member would look as if it had started empty.
+        for (int count = 0; count < 10; count++) {
+            write();
+        }
         a.archive(now, "--now");
         b.archive(now, "--now");
         var replaced = Long.toHexString(list(a).timelines().getFirst().clusterId());

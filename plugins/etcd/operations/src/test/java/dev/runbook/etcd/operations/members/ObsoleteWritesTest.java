@@ -87,7 +87,12 @@ class ObsoleteWritesTest {
         // A log records a commit only with its next entry, and --force-new-cluster drops what is not recorded.
         run("a", "lease", "grant", "600");
         run("a", "lease", "grant", "600");
+        var survivor = readStatus("a").memberId();
         kill("a");
+        // A write that is forwarded to the dead leader would time out.
+        while (readStatus("b").leaderId().orElse(survivor).equals(survivor)) {
+            Thread.sleep(50);
+        }
         run("b", "put", "changed", "secret");
         run("b", "del", "deleted");
         put("b", "/registry/leases/kube-system/lock", "/registry/configmaps/shop/lost", "on-both");
