@@ -80,6 +80,11 @@ final class MorningOperator {
         if (result.exitCode() == ExitCode.PREFLIGHT.number() && !codes.isEmpty()) {
             result = runOnCluster(command + " -e allow=" + String.join(",", codes));
         }
+        // A revert asks for a survivor if most of the retained copies are on hosts that are down.
+        var survivor = SURVIVOR.matcher(result.toString());
+        if (result.exitCode() == ExitCode.PREFLIGHT.number() && survivor.find()) {
+            result = runOnCluster(command + " -e " + survivor.group());
+        }
         return requireSuccess(result);
     }
 
