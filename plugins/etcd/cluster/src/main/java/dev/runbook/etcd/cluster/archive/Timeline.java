@@ -121,7 +121,9 @@ public final class Timeline {
                 boolean isRestored = next != log.marks().getFirst().clusterId()
                         && lineage.records().stream()
                                 .anyMatch(record -> record.cluster().equals(Long.toHexString(next)));
-                if (log.lostAt().isEmpty() || isRestored) {
+                // An empty member also marks the logs as lost that it had given up before.
+                var end = last.getLast().marks().getLast().time();
+                if (log.lostAt().filter(time -> !time.isAfter(end)).isEmpty() || isRestored) {
                     break;
                 }
                 last.add(log);

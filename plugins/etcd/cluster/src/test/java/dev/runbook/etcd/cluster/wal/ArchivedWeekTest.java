@@ -281,7 +281,8 @@ class ArchivedWeekTest {
                         UnreachablePointException.class,
                         refusal -> assertThat(refusal.hint())
                                 .contains("until=" + revision + " or -e until=" + (revision + 1)));
-        assertReplays(revision);
+        assertThat(assertReplays(new RecoveryTarget.Revision(revision), revision))
+                .anyMatch(note -> note.endsWith("may be current"));
 
         var restored = Long.toHexString(list(a).timelines().getFirst().clusterId());
         records =
@@ -290,7 +291,10 @@ class ArchivedWeekTest {
                 .isInstanceOfSatisfying(
                         UnreachablePointException.class,
                         refusal -> assertThat(refusal.hint()).endsWith("writes, pass -e until=" + revision));
-        assertReplays(revision);
+        assertThat(assertReplays(new RecoveryTarget.Revision(revision), revision))
+                .singleElement()
+                .asString()
+                .contains("also occurs");
     }
 
     /** Writes the segments of a day, and returns the revision of a Lease renewal with the new time. */
