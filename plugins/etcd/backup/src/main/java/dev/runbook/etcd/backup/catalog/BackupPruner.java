@@ -16,6 +16,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
@@ -41,6 +42,19 @@ public record BackupPruner(ClusterBackupCatalog cluster) {
         Map<BackupName, RetentionEvaluator.RetentionDecision> decisions = new HashMap<>();
         RetentionEvaluator.decideRetention(policy, candidates, cluster.listProtected(), now)
                 .forEach(decision -> decisions.put(decision.backup().name(), decision));
+        // Any undecided side may turn out to be the current one, so the policy applies to each of them.
+        for (var names : sides.groupUndecided()) {
+            var own = candidates.stream()
+                    .filter(backup -> names.contains(backup.name()))
+                    .map(backup -> new StoredBackup(backup.name(), backup.size(), backup.condition(), true))
+                    .toList();
+            for (var decision : RetentionEvaluator.decideRetention(policy, own, Set.of(), now)) {
+                if (decision.kept()) {
+                    decisions.merge(
+                            decision.backup().name(), decision, (earlier, later) -> earlier.kept() ? earlier : later);
+                }
+            }
+        }
         return cluster.backups().stream()
                 .map(backup -> {
                     var decision = decisions.get(backup.name());

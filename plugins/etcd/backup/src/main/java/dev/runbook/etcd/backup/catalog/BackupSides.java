@@ -139,6 +139,21 @@ public final class BackupSides {
         return List.copyOf(absent.values());
     }
 
+    /** Returns the backups of each side of which it is unknown whether it is current. */
+    List<List<BackupName>> groupUndecided() {
+        var groups = new LinkedHashMap<Entry, List<BackupName>>();
+        for (var entry : entries) {
+            if (entry.standing == Standing.UNKNOWN) {
+                var first = groups.keySet().stream()
+                        .filter(other -> other.side.isSameSideAs(entry.side))
+                        .findFirst()
+                        .orElse(entry);
+                groups.computeIfAbsent(first, _ -> new ArrayList<>()).add(entry.backup.name());
+            }
+        }
+        return List.copyOf(groups.values());
+    }
+
     /** Returns the last backup of each side that may be current. Only the last entry can be known to be current. */
     private List<Entry> listCandidates() {
         var candidates = new ArrayList<Entry>();

@@ -182,6 +182,17 @@ class BackupSidesTest {
     }
 
     @Test
+    void appliesPolicyToEachSideWhileAnswerIsUnknown() throws Exception {
+        var expired = add(1, "a", BOTH);
+        var first = add(2, "a", BOTH);
+        var second = add(3, "a", BOTH);
+        add(4, "b", BOTH);
+        var third = add(5, "b", BOTH);
+        var fourth = add(6, "b", BOTH);
+        assertThat(listKept(2)).contains(first, second, third, fourth).doesNotContain(expired);
+    }
+
+    @Test
     void remembersSideWhoseHostIsDown() throws Exception {
         add(1, "a", NEW);
         var sides = new BackupSides(readCluster().backups(), List.of());

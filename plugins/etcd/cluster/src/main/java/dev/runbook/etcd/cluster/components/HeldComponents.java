@@ -1,8 +1,11 @@
 package dev.runbook.etcd.cluster.components;
 
+import dev.runbook.api.model.SuggestedCommand;
+import dev.runbook.api.step.StepPlan;
 import dev.runbook.etcd.cluster.facts.ControlPlaneComponent;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberConfigSource;
+import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -37,6 +40,16 @@ public final class HeldComponents {
     /** Returns the unit that keeps the member stopped, if the member is held. */
     public static Optional<String> findMemberUnit(HostFacts host) {
         return findUnitOfMember(host).filter(unit -> SystemdUnitManager.isHeldByEarlierRun(host, unit));
+    }
+
+    /** Returns an error if a step would wait for a unit that is held, and that no earlier step of the run has started. */
+    public static Optional<StepPlan> refuseRestart(ControlPlaneContext context, Optional<String> heldUnit) {
+        return heldUnit.filter(unit -> !context.predictedHostState().isUnitRunning(unit))
+                .map(unit -> context.createPlanningFailure(
+                        "component-held",
+                        "an earlier run keeps " + unit + " stopped until the host has rejoined the cluster",
+                        "run " + SuggestedCommand.of("doctor").withInventory().inBackticks()
+                                + ", which prints the command for that, or exclude the host with --limit"));
     }
 
     /** Returns the unit that keeps the API server stopped, if the API server is held. */

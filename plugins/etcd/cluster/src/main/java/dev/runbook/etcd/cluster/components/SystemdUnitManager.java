@@ -7,7 +7,6 @@ import dev.runbook.api.action.FileAction;
 import dev.runbook.api.action.Probe;
 import dev.runbook.api.action.SystemdUnitAction;
 import dev.runbook.api.facts.SystemdUnitFacts;
-import dev.runbook.api.model.CommandText;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.planning.ActionListBuilder;
@@ -132,14 +131,14 @@ public final class SystemdUnitManager {
         return facts != null && !facts.isActive() && listDropIns(facts).anyMatch(path -> path.endsWith(DROP_IN_NAME));
     }
 
-    /** Returns the shell command with which a person starts a unit that an earlier run has left stopped. */
-    public static String formatReleaseCommand(HostFacts host, String unit) {
+    /** Returns the commands with which a person starts a unit that an earlier run has left stopped. */
+    public static List<List<String>> listReleaseCommands(HostFacts host, String unit) {
         var remove = new ArrayList<>(List.of("rm"));
         remove.addAll(listDropIns(Objects.requireNonNull(host.units().get(unit)))
                 .filter(path -> path.endsWith(DROP_IN_NAME))
                 .toList());
-        return CommandText.formatCommandLine(remove) + " && systemctl daemon-reload && "
-                + CommandText.formatCommandLine(List.of("systemctl", "start", "--no-block", unit));
+        return List.of(
+                remove, List.of("systemctl", "daemon-reload"), List.of("systemctl", "start", "--no-block", unit));
     }
 
     /** Lets a unit start again if an earlier run has left it stopped. */

@@ -9,6 +9,7 @@ import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.etcd.cluster.availability.RollingRestart;
 import dev.runbook.etcd.cluster.components.ApiServerAddress;
+import dev.runbook.etcd.cluster.components.HeldComponents;
 import dev.runbook.etcd.cluster.components.ServiceRestartChecks;
 import dev.runbook.etcd.cluster.components.StaticPodRestart;
 import dev.runbook.etcd.cluster.facts.ControlPlaneComponent;
@@ -48,6 +49,10 @@ public final class RestartApiServerStep extends ControlPlaneStep<RestartApiServe
         var api = ApiServerAddress.of(context.facts());
         if (api.isEmpty()) {
             return context.reportMissingComponent("no API server is configured on this host");
+        }
+        var held = HeldComponents.refuseRestart(context, HeldComponents.findApiServerUnit(context.facts()));
+        if (held.isPresent()) {
+            return held.get();
         }
         var deadline = context.computeTimeoutForDatabaseSize(Duration.ofMinutes(5));
         boolean renewsExpired = context.renewsUnusableCertificates();

@@ -18,8 +18,10 @@ import dev.runbook.etcd.cluster.components.MemberStopGrace;
 import dev.runbook.etcd.cluster.components.StaticPodManifestMover;
 import dev.runbook.etcd.cluster.components.SystemdUnitManager;
 import dev.runbook.etcd.cluster.containers.ContainerRunningProbe;
+import dev.runbook.etcd.cluster.containers.StopContainers;
 import dev.runbook.etcd.cluster.datadir.DataDiskChecks;
 import dev.runbook.etcd.cluster.datadir.RestoreDirectoryLayout;
+import dev.runbook.etcd.cluster.facts.ControlPlaneComponent;
 import dev.runbook.etcd.cluster.facts.MemberConfigSource;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
 import dev.runbook.etcd.cluster.model.ControlPlaneFlag;
@@ -153,6 +155,11 @@ public final class StartEtcdStep extends ControlPlaneStep<StartEtcdStep.Paramete
             createWaitForPreviousMember(context, deadline).ifPresent(actions::add);
             // Start the kubelet even if it was not running before the run, as on a newly installed host.
             if (context.facts().units().containsKey(KUBELET_UNIT)) {
+                var others = ControlPlaneComponent.findStaticPods(context.facts());
+                if (SystemdUnitManager.isHeldByEarlierRun(context.facts(), KUBELET_UNIT) && !others.isEmpty()) {
+                    // The kubelet also starts the components that were stopped together with the member.
+                    actions.add(new StopContainers(KUBELET_UNIT, others, Duration.ZERO, ActionExecutionPhase.BACKWARD));
+                }
                 SystemdUnitManager.releaseEarlierHold(context, actions, KUBELET_UNIT);
                 actions.add(new SystemdUnitAction.StartUnit(KUBELET_UNIT));
             }

@@ -92,8 +92,44 @@ public final class ArchiveReader {
     public Point findPoint(RecoveryTarget target, CachingSnapshotReader snapshots, PrivateFileFactory files)
             throws UnreachablePointException {
         reportDamage();
+        if (target instanceof RecoveryTarget.Latest) {
+            requireDecidedHistory(target, snapshots, files);
+        }
+        return findPointIn(selectTimelines(target), target, snapshots, files);
+    }
+
+    /** Names the last write of each history, which may be in an open segment that no mark covers. */
+    private void requireDecidedHistory(RecoveryTarget latest, CachingSnapshotReader snapshots, PrivateFileFactory files)
+            throws UnreachablePointException {
+        var undecided = filter(archive.timelines(), Standing.UNDECIDED);
+        var choices = new ArrayList<String>();
+        for (var timeline : undecided) {
+            try {
+                choices.add("-e until="
+                        + findPointIn(List.of(timeline), latest, snapshots, files)
+                                .window()
+                                .lastRevision());
+            } catch (UnreachablePointException e) {
+                // The plan for this revision reports why the later ones cannot be reached.
+                choices.add("-e until=" + timeline.lastRevision());
+            }
+        }
+        if (!undecided.isEmpty()) {
+            throw new UnreachablePointException(
+                    Reason.NO_MATCHING_LOG,
+                    "the latest write is unknown, because no record shows whether "
+                            + undecided.stream().map(Timeline::describe).collect(Collectors.joining(" or "))
+                            + " is current",
+                    "to choose a history, pass " + String.join(" or ", choices)
+                            + ". The plan shows the last change that is kept");
+        }
+    }
+
+    private Point findPointIn(
+            List<Timeline> timelines, RecoveryTarget target, CachingSnapshotReader snapshots, PrivateFileFactory files)
+            throws UnreachablePointException {
         var refusals = new ArrayList<UnreachablePointException>();
-        for (var timeline : selectTimelines(target)) {
+        for (var timeline : timelines) {
             reportLaterHistories(timeline, target);
             for (var origin : listSnapshotsBefore(timeline, target)) {
                 try {
@@ -135,7 +171,7 @@ public final class ArchiveReader {
     }
 
     /** Returns the timelines to try. */
-    private List<Timeline> selectTimelines(RecoveryTarget target) throws UnreachablePointException {
+    private List<Timeline> selectTimelines(RecoveryTarget target) {
         var begun = archive.timelines().stream()
                 .filter(timeline -> !listSnapshotsBefore(timeline, target).isEmpty())
                 .toList();
@@ -146,20 +182,7 @@ public final class ArchiveReader {
         };
     }
 
-    private List<Timeline> selectCurrent(List<Timeline> timelines) throws UnreachablePointException {
-        var undecided = filter(archive.timelines(), Standing.UNDECIDED);
-        if (!undecided.isEmpty()) {
-            throw new UnreachablePointException(
-                    Reason.NO_MATCHING_LOG,
-                    "the latest write is unknown, because no record shows whether "
-                            + undecided.stream().map(Timeline::describe).collect(Collectors.joining(" or "))
-                            + " is current",
-                    "to choose a history, pass "
-                            + undecided.stream()
-                                    .map(each -> "-e until=" + each.lastRevision())
-                                    .collect(Collectors.joining(" or "))
-                            + ". The plan shows the last change that is kept");
-        }
+    private List<Timeline> selectCurrent(List<Timeline> timelines) {
         var current = filter(timelines, Standing.CURRENT);
         if (current.isEmpty() && !filter(timelines, Standing.OBSOLETE).isEmpty()) {
             failures.add("the current cluster has not archived a snapshot");
@@ -188,12 +211,14 @@ public final class ArchiveReader {
 
     /**
      * Several histories can have the same revision. As in {@code history}, the number then refers to the one that is in use,
-     * even if no archiver has seen the revision there yet. The last revision of an undecided history selects that history.
+     * even if no archiver has seen the revision there yet. A revision at or after the last mark of an undecided history selects that history.
      */
     private static List<Timeline> selectByRevision(List<Timeline> timelines, RecoveryTarget.Revision revision) {
         var ordered = new ArrayList<>(timelines);
-        ordered.sort(Comparator.comparing((Timeline each) -> each.standing() == Standing.UNDECIDED
-                        && revision.equals(new RecoveryTarget.Revision(each.lastRevision())))
+        ordered.sort(Comparator.comparingLong((Timeline each) ->
+                        each.standing() == Standing.UNDECIDED && each.lastRevision() <= revision.number()
+                                ? each.lastRevision()
+                                : 0)
                 .thenComparing(Timeline::isInUse)
                 .thenComparing(each -> each.standing() == Standing.CURRENT)
                 .thenComparing(Timeline::lastTime)

@@ -6,6 +6,8 @@ import static dev.runbook.etcd.doctor.evidence.ComponentState.KUBELET;
 
 import dev.runbook.api.facts.SystemdUnitFacts;
 import dev.runbook.engine.formats.text.SpellingSuggester;
+import dev.runbook.etcd.cluster.components.HeldComponents;
+import dev.runbook.etcd.cluster.components.SystemdUnitManager;
 import dev.runbook.etcd.cluster.facts.ApiServerFacts;
 import dev.runbook.etcd.cluster.facts.ControlPlaneComponent;
 import dev.runbook.etcd.cluster.facts.HostFacts;
@@ -279,11 +281,31 @@ record ComponentChecks(ClusterView cluster, ShellCommandBuilder commands, HostFa
                 ? "which continues with the data that it has"
                 : "unless it was stopped on purpose";
         var step = buildStartStep("Start " + component + ", " + condition + ".");
-        if (component.equals(KUBELET)) {
+        var held = findSystemdUnit()
+                .map(SystemdUnitFacts::unit)
+                .filter(unit -> SystemdUnitManager.isHeldByEarlierRun(host, unit));
+        if (held.isPresent()) {
+            step = buildStepForHeldUnit(held.get());
+        } else if (component.equals(KUBELET)) {
             step = new HostChecks(cluster, commands, host).addStaticPodPrecaution(step);
         }
         var kind = component.equals(KUBELET) ? CauseKind.KUBELET_DOWN : CauseKind.COMPONENT_STOPPED;
         return Cause.onHost(kind, host, component + " " + state, evidence, step);
+    }
+
+    /** systemctl would report success for such a unit, and would not start it. */
+    private NextStep buildStepForHeldUnit(String unit) {
+        if (cluster.hasQuorum() && HeldComponents.findMemberUnit(host).isPresent()) {
+            return new NextStep(
+                    "An earlier run keeps " + unit + " stopped until the member has rejoined.",
+                    List.of(commands.formatApply("rejoin", "member=" + host.host())),
+                    "no downtime; the old files are kept");
+        }
+        return commands.buildRepair(
+                "An earlier run keeps " + unit
+                        + " stopped. Start it only if no other cluster has replaced the data that it serves.",
+                host,
+                SystemdUnitManager.listReleaseCommands(host, unit));
     }
 
     NextStep buildStartStep(String description) {

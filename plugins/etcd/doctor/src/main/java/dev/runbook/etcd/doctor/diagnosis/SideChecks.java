@@ -109,10 +109,14 @@ record SideChecks(ClusterView cluster, ShellCommandBuilder commands) {
                 }
             }
         }
+        // The current cluster must be repaired first, and the other side remains an alternative to a restore.
+        var kind = !hasUserData
+                ? CauseKind.FOREIGN_MEMBER
+                : !cluster.hasQuorum()
+                        ? CauseKind.OBSOLETE_CLUSTER
+                        : isServing ? CauseKind.SPLIT_CLUSTER : CauseKind.FOREIGN_MEMBER;
         return new Cause(
-                hasUserData && (isServing || answer.sides().getFirst().members().isEmpty())
-                        ? CauseKind.SPLIT_CLUSTER
-                        : CauseKind.FOREIGN_MEMBER,
+                kind,
                 Severity.ERROR,
                 others,
                 "the member belongs to an obsolete cluster" + (isServing ? ", which still accepts writes" : ""),

@@ -603,11 +603,11 @@ class DiagnoserTest {
                         .recordRestore("etcd1", "c2", "c1", "etcd2", "etcd3"),
                 ClusterStatus.OUTAGE,
                 """
+                etcd1: etcd is stopped
+                  ssh etcd1 'systemctl start --no-block etcd.service'
                 etcd2, etcd3: the member belongs to an obsolete cluster, which still accepts writes
                   runbook apply rejoin -i prod.yml -e member=etcd2,etcd3
                   runbook apply rejoin -i prod.yml -e member=etcd1 -e survivor=etcd2
-                etcd1: etcd is stopped
-                  ssh etcd1 'systemctl start --no-block etcd.service'
                 """);
     }
 

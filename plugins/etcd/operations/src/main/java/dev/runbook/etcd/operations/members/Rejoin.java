@@ -21,7 +21,11 @@ import dev.runbook.engine.transport.ChangedHostKeyException;
 import dev.runbook.engine.transport.NodeSet;
 import dev.runbook.engine.transport.ShellRefusedException;
 import dev.runbook.engine.transport.UnknownHostKeyException;
+import dev.runbook.etcd.cluster.components.EtcdServersFlag;
+import dev.runbook.etcd.cluster.components.HeldComponents;
+import dev.runbook.etcd.cluster.facts.ApiServerFacts;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
+import dev.runbook.etcd.cluster.facts.PeerUrls;
 import dev.runbook.etcd.cluster.lineage.ClusterSide;
 import dev.runbook.etcd.cluster.planning.LiveEtcdCluster;
 import java.time.Duration;
@@ -41,6 +45,7 @@ import java.util.TreeSet;
  *
  * @param request the request for the runbook that joins one member
  * @param members the hosts that still have to join, in order
+ * @param allow the problem codes that the operator has accepted
  * @param patience how long to wait for hosts that are down
  * @param hosts the etcd and control plane hosts of the inventory
  * @param facts the facts from before the confirmation
@@ -51,6 +56,7 @@ import java.util.TreeSet;
 public record Rejoin(
         RunbookLoadRequest request,
         List<String> members,
+        List<String> allow,
         Duration patience,
         List<InventoryHost> hosts,
         ClusterFacts facts,
@@ -77,7 +83,8 @@ public record Rejoin(
         }
         var hosts = new ArrayList<>(loaded.selectHostsOf(loaded.selectedSteps().getFirst()));
         hosts.removeIf(host -> loaded.unreachable().contains(host.name()));
-        var members = new ArrayList<>(new LinkedHashSet<>(readMembers(loaded)));
+        var members = new ArrayList<>(new LinkedHashSet<>(readList(loaded, "member")));
+        var allow = readList(loaded, "allow");
         var patience = readPatience(loaded);
         for (var member : members) {
             if (hosts.stream().noneMatch(host -> host.name().equals(member))) {
@@ -103,7 +110,8 @@ public record Rejoin(
         if (!(planned instanceof PlanResult.PreparedPlan stop)) {
             deferred.report();
             var none = new ClusterFacts(new LinkedHashMap<>(), Map.of());
-            return Optional.of(new Rejoin(request, members, patience, hosts, none, true, run, planned, List.of()));
+            return Optional.of(
+                    new Rejoin(request, members, allow, patience, hosts, none, true, run, planned, List.of()));
         }
         var facts = ClusterFacts.from(stop.plan().facts());
         var serving =
@@ -128,14 +136,14 @@ public record Rejoin(
         boolean needsStop = stop.plan().hasChanges() || !facts.hosts().keySet().containsAll(members);
         var details = new ArrayList<>(describeSides(stop, facts));
         details.addAll(describeRuns(members, patience, facts, needsStop));
-        var rejoin = new Rejoin(request, members, patience, hosts, facts, needsStop, run, stop, details);
+        var rejoin = new Rejoin(request, members, allow, patience, hosts, facts, needsStop, run, stop, details);
         if (needsStop) {
             deferred.report();
             return Optional.of(rejoin);
         }
         stop.close();
         var join = engine.plan(rejoin.createJoinRequest(members.getFirst(), facts), run, /* strict= */ false, listener);
-        return Optional.of(new Rejoin(request, members, patience, hosts, facts, false, run, join, details));
+        return Optional.of(new Rejoin(request, members, allow, patience, hosts, facts, false, run, join, details));
     }
 
     /** Returns false after a recovery by hand, which has removed the awaited members and has left no record. */
@@ -152,8 +160,35 @@ public record Rejoin(
                                         .isPresent());
     }
 
+    /** Returns what clients need after the rejoin. The join restarts only the API server on the member's own host. */
+    static List<String> warnAboutClients(ClusterFacts facts) {
+        var lines = new ArrayList<>(warnAboutLowerRevision(facts).stream().toList());
+        var obsolete = new ArrayList<String>();
+        for (var side : facts.findCurrent().listObsolete()) {
+            side.hosts()
+                    .forEach(host -> obsolete.addAll(
+                            facts.of(host).member().orElseThrow().clientUrls()));
+        }
+        var mixed = new ArrayList<String>();
+        for (var host : facts.hosts().values()) {
+            var servers = EtcdServersFlag.parse(ApiServerFacts.of(host)
+                    .flatMap(server -> server.flag("etcd-servers"))
+                    .orElse(""));
+            if (!facts.findCurrent().isObsolete(host.host())
+                    && HeldComponents.findApiServerUnit(host).isEmpty()
+                    && servers.containsAnyHost(Set.copyOf(PeerUrls.listRemoteHosts(obsolete)))) {
+                mixed.add(host.host());
+            }
+        }
+        if (!mixed.isEmpty()) {
+            lines.add("Warning: the API server on " + String.join(", ", mixed)
+                    + " lists obsolete members, and may have cached their objects. Restart it after the rejoin.");
+        }
+        return lines;
+    }
+
     /** A join cannot raise the revision, as a restore does. */
-    static Optional<String> warnAboutLowerRevision(ClusterFacts facts) {
+    private static Optional<String> warnAboutLowerRevision(ClusterFacts facts) {
         var answer = facts.findCurrent();
         long highest = answer.listObsolete().stream()
                 .mapToLong(ClusterSide::revision)
@@ -180,8 +215,8 @@ public record Rejoin(
                 .withUnreachable(request.unreachable().stream().toList());
     }
 
-    private static List<String> readMembers(RunbookLoadResult.LoadedRunbook loaded) {
-        return loaded.inputs().get("member") instanceof List<?> names
+    private static List<String> readList(RunbookLoadResult.LoadedRunbook loaded, String input) {
+        return loaded.inputs().get(input) instanceof List<?> names
                 ? names.stream().map(String::valueOf).toList()
                 : List.of();
     }
@@ -238,7 +273,7 @@ public record Rejoin(
                 lines.addAll(describe(side, ObsoleteWrites.read(stop.fleet(), facts, side, stop.files())));
             }
         }
-        warnAboutLowerRevision(facts).ifPresent(lines::add);
+        lines.addAll(warnAboutClients(facts));
         return lines;
     }
 
@@ -319,7 +354,11 @@ public record Rejoin(
                 down.add(host.name());
             }
         }
+        // An API server that does not list the member must not stop the sequence halfway. The run ends with a reminder.
+        var accepted = new LinkedHashSet<>(allow);
+        accepted.add(UpdateEtcdServersStep.NOT_UPDATED);
         return request.with(new RunbookLoadRequest.InputArgument("member=" + member, "-e"))
+                .with(new RunbookLoadRequest.InputArgument("allow=" + String.join(",", accepted), "-e"))
                 .withUnreachableHosts(down.isEmpty() ? Optional.empty() : Optional.of(String.join(",", down)));
     }
 }

@@ -1,5 +1,6 @@
 package dev.runbook.etcd.operations.members;
 
+import dev.runbook.api.model.CommandText;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.RunIdentity;
 import dev.runbook.engine.controller.caller.UsageException;
@@ -35,6 +36,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /**
  * Performs a {@link Rejoin}: one run stops the obsolete members, and one run joins each member. Every run is planned
@@ -367,7 +369,7 @@ public final class RejoinSequence {
         }
         lines.addAll(describeHeldHosts());
         if (remaining.isEmpty() && !writes.isEmpty()) {
-            Rejoin.warnAboutLowerRevision(facts).ifPresent(lines::add);
+            lines.addAll(Rejoin.warnAboutClients(facts));
             lines.add("next: take a new backup");
         }
         return lines;
@@ -386,7 +388,10 @@ public final class RejoinSequence {
             units.addAll(HeldComponents.listApiUnits(host));
             for (var unit : units) {
                 if (SystemdUnitManager.isHeldByEarlierRun(host, unit)) {
-                    commands.add("  " + host.host() + ": " + SystemdUnitManager.formatReleaseCommand(host, unit));
+                    commands.add("  " + host.host() + ": "
+                            + SystemdUnitManager.listReleaseCommands(host, unit).stream()
+                                    .map(CommandText::formatCommandLine)
+                                    .collect(Collectors.joining(" && ")));
                 }
             }
         }

@@ -188,6 +188,18 @@ public final class StopObsoleteStep extends ControlPlaneStep<StopObsoleteStep.Pa
                             + answer.describe(),
                     SuggestedCommands.adviseOnOtherSides(cluster) + describeChoiceOfObsoleteSide(answer)));
         }
+        if (survivor.isPresent() && !current.hasLeader()) {
+            var data = cluster.of(survivor.get()).member().orElseThrow().data().path();
+            return List.of(Problem.onCommandLine(
+                    "no-quorum",
+                    "no member can join the side of " + survivor.get() + ", because that side has no leader",
+                    "to restore every host from the data of that side, run "
+                            + SuggestedCommands.formatApplyCommand(
+                                    cluster,
+                                    "restore-lost-quorum",
+                                    "survivor=" + survivor.get(),
+                                    "data=" + survivor.get() + ":" + data)));
+        }
         var problems = new ArrayList<Problem>();
         findUnrelatedCluster(cluster).ifPresent(problems::add);
         findReasonForOutage(cluster, members)

@@ -54,6 +54,8 @@ public final class UpdateEtcdServersStep extends ControlPlaneStep<UpdateEtcdServ
         }
     }
 
+    static final String NOT_UPDATED = "etcd-servers-not-updated";
+
     public UpdateEtcdServersStep() {
         super(
                 "update-etcd-servers",
@@ -71,7 +73,6 @@ public final class UpdateEtcdServersStep extends ControlPlaneStep<UpdateEtcdServ
 
     private record EtcdServersPlanner(Parameters parameters, ControlPlaneContext context) {
         private static final String FLAG = "etcd-servers";
-        private static final String NOT_UPDATED = "etcd-servers-not-updated";
 
         StepPlan plan() {
             var manifest = context.facts().manifest(ControlPlaneComponent.API_SERVER);
