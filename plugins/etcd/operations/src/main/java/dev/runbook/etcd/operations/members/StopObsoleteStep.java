@@ -135,8 +135,9 @@ public final class StopObsoleteStep extends ControlPlaneStep<StopObsoleteStep.Pa
     }
 
     /**
-     * Returns the hosts of the obsolete members. Unless one member joins at once, the members that the current
-     * cluster has removed count too, and so do joining hosts without readable data, because they could form a cluster meanwhile.
+     * Returns the hosts of the obsolete members, and of those that wait for a later join: members that the current cluster
+     * does not list, and joining hosts without readable data. They could form a cluster meanwhile, and they would fail
+     * the verification of another member's join.
      */
     private static List<String> listMembersToStop(Parameters parameters, ClusterFacts cluster) {
         var answer = cluster.findCurrent();
@@ -145,23 +146,31 @@ public final class StopObsoleteStep extends ControlPlaneStep<StopObsoleteStep.Pa
         var hosts = new ArrayList<String>();
         for (var host : cluster.hosts().values()) {
             var name = host.host();
-            boolean isOutside = answer.findSideOf(name).isEmpty()
-                    ? parameters.joining().contains(name) && host.member().isPresent()
-                    : isRemoved(host, cluster);
-            if (answer.isObsolete(name) || (joinsLater && isOutside)) {
+            boolean isJoining = parameters.joining().contains(name);
+            boolean isOutside = isUnlisted(host, cluster)
+                    || (isJoining
+                            && host.member().isPresent()
+                            && answer.findSideOf(name).isEmpty());
+            if (answer.isObsolete(name) || (isOutside && (joinsLater || !isJoining))) {
                 hosts.add(name);
             }
         }
         return hosts;
     }
 
-    private static boolean isRemoved(HostFacts host, ClusterFacts cluster) {
+    private static boolean isUnlisted(HostFacts host, ClusterFacts cluster) {
+        if (host.member().isEmpty()
+                || host.findMemberStatusIfLeaderKnown().isPresent()
+                || cluster.listServingHosts().isEmpty()) {
+            return false;
+        }
         var id = host.findOwnData().map(MemberDataOnDisk.RecoverableData::memberId);
-        return id.isPresent()
-                && host.findMemberStatusIfLeaderKnown().isEmpty()
-                && cluster.listServingHosts().stream()
-                        .flatMap(serving -> serving.memberStatus().orElseThrow().members().stream())
-                        .noneMatch(entry -> entry.id().equals(id.get()));
+        var name = host.member().get().name();
+        return cluster.listServingHosts().stream()
+                .flatMap(serving -> serving.memberStatus().orElseThrow().members().stream())
+                .noneMatch(entry -> id.isPresent()
+                        ? entry.id().equals(id.get())
+                        : entry.name().equals(name) || entry.name().isEmpty());
     }
 
     private static List<Problem> findProblems(Parameters parameters, ClusterFacts cluster, List<String> members) {
