@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.RollbackStrategy;
+import dev.runbook.api.action.SystemdUnitAction;
 import dev.runbook.api.action.WaitForProbeAction;
 import dev.runbook.api.model.Problem;
+import dev.runbook.engine.runtime.execute.RunOutcome;
 import dev.runbook.engine.runtime.plan.Planner;
 import dev.runbook.etcd.cluster.facts.CertificateFacts;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
@@ -16,6 +18,7 @@ import dev.runbook.etcd.cluster.facts.StartupPrerequisite;
 import dev.runbook.etcd.cluster.handshake.HandshakeProbe;
 import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
 import dev.runbook.etcd.cluster.model.StartupRequirement;
+import dev.runbook.etcd.cluster.testing.MemoryFleet;
 import dev.runbook.etcd.cluster.testing.SamplePlans;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -81,6 +84,38 @@ class RestartReadinessTest {
                     .extracting(Problem::code)
                     .contains(CODE);
         }
+    }
+
+    private SamplePlans withChangedKubelets(Optional<String> objection) throws IOException {
+        var need = new StartupRequirement.RequiredKubeletSettings("kubelet", List.of("/var/lib/kubelet/config.yaml"));
+        return new SamplePlans(
+                directory,
+                FactEdits.editAllHosts(
+                        SampleFacts.stacked(),
+                        host -> host.withMorePrerequisites(List.of(new StartupPrerequisite(need, objection)))));
+    }
+
+    @Test
+    void rejectsSettingsThatKubeletRejects() throws IOException {
+        var plans = withChangedKubelets(Optional.of("maxPods is invalid"));
+
+        assertRejected(plans.planBundled("restore.yml", plans.snapshotInput()));
+        SamplePlans.requirePlan(plans.planBundled("restore.yml", plans.snapshotInput(), "allow=" + CODE));
+    }
+
+    @Test
+    void restoresWithoutRestartingKubeletWhoseSettingsAreUntested() throws IOException {
+        var plans = withChangedKubelets(Optional.empty());
+
+        var plan = SamplePlans.requirePlan(plans.planBundled("restore.yml", plans.snapshotInput()));
+
+        assertThat(plan.warnings()).extracting(Problem::code).contains("kubelet-not-restarted");
+        assertThat(plan.steps().stream()
+                        .flatMap(step -> step.hosts().values().stream())
+                        .flatMap(host -> host.actions().stream()))
+                .noneMatch(action -> action instanceof SystemdUnitAction.StopUnit
+                        || action instanceof SystemdUnitAction.RestartUnit);
+        assertThat(new MemoryFleet(SampleFacts.stacked()).apply(plan)).isEqualTo(new RunOutcome.SuccessOutcome());
     }
 
     @Test

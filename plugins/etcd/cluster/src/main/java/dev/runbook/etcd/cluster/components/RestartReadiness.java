@@ -17,6 +17,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Decides which unmet startup prerequisites remain at a step, after the repairs of the earlier steps. */
 public record RestartReadiness(ControlPlaneContext context) {
@@ -59,9 +60,12 @@ public record RestartReadiness(ControlPlaneContext context) {
 
     /** Returns whether one of the changed paths is a file of a requirement, or a directory above such a file. */
     public static boolean isAffected(HostFacts host, StartupRequirement need, Collection<String> changedPaths) {
+        boolean hasDropIns = need instanceof StartupRequirement.RequiredKubeletSettings;
         for (String file : listFiles(host, need)) {
             for (String path : List.of(file, host.resolvePath(file))) {
-                if (changedPaths.stream().anyMatch(changed -> (path + "/").startsWith(changed + "/"))) {
+                if (changedPaths.stream()
+                        .anyMatch(changed -> (path + "/").startsWith(changed + "/")
+                                || (hasDropIns && changed.startsWith(path + "/")))) {
                     return true;
                 }
             }
@@ -71,6 +75,13 @@ public record RestartReadiness(ControlPlaneContext context) {
 
     /** A unit depends on its own files, on its binary, and on the files with the flags that the binary must accept. */
     private static List<String> listFiles(HostFacts host, StartupRequirement need) {
+        if (need instanceof StartupRequirement.RequiredKubeletSettings) {
+            // A flag or another version of the binary can also make the settings valid.
+            var unit = new StartupRequirement.RequiredUnit(
+                    need.component(), ControlPlaneComponent.KUBELET_UNIT, List.of("--config"));
+            return Stream.concat(need.listFiles().stream(), listFiles(host, unit).stream())
+                    .toList();
+        }
         if (!(need instanceof StartupRequirement.RequiredUnit required)) {
             return need.listFiles();
         }

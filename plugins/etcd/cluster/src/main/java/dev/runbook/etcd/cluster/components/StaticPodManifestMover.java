@@ -167,6 +167,10 @@ public record StaticPodManifestMover(
 
     /** Returns how long to wait for the kubelet to stop a pod. The result never exceeds the step's timeout. */
     private Duration computeKubeletStopTimeout(String pod) {
+        // After this timeout, the kubelet is restarted, which must be the last resort for a kubelet that may not start.
+        if (ControlPlaneComponent.hasUntestedKubeletSettings(context.facts())) {
+            return deadline;
+        }
         var defaultTimeout = pod.equals(ControlPlaneComponent.API_SERVER)
                 ? DEFAULT_GRACE_PERIOD.plus(KUBELET_STOP_TIMEOUT)
                 : KUBELET_STOP_TIMEOUT;

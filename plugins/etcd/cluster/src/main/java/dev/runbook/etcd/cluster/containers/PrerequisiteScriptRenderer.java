@@ -33,6 +33,7 @@ final class PrerequisiteScriptRenderer {
             case StartupRequirement.RequiredUnit unit -> List.of("unit", unit.unit(), String.join("\n", unit.flags()));
             case StartupRequirement.RequiredUnitReload unit -> List.of("loaded-unit", unit.unit(), "");
             case StartupRequirement.RequiredSetting _,
+                    StartupRequirement.RequiredKubeletSettings _,
                     StartupRequirement.RequiredTlsFile _,
                     StartupRequirement.RequiredConnection _ ->
                 throw new IllegalArgumentException("a host cannot check " + need.describe());

@@ -1,6 +1,7 @@
 package dev.runbook.etcd.cluster.facts;
 
 import dev.runbook.api.model.HostQueryResult;
+import dev.runbook.etcd.cluster.model.StartupRequirement;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -39,5 +40,14 @@ public final class ControlPlaneComponent {
                 .distinct()
                 .sorted()
                 .toList();
+    }
+
+    /**
+     * Returns whether the running kubelet has not loaded its current settings. A new kubelet might not start, even if its
+     * binary accepts the settings, because it checks some values only after it has connected to the container runtime.
+     */
+    public static boolean hasUntestedKubeletSettings(HostFacts facts) {
+        return facts.start().orElse(List.of()).stream()
+                .anyMatch(found -> found.requirement() instanceof StartupRequirement.RequiredKubeletSettings);
     }
 }

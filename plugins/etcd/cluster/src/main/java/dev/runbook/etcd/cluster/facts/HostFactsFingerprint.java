@@ -52,6 +52,9 @@ public final class HostFactsFingerprint {
         facts.start()
                 .ifPresent(needs -> needs.forEach(found -> found.unmetReason()
                         .ifPresent(reason -> parts.put(describeMissingPrerequisite(found.requirement()), reason))));
+        if (ControlPlaneComponent.hasUntestedKubeletSettings(facts)) {
+            parts.put("a kubelet setting that is not loaded yet", "");
+        }
         facts.member().ifPresent(member -> {
             parts.put(
                     "data directory " + member.data().path(),

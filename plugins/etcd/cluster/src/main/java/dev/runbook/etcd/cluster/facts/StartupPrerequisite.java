@@ -14,6 +14,7 @@ public record StartupPrerequisite(StartupRequirement requirement, Optional<Strin
             case StartupRequirement.RequiredUnit unit -> "unmask or correct " + unit.unit() + ", or restore its binary";
             case StartupRequirement.RequiredUnitReload _ -> "review the changed files, run `systemctl daemon-reload`";
             case StartupRequirement.RequiredSetting setting -> "correct " + setting.file();
+            case StartupRequirement.RequiredKubeletSettings _ -> "correct the setting that the kubelet names";
             case StartupRequirement.RequiredTlsFile file ->
                 file.renewal().isPresent()
                         ? "issue a correct certificate, for example with "

@@ -63,7 +63,7 @@ public final class StartApiServerStep extends ControlPlaneStep<StartApiServerSte
                 started.add(new Probe.SystemdUnitActiveProbe(ControlPlaneComponent.unitName(component)));
             }
         }
-        if (!started.isEmpty() && facts.isUnitActive(KUBELET_UNIT) && actions.isKubeletRunning()) {
+        if (!started.isEmpty() && facts.isUnitActive(KUBELET_UNIT) && canRestartKubelet(context, actions)) {
             // Restart the kubelet so that it discards its state from before the restore.
             actions.add(new SystemdUnitAction.RestartUnit(KUBELET_UNIT));
         }
@@ -101,7 +101,7 @@ public final class StartApiServerStep extends ControlPlaneStep<StartApiServerSte
             return;
         }
         boolean kubeletStarts = context.facts().units().containsKey(KUBELET_UNIT);
-        if (kubeletStarts && actions.isKubeletRunning()) {
+        if (kubeletStarts && canRestartKubelet(context, actions)) {
             actions.add(new SystemdUnitAction.StopUnit(KUBELET_UNIT));
         }
         Optional<ApiServerAddress> api =
@@ -128,5 +128,9 @@ public final class StartApiServerStep extends ControlPlaneStep<StartApiServerSte
             }
             rest.forEach(pod -> actions.addWaitForProbe(new ContainerRunningProbe(pod), deadline));
         }
+    }
+
+    private static boolean canRestartKubelet(ControlPlaneContext context, ActionListBuilder actions) {
+        return actions.isKubeletRunning() && !ControlPlaneComponent.hasUntestedKubeletSettings(context.facts());
     }
 }

@@ -167,7 +167,9 @@ public final class StartEtcdStep extends ControlPlaneStep<StartEtcdStep.Paramete
             // A running kubelet detects the manifest at its next scan, within 20 s. During a rollback, restart the
             // kubelet to reset the pod's CrashLoopBackOff delay. Otherwise, crashes of the new member could delay the
             // start of the original member by up to five minutes.
-            actions.add(new SystemdUnitAction.RestartUnit(KUBELET_UNIT, ActionExecutionPhase.BACKWARD));
+            if (!ControlPlaneComponent.hasUntestedKubeletSettings(context.facts())) {
+                actions.add(new SystemdUnitAction.RestartUnit(KUBELET_UNIT, ActionExecutionPhase.BACKWARD));
+            }
             mover.moveManifestsBack(actions, pod);
         }
         actions.addWaitForProbe(new ContainerRunningProbe(ETCD), deadline);

@@ -2,6 +2,7 @@ package dev.runbook.etcd.cluster.lifecycle;
 
 import dev.runbook.api.action.Probe;
 import dev.runbook.api.action.SystemdUnitAction;
+import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.Default;
 import dev.runbook.api.step.Doc;
@@ -26,6 +27,7 @@ import dev.runbook.etcd.cluster.planning.ControlPlaneStep;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Stops the Kubernetes components that write to etcd, and keeps them stopped across a reboot. */
 public final class StopApiServerStep extends ControlPlaneStep<StopApiServerStep.Parameters> {
@@ -100,8 +102,25 @@ public final class StopApiServerStep extends ControlPlaneStep<StopApiServerStep.
                 .actions(actions.toList())
                 .notes(notes)
                 .diffs(diffs)
-                .warnings(warning.stream().toList())
+                .warnings(Stream.concat(warning.stream(), warnAboutKubelet(context).stream())
+                        .toList())
                 .build();
+    }
+
+    private static Optional<Problem> warnAboutKubelet(ControlPlaneContext context) {
+        if (!ControlPlaneComponent.hasUntestedKubeletSettings(context.facts())) {
+            return Optional.empty();
+        }
+        boolean hasFault = context.facts().listUnmetPrerequisites().stream()
+                .anyMatch(unmet -> unmet.requirement().component().equals("kubelet"));
+        return Optional.of(Problem.onHost(
+                        context.host(),
+                        "kubelet-not-restarted",
+                        "the settings or the binary of the kubelet have changed since it started, so it might not start again. The run leaves the kubelet running, which adds about a minute of downtime",
+                        hasFault
+                                ? "do not restart the kubelet until its settings are valid"
+                                : "to avoid the delay, restart the kubelet on one host at a time, check that it stays active, and plan again")
+                .asWarning());
     }
 
     private static void stopPods(
@@ -115,7 +134,8 @@ public final class StopApiServerStep extends ControlPlaneStep<StopApiServerStep.
         var pods = configured.stream()
                 .filter(pod -> actions.predictedHostState().exists(mover.activeManifestPath(pod)))
                 .toList();
-        if (!parameters.keepKubelet() && actions.isKubeletRunning() && !pods.isEmpty()) {
+        boolean keepsKubelet = parameters.keepKubelet() || ControlPlaneComponent.hasUntestedKubeletSettings(facts);
+        if (!keepsKubelet && actions.isKubeletRunning() && !pods.isEmpty()) {
             // During a rollback, wait for every pod that starts again when the kubelet starts. This includes the etcd
             // pod, even if a later step moves the etcd manifest out of the manifest directory.
             configured.forEach(pod -> mover.awaitRestart(actions, pod));

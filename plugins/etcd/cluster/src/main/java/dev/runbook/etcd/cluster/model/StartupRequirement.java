@@ -22,7 +22,7 @@ public sealed interface StartupRequirement {
     default boolean isCheckedOnHost() {
         return switch (this) {
             case RequiredPath _, RequiredImage _, RequiredUnit _, RequiredUnitReload _ -> true;
-            case RequiredSetting _, RequiredTlsFile _, RequiredConnection _ -> false;
+            case RequiredSetting _, RequiredKubeletSettings _, RequiredTlsFile _, RequiredConnection _ -> false;
         };
     }
 
@@ -106,6 +106,29 @@ public sealed interface StartupRequirement {
         @Override
         public List<String> listFiles() {
             return List.of(file);
+        }
+    }
+
+    /**
+     * A configuration with which the kubelet can start. The facts list this requirement only if the configuration or
+     * the binary has changed since the running kubelet started. It is unmet if the binary rejects the configuration.
+     *
+     * @param files the values of {@code --config} and {@code --config-dir}
+     */
+    @StoredName("requirement.kubelet-settings")
+    record RequiredKubeletSettings(String component, List<String> files) implements StartupRequirement {
+        public RequiredKubeletSettings {
+            files = List.copyOf(files);
+        }
+
+        @Override
+        public String describe() {
+            return "a valid " + (files.isEmpty() ? "configuration" : String.join(" and ", files));
+        }
+
+        @Override
+        public List<String> listFiles() {
+            return files;
         }
     }
 

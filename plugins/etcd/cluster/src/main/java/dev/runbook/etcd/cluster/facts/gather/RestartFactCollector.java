@@ -1,12 +1,15 @@
 package dev.runbook.etcd.cluster.facts.gather;
 
 import dev.runbook.api.action.NodeUnreachableException;
+import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.Problem;
 import dev.runbook.engine.transport.Node;
 import dev.runbook.engine.transport.NodeSet;
 import dev.runbook.engine.transport.shell.RemoteShellNode;
+import dev.runbook.etcd.cluster.configcheck.ComponentSetting;
 import dev.runbook.etcd.cluster.configcheck.ConfigurationFault;
 import dev.runbook.etcd.cluster.configcheck.HostConfiguration;
+import dev.runbook.etcd.cluster.containers.KubeletSettingsQuery;
 import dev.runbook.etcd.cluster.facts.ApiServerFacts;
 import dev.runbook.etcd.cluster.facts.ControlPlaneComponent;
 import dev.runbook.etcd.cluster.facts.ControlPlaneService;
@@ -30,6 +33,7 @@ import java.util.regex.Pattern;
  */
 final class RestartFactCollector {
     private static final Duration DEADLINE = Duration.ofSeconds(30);
+    private static final String KUBELET = "kubelet";
     private static final Pattern FLAG = Pattern.compile("--[\\w-]+=.*");
 
     /** The addresses that a component binds, and the file without which the kubelet creates no pod. */
@@ -137,13 +141,41 @@ final class RestartFactCollector {
         try {
             HostFacts tested = host.withMorePrerequisites(
                     connections.testHost(getExamined(host).node()));
-            return tested.withMorePrerequisites(findInvalidSettings(tested, all));
+            HostFacts checked = tested.withMorePrerequisites(findInvalidSettings(tested, all));
+            return checked.withMorePrerequisites(checkKubeletSettings(checked));
         } catch (NodeUnreachableException e) {
             var problems = new ArrayList<>(host.problems());
             problems.add(
                     Problem.onHost(host.host(), "unreadable", e.formatMessageWithoutHost(host.host()), e.advice()));
             return host.withProblems(problems);
         }
+    }
+
+    private List<StartupPrerequisite> checkKubeletSettings(HostFacts host) throws NodeUnreachableException {
+        HostConfiguration configuration = getExamined(host).configuration();
+        List<ComponentSetting> settings = configuration.settings().get(KUBELET);
+        if (settings == null) {
+            return List.of();
+        }
+        List<String> files = settings.stream()
+                .filter(setting ->
+                        setting.name().equals("--config") || setting.name().equals("--config-dir"))
+                .map(ComponentSetting::value)
+                .toList();
+        var query = new KubeletSettingsQuery(files, listFlags(configuration, KUBELET));
+        HostQueryResult result =
+                getExamined(host).node().query(List.of(query), DEADLINE).getFirst();
+        if (result instanceof HostQueryResult.NotFoundResult) {
+            return List.of();
+        }
+        // If the query has failed, the settings count as untested. A fault that is known already is not reported twice.
+        boolean isKnown = host.listUnmetPrerequisites().stream()
+                .anyMatch(unmet -> unmet.requirement().component().equals(KUBELET));
+        return List.of(new StartupPrerequisite(
+                new StartupRequirement.RequiredKubeletSettings(KUBELET, files),
+                !isKnown && result instanceof HostQueryResult.RequirementCheckResult(var reason)
+                        ? reason
+                        : Optional.empty()));
     }
 
     private List<StartupPrerequisite> findInvalidSettings(HostFacts host, List<HostFacts> all) {
