@@ -26,6 +26,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -41,6 +42,9 @@ final class RestoreImpactPreview {
     private static final List<String> NOT_COUNTED = List.of(
             "The objects that this restore deletes or reverts are not counted, because the snapshot is large and --yes"
                     + " was specified.");
+
+    private static final String UNKNOWN_PODS =
+            "Pods that are newer than the snapshot will be terminated, and on control plane hosts without their grace period. A StatefulSet pod that was recreated can run twice. Before you confirm the restore, stop the workloads that cannot tolerate this, and save their data.";
 
     private final PlanResult.PreparedPlan ready;
     private final boolean confirmed;
@@ -65,10 +69,12 @@ final class RestoreImpactPreview {
      * Prints the remaining post-restore tasks, if the snapshot was compared with the live cluster before the restore.
      */
     void printFollowUpTasks(Terminal terminal, boolean details) {
+        var remaining = new TreeMap<>(consequences);
+        remaining.keySet().removeIf(RestoreSideEffect::needsPreparation);
         if (details) {
-            terminal.printText(SnapshotDiffPrinter.renderSideEffects(consequences));
+            terminal.printText(SnapshotDiffPrinter.renderSideEffects(remaining));
         } else if (!terminal.isJsonEnabled()) {
-            terminal.printWrapped(SnapshotDiffPrinter.summarizeSideEffects(consequences).stream()
+            terminal.printWrapped(SnapshotDiffPrinter.summarizeSideEffects(remaining).stream()
                     .map(task -> "  next: " + task)
                     .toList());
         }
@@ -92,6 +98,12 @@ final class RestoreImpactPreview {
     List<String> awaitLines(Terminal terminal, boolean details) {
         try (var _ = ProgressTicker.startForSnapshotComparison(terminal, readProgress)) {
             lines = pendingComparison.get();
+        }
+        if (overview.isEmpty()
+                && !lines.isEmpty()
+                && !ready.fleet().isSimulated()
+                && ClusterFacts.from(ready.plan().facts()).hasApiServers()) {
+            lines = Stream.concat(lines.stream(), Stream.of(UNKNOWN_PODS)).toList();
         }
         if (terminal.isJsonEnabled()) {
             return List.of();
@@ -173,7 +185,10 @@ final class RestoreImpactPreview {
                         var host,
                         var revision,
                         var mirrorPods) -> {
-                    consequences = narrowKubeadmAdvice(finder.collectSideEffects(mirrorPods::contains), view, host);
+                    var pods = RestoreSideEffectFinder.listPodsOnControlPlane(
+                            ClusterFacts.from(ready.plan().facts()));
+                    consequences =
+                            narrowKubeadmAdvice(finder.collectSideEffects(mirrorPods::contains, pods), view, host);
                     var others = new ArrayList<>(SnapshotClusterComparator.describeOtherChanges(
                             ready.fleet(),
                             ClusterFacts.from(ready.plan().facts()).of(host),

@@ -15,10 +15,12 @@ import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.core.objects.KeyspaceDiff;
 import dev.runbook.etcd.core.objects.MirrorPods;
 import dev.runbook.etcd.core.snapshot.KeyspaceView;
+import dev.runbook.etcd.operations.restore.RestoreSideEffectFinder;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
@@ -112,7 +114,7 @@ final class SnapshotDiffCommand implements Callable<Integer> {
         try (var after = new SnapshotArgument(laterSnapshot).open(terminal, keys)) {
             var current = KeyspaceView.openAtLatestRevision(after);
             KeyspaceDiff.compareSnapshots(old, current, view);
-            return view.showTotals(key -> isMirrorPod(current, key)) ? ExitCode.CHANGES : ExitCode.DONE;
+            return view.showTotals(key -> isMirrorPod(current, key), Set.of()) ? ExitCode.CHANGES : ExitCode.DONE;
         }
     }
 
@@ -142,7 +144,8 @@ final class SnapshotDiffCommand implements Callable<Integer> {
                         var host,
                         var revision,
                         var mirrorPods) -> {
-                    boolean lost = view.showTotals(mirrorPods::contains);
+                    boolean lost = view.showTotals(
+                            mirrorPods::contains, RestoreSideEffectFinder.listPodsOnControlPlane(opened.facts()));
                     SnapshotClusterComparator.describeOtherChanges(
                                     opened.fleet(), opened.facts().of(host), old)
                             .forEach(terminal::printNote);

@@ -35,6 +35,8 @@ public final class SnapshotDiffPrinter implements Consumer<KeyChange> {
     /** The maximum number of object names on a line. Any further objects are shown as a count. */
     private static final int MAX_NAMES_PER_LINE = 6;
 
+    private static final int MAX_PODS_TO_STOP = 200;
+
     private final Terminal terminal;
     private final boolean summary;
     private final ObjectFilterOptions objects;
@@ -114,9 +116,10 @@ public final class SnapshotDiffPrinter implements Consumer<KeyChange> {
      * Prints the number of objects that a restore would change.
      *
      * @param isMirror tests whether a key in the current etcd data belongs to a mirror pod
+     * @param podsOnControlPlane see {@link RestoreSideEffectFinder#listPodsOnControlPlane}
      * @return whether the restore would cause a loss listed in {@code --fail-if-lost}
      */
-    boolean showTotals(Predicate<String> isMirror) throws InvalidSnapshotException {
+    boolean showTotals(Predicate<String> isMirror, Set<String> podsOnControlPlane) throws InvalidSnapshotException {
         counts.byResource()
                 .forEach((group, effects) -> terminal.emitJson(new SnapshotDiffJsonOutput.DiffSummary(
                         group.resource(),
@@ -125,7 +128,7 @@ public final class SnapshotDiffPrinter implements Consumer<KeyChange> {
                         effects.getOrDefault(ChangeType.RESTORED, 0L),
                         effects.getOrDefault(ChangeType.REVERTED, 0L))));
         terminal.printText(renderLines(counts));
-        var consequences = sideEffects.collectSideEffects(isMirror);
+        var consequences = sideEffects.collectSideEffects(isMirror, podsOnControlPlane);
         consequences.forEach((consequence, names) -> terminal.emitJson(
                 new SnapshotDiffJsonOutput.DiffConsequence(consequence.code(), names, consequence.advice())));
         terminal.printText(renderSideEffects(consequences));
@@ -218,12 +221,13 @@ public final class SnapshotDiffPrinter implements Consumer<KeyChange> {
     public static List<String> renderSideEffects(Map<RestoreSideEffect, List<String>> consequences) {
         var lines = new ArrayList<String>();
         if (!consequences.isEmpty()) {
-            lines.add("Follow-up tasks after restoring this snapshot:");
+            lines.add("Side effects of restoring this snapshot:");
         }
         consequences.forEach((consequence, names) -> {
-            lines.add("  " + consequence.affectedObjects() + ": " + listNames(names));
+            lines.add("  " + consequence.affectedObjects() + ": " + listNames(consequence, names));
             lines.add("    " + consequence.description());
-            lines.add("    next: " + consequence.advice());
+            lines.add((consequence.needsPreparation() ? "    before the restore: " : "    next: ")
+                    + consequence.advice());
         });
         return lines;
     }
@@ -234,14 +238,16 @@ public final class SnapshotDiffPrinter implements Consumer<KeyChange> {
      */
     public static List<String> summarizeSideEffects(Map<RestoreSideEffect, List<String>> consequences) {
         return consequences.entrySet().stream()
-                .map(each -> each.getKey().affectedObjects() + " (" + listNames(each.getValue()) + "): "
+                .map(each -> each.getKey().affectedObjects() + " (" + listNames(each.getKey(), each.getValue()) + "): "
+                        + (each.getKey().needsPreparation() ? "before you confirm the restore, " : "")
                         + each.getKey().advice())
                 .toList();
     }
 
-    private static String listNames(List<String> names) {
-        int more = names.size() - MAX_NAMES_PER_LINE;
-        return String.join(", ", names.subList(0, Math.min(MAX_NAMES_PER_LINE, names.size())))
+    private static String listNames(RestoreSideEffect effect, List<String> names) {
+        int limit = effect.needsPodsStopped() ? MAX_PODS_TO_STOP : MAX_NAMES_PER_LINE;
+        int more = names.size() - limit;
+        return String.join(", ", names.subList(0, Math.min(limit, names.size())))
                 + (more > 0 ? " and " + more + " more" : "");
     }
 }

@@ -41,6 +41,8 @@ class HintsTest {
     /** The options of other tools, such as etcd, Kubernetes, kubectl, k3s, crictl, sops and shell commands. */
     private static final Set<String> THIRD_PARTY_OPTIONS = Set.of(
             "--print-architecture",
+            "--replicas",
+            "--ignore-daemonsets",
             "--service-account-key-file",
             "--service-account-private-key-file",
             "--service-account-signing-key-file",

@@ -6,8 +6,14 @@ package dev.runbook.etcd.core.objects;
  * @param snapshotRevision the key's modification revision in the snapshot, or 0 if the key is not in the snapshot
  * @param currentRevision the key's modification revision in the current store, or 0 if the key is not in the current
  *     store
+ * @param isRecreated whether a reverted key has been deleted and created again since the snapshot
  */
-public record KeyChange(ChangeType effect, String key, long snapshotRevision, long currentRevision) {
+public record KeyChange(
+        ChangeType effect, String key, long snapshotRevision, long currentRevision, boolean isRecreated) {
+    public KeyChange(ChangeType effect, String key, long snapshotRevision, long currentRevision) {
+        this(effect, key, snapshotRevision, currentRevision, false);
+    }
+
     public enum ChangeType {
         /** The key exists in the current cluster but not in the snapshot, so the restore deletes it. */
         DELETED,

@@ -57,7 +57,8 @@ public final class KeyspaceDiff {
                     ChangeType.REVERTED,
                     before.get().keyAsString(),
                     before.get().modRevision(),
-                    history.modRevision()));
+                    history.modRevision(),
+                    before.get().createRevision() != history.createRevision()));
         }
         return before;
     }

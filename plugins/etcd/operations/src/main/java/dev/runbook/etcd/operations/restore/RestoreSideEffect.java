@@ -15,8 +15,16 @@ public enum RestoreSideEffect {
             "delete the nodes whose machines no longer exist (kubectl delete node NAME)"),
     TERMINATED_PODS(
             "pods created after the snapshot",
-            "the restore deletes the Pod objects, so the kubelets terminate the pods",
-            "save any data that exists only in the listed pods, and reapply the workloads that must keep running"),
+            "the kubelets terminate these pods, and the pods of the snapshot start without waiting for them",
+            "save any data that exists only in the listed pods, and the manifests of the workloads that must keep running"),
+    DUPLICATED_PODS(
+            "pods that can run twice",
+            "these pods were recreated or scheduled after the snapshot, so the restored pod can start while the current pod is still terminating",
+            "stop these pods and wait until they are gone, because two copies can corrupt their data (kubectl -n NAMESPACE scale statefulset NAME --replicas=0)"),
+    KILLED_PODS(
+            "newer pods on control plane hosts",
+            "a restarted kubelet does not know these pods, so their grace period does not apply",
+            "stop these pods or drain their nodes, because the restore kills them after 2 s without their preStop hooks (kubectl drain NODE --ignore-daemonsets)"),
     REPEATED_JOBS(
             "jobs that were unfinished when the snapshot was taken",
             "the unfinished jobs run again after the restore",
@@ -35,8 +43,7 @@ public enum RestoreSideEffect {
             "volumes created after the snapshot",
             "the restore deletes the PersistentVolume objects, but the data of the volumes remains in the storage"
                     + " system",
-            "save the PersistentVolume objects before the restore so that you can bind them again (kubectl get pv NAME"
-                    + " -o yaml)"),
+            "save the PersistentVolume objects so that you can bind them again (kubectl get pv NAME" + " -o yaml)"),
     RESTORED_LOAD_BALANCERS(
             "services of type LoadBalancer removed after the snapshot",
             "the restored LoadBalancer services get new addresses",
@@ -77,5 +84,15 @@ public enum RestoreSideEffect {
 
     public String advice() {
         return advice;
+    }
+
+    /** Returns whether the advice is useful only before the restore. */
+    public boolean needsPreparation() {
+        return needsPodsStopped() || this == TERMINATED_PODS || this == ORPHANED_VOLUMES;
+    }
+
+    /** Returns whether the operator must stop each affected pod, and therefore needs all names. */
+    public boolean needsPodsStopped() {
+        return this == DUPLICATED_PODS || this == KILLED_PODS;
     }
 }

@@ -1,11 +1,17 @@
 package dev.runbook.etcd.operations.restore;
 
+import dev.runbook.api.model.HostQueryResult;
+import dev.runbook.etcd.cluster.facts.ClusterFacts;
+import dev.runbook.etcd.cluster.facts.ControlPlaneComponent;
+import dev.runbook.etcd.cluster.facts.ControlPlaneService;
 import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.core.objects.KeyChange;
 import dev.runbook.etcd.core.objects.KeyChange.ChangeType;
+import dev.runbook.etcd.core.objects.MirrorPods;
 import dev.runbook.etcd.core.objects.RegistryKey;
 import dev.runbook.etcd.core.objects.UnstructuredObject;
 import dev.runbook.etcd.core.snapshot.KeyspaceView;
+import dev.runbook.etcd.core.store.MvccKeyValue;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -17,9 +23,9 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Derives the side effects of a restore from the key changes that the restore makes. Not thread-safe, and usable only
@@ -47,6 +53,8 @@ public final class RestoreSideEffectFinder implements Consumer<KeyChange> {
     private final Map<RestoreSideEffect, List<String>> found = new EnumMap<>(RestoreSideEffect.class);
     private final BlockingWebhookFinder webhooks = new BlockingWebhookFinder();
     private final List<String> deletedPods = new ArrayList<>();
+    private final List<String> recreatedPods = new ArrayList<>();
+    private final List<String> scheduledPods = new ArrayList<>();
 
     public RestoreSideEffectFinder(KeyspaceView snapshot) throws InvalidSnapshotException {
         this.snapshot = snapshot;
@@ -69,9 +77,40 @@ public final class RestoreSideEffectFinder implements Consumer<KeyChange> {
                 if (object.resource().equals("jobs")) {
                     recordSideEffectIfMatching(
                             RestoreSideEffect.REPEATED_JOBS, change.key(), RestoreSideEffectFinder::isUnfinishedJob);
+                } else if (object.resource().equals("pods")) {
+                    onPodReverted(change);
                 }
             }
         }
+    }
+
+    private void onPodReverted(KeyChange change) {
+        var value = findValue(change.key()).orElse(new byte[0]);
+        if (MirrorPods.isMirrorPod(value)) {
+            return;
+        }
+        if (change.isRecreated()) {
+            recreatedPods.add(change.key());
+        } else if (UnstructuredObject.tryDecodeFields(value)
+                .filter(RestoreSideEffectFinder::isUnscheduledPod)
+                .isPresent()) {
+            // The restore takes the pod from its node, and the scheduler may then choose another node.
+            scheduledPods.add(change.key());
+        }
+    }
+
+    private static boolean isUnscheduledPod(JsonNode pod) {
+        return pod.has("spec") && pod.at("/spec/nodeName").asString("").isEmpty();
+    }
+
+    /** Returns the names, without namespaces, of the pods that run on the hosts whose kubelets a restore restarts. */
+    public static Set<String> listPodsOnControlPlane(ClusterFacts cluster) {
+        return cluster.hosts().values().stream()
+                .filter(ControlPlaneService::isAnyConfiguredOn)
+                .filter(host -> !ControlPlaneComponent.hasUntestedKubeletSettings(host))
+                .flatMap(host -> host.containers().stream())
+                .map(HostQueryResult.ContainerInfo::pod)
+                .collect(Collectors.toSet());
     }
 
     private void onKeyDeleted(String key, RegistryKey object) {
@@ -108,13 +147,18 @@ public final class RestoreSideEffectFinder implements Consumer<KeyChange> {
      *
      * @param isMirror tests whether a key in the live cluster belongs to a mirror pod, whose static pod keeps running
      *     without the object
+     * @param podsOnControlPlane see {@link #listPodsOnControlPlane}
      */
-    public Map<RestoreSideEffect, List<String>> collectSideEffects(Predicate<String> isMirror)
-            throws InvalidSnapshotException {
-        deletedPods.stream()
-                .filter(isMirror.negate())
-                .forEach(key -> recordAffectedObject(RestoreSideEffect.TERMINATED_PODS, RegistryKey.of(key)));
-        deletedPods.clear();
+    public Map<RestoreSideEffect, List<String>> collectSideEffects(
+            Predicate<String> isMirror, Set<String> podsOnControlPlane) throws InvalidSnapshotException {
+        deletedPods.removeIf(isMirror);
+        recordPods(RestoreSideEffect.TERMINATED_PODS, List.of(recreatedPods, deletedPods), _ -> true);
+        recordPods(RestoreSideEffect.DUPLICATED_PODS, List.of(recreatedPods, scheduledPods), _ -> true);
+        recordPods(
+                RestoreSideEffect.KILLED_PODS,
+                List.of(recreatedPods, scheduledPods, deletedPods),
+                podsOnControlPlane::contains);
+        List.of(recreatedPods, scheduledPods, deletedPods).forEach(List::clear);
         // Decoding pods is expensive, so decode them only if the snapshot has admission webhooks.
         if (webhooks.hasWebhooks()) {
             visitSnapshotObjects(webhooks::isPossibleWebhookBackend, webhooks::addWebhookBackend);
@@ -124,6 +168,14 @@ public final class RestoreSideEffectFinder implements Consumer<KeyChange> {
             found.put(RestoreSideEffect.BLOCKING_WEBHOOKS, blocking);
         }
         return Collections.unmodifiableMap(found);
+    }
+
+    private void recordPods(RestoreSideEffect effect, List<List<String>> keys, Predicate<String> nameFilter) {
+        keys.stream()
+                .flatMap(List::stream)
+                .map(RegistryKey::of)
+                .filter(pod -> nameFilter.test(pod.name()))
+                .forEach(pod -> recordAffectedObject(effect, pod));
     }
 
     /** Visits the objects that pass a filter, which may test the resource and the namespace, but not the name. */
@@ -141,15 +193,17 @@ public final class RestoreSideEffectFinder implements Consumer<KeyChange> {
     }
 
     private void recordSideEffectIfMatching(RestoreSideEffect effect, String key, Predicate<JsonNode> filter) {
-        if (findObject(key).filter(filter).isPresent()) {
+        if (findValue(key)
+                .flatMap(UnstructuredObject::tryDecodeFields)
+                .filter(filter)
+                .isPresent()) {
             recordAffectedObject(effect, RegistryKey.of(key));
         }
     }
 
-    private Optional<ObjectNode> findObject(String key) {
+    private Optional<byte[]> findValue(String key) {
         try {
-            return snapshot.findKey(key.getBytes(StandardCharsets.UTF_8))
-                    .flatMap(found -> UnstructuredObject.tryDecodeFields(found.valueBytes()));
+            return snapshot.findKey(key.getBytes(StandardCharsets.UTF_8)).map(MvccKeyValue::valueBytes);
         } catch (InvalidSnapshotException damaged) {
             // Ignore the error here, because the snapshot comparison reads the same pages and reports the corruption.
             return Optional.empty();

@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,6 +29,11 @@ class ConsequenceFinderTest {
         minions/stays {}
         configmaps/kube-system/kubeadm-config {"data":{}}
         pods/shop/unchanged {}
+        pods/shop/updated {"spec":{"nodeName":"stays"}}
+        pods/shop/pending {"spec":{}}
+        pods/shop/db-0 {"spec":{"nodeName":"gone"}}
+        pods/shop/db-1 {"spec":{"nodeName":"stays"}}
+        pods/kube-system/etcd-stays {"metadata":{"annotations":{"kubernetes.io/config.mirror":"6f1a"}}}
         pods/webhooks/policy {"metadata":{"labels":{"app":"policy"}}}
         pods/webhooks/other {"metadata":{"labels":{"app":"other"}}}
         services/specs/webhooks/policy {"spec":{"selector":{"app":"policy"}}}
@@ -48,6 +54,9 @@ class ConsequenceFinderTest {
         """;
     private static final String REMOVED_SINCE = """
         minions/gone
+        pods/shop/db-0
+        pods/shop/db-1
+        pods/kube-system/etcd-stays
         pods/webhooks/policy
         services/specs/shop/door
         services/specs/shop/inner
@@ -60,10 +69,19 @@ class ConsequenceFinderTest {
         minions/new {}
         configmaps/kube-system/kubeadm-config {"data":{"ClusterConfiguration":"changed"}}
         pods/shop/web-1 {}
+        pods/shop/agent {}
+        pods/shop/updated {"spec":{"nodeName":"stays"},"status":{}}
+        pods/shop/pending {"spec":{"nodeName":"new"}}
+        pods/shop/db-0 {"spec":{"nodeName":"new"}}
+        pods/shop/db-1 {"spec":{"nodeName":"stays"}}
+        pods/kube-system/etcd-stays {"metadata":{"annotations":{"kubernetes.io/config.mirror":"77b2"}}}
         pods/kube-system/etcd-new {"metadata":{"annotations":{"kubernetes.io/config.mirror":"6f1a"}}}
         jobs/shop/charge {"status":{"conditions":[{"type":"Complete","status":"True"}]}}
         persistentvolumes/new {}
         """;
+
+    private static final Set<String> PODS_ON_CONTROL_PLANE =
+            Set.of("agent", "db-1", "etcd-new", "etcd-stays", "updated");
 
     @TempDir
     private Path directory;
@@ -105,12 +123,16 @@ class ConsequenceFinderTest {
             var current = KeyspaceView.openAtLatestRevision(now);
             var finder = new RestoreSideEffectFinder(before);
             KeyspaceDiff.compareSnapshots(before, current, finder);
-            var effects = finder.collectSideEffects(key -> isMirror(current, key));
+            var effects = finder.collectSideEffects(key -> isMirror(current, key), PODS_ON_CONTROL_PLANE);
             assertThat(effects)
-                    .containsExactlyInAnyOrderEntriesOf(Map.of(
+                    .containsEntry(RestoreSideEffect.DUPLICATED_PODS, List.of("shop/db-0", "shop/db-1", "shop/pending"))
+                    .containsEntry(RestoreSideEffect.KILLED_PODS, List.of("shop/db-1", "shop/agent"))
+                    .hasSize(12)
+                    .containsAllEntriesOf(Map.of(
                             RestoreSideEffect.UNREGISTERED_NODES, List.of("new"),
                             RestoreSideEffect.RESTORED_NODES, List.of("gone"),
-                            RestoreSideEffect.TERMINATED_PODS, List.of("shop/web-1"),
+                            RestoreSideEffect.TERMINATED_PODS,
+                                    List.of("shop/db-0", "shop/db-1", "shop/agent", "shop/web-1"),
                             RestoreSideEffect.REPEATED_JOBS, List.of("shop/charge"),
                             RestoreSideEffect.BLOCKING_WEBHOOKS, List.of("validatingwebhookconfiguration/policy"),
                             RestoreSideEffect.RESTORED_VOLUMES, List.of("deleted"),
@@ -143,7 +165,7 @@ class ConsequenceFinderTest {
                         key.keyAsBytes(),
                         new KeyspaceDiff.KeyRevisionMetadata(key.createRevision(), key.modRevision(), key.version())));
         diff.finishComparisonWithoutSorting(prefixes);
-        return finder.collectSideEffects(key -> isMirror(current, key));
+        return finder.collectSideEffects(key -> isMirror(current, key), PODS_ON_CONTROL_PLANE);
     }
 
     /** Gives the first protobuf field of an entry an invalid type, also in the copies on free pages. */
