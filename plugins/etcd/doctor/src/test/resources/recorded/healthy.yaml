@@ -1034,6 +1034,7 @@ evidence:
         purged: false
         since: "2027-01-02T14:15:31.639331737Z"
       caKeys: {}
+      unfinishedRuns: []
     etcd2:
       configuration:
         settings:
@@ -1286,6 +1287,7 @@ evidence:
         purged: false
         since: "2027-01-02T14:15:31.639331737Z"
       caKeys: {}
+      unfinishedRuns: []
     etcd3:
       configuration:
         settings:
@@ -1538,6 +1540,7 @@ evidence:
         purged: false
         since: "2027-01-02T14:15:31.639331737Z"
       caKeys: {}
+      unfinishedRuns: []
   storage:
     etcd1:
       openLogs: []

@@ -35,7 +35,9 @@ import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.runtime.journal.JournalFile;
 import dev.runbook.engine.runtime.plan.UnreachableHostPolicy;
 import dev.runbook.engine.runtime.planfile.SavedPlan;
+import dev.runbook.etcd.cluster.components.UnreleasedHolds;
 import dev.runbook.etcd.cluster.downtime.DowntimeEstimate;
+import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.planning.FollowUpTasks;
 import dev.runbook.etcd.operations.members.Rejoin;
 import dev.runbook.etcd.operations.members.RejoinSequence;
@@ -57,6 +59,9 @@ public final class ApplyWorkflow {
     private final RunStore store;
     private final Function<ConnectionOptions, HostConnector> connectors;
     private final PlanningProgressPrinter planning;
+
+    /** The run that the caller is reverting, and whose components the caller starts afterwards. */
+    private Optional<String> revertedRun = Optional.empty();
 
     public ApplyWorkflow(ReportCollector reporting, Clock clock, RunStore store) {
         this(reporting, clock, store, CliHostConnector::new);
@@ -108,11 +113,16 @@ public final class ApplyWorkflow {
         void check(PlanResult.PreparedPlan plan) throws UsageException;
     }
 
-    /** Applies a runbook whose inputs are complete, if its plan passes the given check. */
-    public ExitCode applyChecked(
-            RunbookLoadRequest request, ConnectionOptions connections, ApplySettings settings, PlanCheck check)
+    /** Applies the runbook that reverts a run, if its plan passes the given check. The inputs must be complete. */
+    public ExitCode applyRevert(
+            String run,
+            RunbookLoadRequest request,
+            ConnectionOptions connections,
+            ApplySettings settings,
+            PlanCheck check)
             throws UsageException, IOException {
         var engine = new Engine(store, connectors.apply(connections), clock);
+        revertedRun = Optional.of(run);
         var planned = engine.plan(new CliHostConnector(connections).attachCredentials(request), planning);
         return planning.handlePlanResult(planned, ready -> {
             check.check(ready);
@@ -368,6 +378,12 @@ public final class ApplyWorkflow {
             DowntimeEstimate.saveMeasurement(result.run(), events, store);
             if (settings.timings()) {
                 RunTimingReport.render(events).forEach(terminal::println);
+            }
+            var cluster = plan.facts().find(ClusterFacts.class);
+            if (cluster.isPresent()
+                    && cluster.get().hosts().values().stream()
+                            .anyMatch(host -> UnreleasedHolds.mayExistOn(host, cluster.get()))) {
+                view.findComponentsHeldByOtherRuns(result, ready.fleet(), store, revertedRun);
             }
             code = isPreparation ? view.printPreparationResult(result) : view.printRunResult(result);
             view.showSkippedHosts(UnreachableHostPolicy.filterUnrequestedSkipWarnings(plan.warnings()));

@@ -1,6 +1,7 @@
 package dev.runbook.cli.apply;
 
 import dev.runbook.api.action.Action;
+import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.ConfirmationPrompt;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SuggestedCommand;
@@ -21,18 +22,22 @@ import dev.runbook.engine.controller.reports.json.RunJsonOutputMapper;
 import dev.runbook.engine.controller.reports.live.LiveRunTracker;
 import dev.runbook.engine.controller.runs.PreviousRun;
 import dev.runbook.engine.controller.runs.RunResult;
+import dev.runbook.engine.controller.store.RunStore;
 import dev.runbook.engine.language.catalog.Catalog;
 import dev.runbook.engine.runtime.execute.RevertPlanBuilder;
 import dev.runbook.engine.runtime.execute.RunCancellationSignal;
 import dev.runbook.engine.runtime.execute.RunOutcome;
+import dev.runbook.engine.runtime.execute.RunOwnershipTransfer;
 import dev.runbook.engine.runtime.journal.JournalFile;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunState;
 import dev.runbook.engine.transport.NodeSet;
+import dev.runbook.etcd.cluster.components.UnreleasedHolds;
 import dev.runbook.etcd.cluster.downtime.ApiDowntimeCalculator;
 import dev.runbook.etcd.cluster.downtime.ApiDowntimeFormatter;
 import dev.runbook.etcd.cluster.downtime.EstimatedApiDowntime;
 import dev.runbook.etcd.cluster.downtime.OutageJsonOutput;
+import dev.runbook.etcd.cluster.model.ControlPlaneRoles;
 import dev.runbook.etcd.operations.EtcdRunSummary;
 import dev.runbook.etcd.operations.VerificationSummary;
 import java.time.Clock;
@@ -60,6 +65,9 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
 
     private Optional<SignalWatcher> signals = Optional.empty();
     private final List<Problem> warnings = new ArrayList<>();
+
+    /** The problems that keep a successful restore from its goal. */
+    private final List<Problem> heldByOtherRuns = new ArrayList<>();
 
     /** The live progress display for the hosts. Empty for a simulated run, which finishes without delays. */
     private Optional<LiveRunTracker> live = Optional.empty();
@@ -317,8 +325,10 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
                 .ifPresent(recap -> terminal.printLines(recap.render()));
         var code = showOutcome(next, outcome, lockedHosts);
         showRetainedData(next, outcome);
+        showHeldComponents(next, outcome);
+        terminal.printProblems(heldByOtherRuns);
         terminal.printProblems(result.logins().problems());
-        if (result.logins().hasErrors()) {
+        if (result.logins().hasErrors() || !heldByOtherRuns.isEmpty()) {
             code = ExitCode.STUCK;
         }
         var label = "  next: ";
@@ -340,6 +350,73 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
         terminal.emitJson(
                 RunJsonOutputMapper.of(next, outcome, code.number(), verification.describePassedChecks(), lockedHosts));
         return code;
+    }
+
+    /** Names the components that stay stopped if a committed run is left unfinished. */
+    private void showHeldComponents(FollowUpCommandSuggester run, RunOutcome outcome) {
+        if (!run.isRunCommitted()
+                || outcome instanceof RunOutcome.SuccessOutcome
+                || outcome instanceof RunOutcome.LockLostOutcome) {
+            return;
+        }
+        UnreleasedHolds.findInJournal(JournalFile.replayEvents(run.events()))
+                .forEach((component, hosts) -> terminal.println("  The unfinished run " + run.run() + " keeps "
+                        + component + " stopped on " + String.join(", ", hosts) + "."));
+    }
+
+    /**
+     * Looks for the components that an earlier committed run keeps stopped, because a restore starts only what it has stopped.
+     *
+     * @param ignored a run that the caller is about to close
+     */
+    public void findComponentsHeldByOtherRuns(
+            RunResult result, NodeSet fleet, RunStore store, Optional<String> ignored) {
+        if (!(result.outcome() instanceof RunOutcome.SuccessOutcome)
+                || !new FollowUpCommandSuggester(result.run(), events())
+                        .hasStepWithExecutionRole(ControlPlaneRoles.RESTORES_DATA)) {
+            return;
+        }
+        for (var host : fleet.nodes().keySet()) {
+            try {
+                var held = UnreleasedHolds.findOnHost(fleet.node(host));
+                ignored.ifPresent(held::remove);
+                for (var run : held.keySet()) {
+                    if (!RunOwnershipTransfer.hasCommitRecord(fleet.node(host).readJournal(run))) {
+                        continue;
+                    }
+                    var components = held.getOrDefault(run, List.of());
+                    var resume = SuggestedCommand.of("resume", run);
+                    heldByOtherRuns.add(Problem.onHost(
+                            host,
+                            "components-held",
+                            "the unfinished run " + run + " still keeps " + String.join(", ", components) + " stopped",
+                            "to start them and close that run, run "
+                                    + (store.hasArtifacts(run)
+                                                    ? resume
+                                                    : resume.with("--from-node", host)
+                                                            .withInventory())
+                                            .inBackticks()));
+                }
+            } catch (NodeUnreachableException e) {
+                terminal.printNote("cannot check whether an earlier run keeps components stopped: "
+                        + e.formatMessageWithHost(host));
+            }
+        }
+    }
+
+    /** Shows the result of a resume that has only closed a run, because a later run had replaced its data. */
+    public ExitCode printClosedRun(RunResult result, String later) {
+        finishProgress(Optional.empty());
+        terminal.println(terminal.style().green("Done.") + " Run " + result.run()
+                + " is closed, and keeps no component stopped. The cluster has the data of run " + later + ".");
+        warnAboutUnreleasedLocks(result.lockedHosts());
+        terminal.emitJson(RunJsonOutputMapper.of(
+                new FollowUpCommandSuggester(result.run(), events()),
+                result.outcome(),
+                ExitCode.DONE.number(),
+                List.of(),
+                result.lockedHosts()));
+        return ExitCode.DONE;
     }
 
     /** Says where the data is if a run is left unfinished. The result of a finished run says that itself. */

@@ -16,6 +16,8 @@ import dev.runbook.engine.controller.hosts.LockOwnerName;
 import dev.runbook.engine.formats.ssh.HostConnectionConfig;
 import dev.runbook.engine.language.inventory.source.SudoPasswordAvailability;
 import dev.runbook.engine.runtime.facts.FactCollector;
+import dev.runbook.engine.runtime.journal.JournalFile;
+import dev.runbook.engine.runtime.journal.RunState;
 import dev.runbook.engine.transport.ConnectionAttempts;
 import dev.runbook.engine.transport.ConnectionFailedException;
 import dev.runbook.engine.transport.NodeSet;
@@ -129,11 +131,13 @@ final class DoctorSession implements AutoCloseable {
                     host.name(),
                     host.connection() instanceof HostConnectionConfig.SshConnection ssh ? ssh.address() : host.name());
         }
+        var store = new StateDirectory(terminal.environment()).openRunStore();
         var localRuns = new LocalRunRecords(
-                Set.copyOf(new StateDirectory(terminal.environment())
-                        .openRunStore()
-                        .listRuns()),
-                LockOwnerName::hasExited);
+                Set.copyOf(store.listRuns()),
+                LockOwnerName::hasExited,
+                run -> JournalFile.replayEvents(store.readEventsBeforeCorruption(run))
+                                .phase()
+                        == RunState.RunPhase.COMMITTED);
 
         var nodes = new CliHostConnector(connections.withoutReconnecting())
                 .open(selected.get().hosts());

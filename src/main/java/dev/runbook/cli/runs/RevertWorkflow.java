@@ -12,7 +12,6 @@ import dev.runbook.engine.controller.runs.PreviousRun;
 import dev.runbook.engine.controller.store.RunIdentityGenerator;
 import dev.runbook.engine.formats.io.DurableFile;
 import dev.runbook.engine.language.RunbookLoadRequest;
-import dev.runbook.etcd.operations.EtcdRecoveryStrategy;
 import dev.runbook.etcd.operations.restore.EtcdRevertMethod;
 import dev.runbook.etcd.operations.restore.RestoreReversal;
 import java.io.IOException;
@@ -64,18 +63,23 @@ record RevertWorkflow(
                     + " state before run " + earlier.runId() + ". To undo only the later run, use "
                     + SuggestedCommand.of("revert", later).inBackticks() + ".");
         }
+        boolean isUnfinished = !earlier.hasEnded() && !(method instanceof EtcdRevertMethod.VersionChange);
+        if (isUnfinished) {
+            terminal.println(
+                    "Run " + earlier.runId()
+                            + " is unfinished. After the restore, the revert starts the components that this run still keeps stopped, and closes the run.");
+        }
         var code = switch (method) {
             case EtcdRevertMethod.VersionChange change -> changeVersion(change, earlier);
             case EtcdRevertMethod.SnapshotRestore restore -> restoreSnapshot(restore, earlier);
             case EtcdRevertMethod.RetainedDataRestore(var reversal) -> restoreRetainedData(reversal, earlier);
         };
-        if (code == ExitCode.DONE && EtcdRecoveryStrategy.hasLeftComponentsStopped(earlier)) {
-            terminal.printNote("The data was reverted, but run " + earlier.runId()
-                    + " has not started all control plane components. To start them, try "
-                    + SuggestedCommand.of("resume", earlier.runId()).inBackticks() + ".");
-            return ExitCode.STUCK;
+        if (code != ExitCode.DONE || !isUnfinished) {
+            return code;
         }
-        return code;
+        terminal.println("");
+        earlier.releaseDirectoryLock();
+        return session.closeRevertedRun(earlier.runId());
     }
 
     private ExitCode changeVersion(EtcdRevertMethod.VersionChange change, PreviousRun earlier)
@@ -104,7 +108,7 @@ record RevertWorkflow(
             terminal.println("  All writes since that snapshot will be lost, and all Kubernetes clients will have to"
                     + " list their objects again.");
         }
-        return applyRestore(restore.reversal(), restore.request());
+        return applyRestore(restore.reversal(), restore.request(), earlier);
     }
 
     private ExitCode restoreRetainedData(RestoreReversal reversal, PreviousRun earlier)
@@ -129,7 +133,7 @@ record RevertWorkflow(
         }
         DurableFile.replace(salvaged, snapshot);
         terminal.println("");
-        code = applyRestore(reversal, reversal.buildRestoreRequest(snapshot));
+        code = applyRestore(reversal, reversal.buildRestoreRequest(snapshot), earlier);
         if (code == ExitCode.DONE) {
             Files.delete(snapshot);
         }
@@ -157,13 +161,14 @@ record RevertWorkflow(
         }
     }
 
-    private ExitCode applyRestore(RestoreReversal reversal, RunbookLoadRequest request)
+    private ExitCode applyRestore(RestoreReversal reversal, RunbookLoadRequest request, PreviousRun earlier)
             throws UsageException, IOException {
         var runs = new ArrayList<String>();
-        var code = createApplyWorkflow().applyChecked(request, session.connections(), createSettings(), prepared -> {
-            reversal.requireRestoresSnapshot(prepared);
-            runs.add(prepared.plan().run().id());
-        });
+        var code = createApplyWorkflow()
+                .applyRevert(earlier.runId(), request, session.connections(), createSettings(), prepared -> {
+                    reversal.requireRestoresSnapshot(prepared);
+                    runs.add(prepared.plan().run().id());
+                });
         if (code != ExitCode.DONE) {
             return code;
         }

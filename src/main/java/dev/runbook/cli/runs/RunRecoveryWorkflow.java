@@ -74,6 +74,18 @@ record RunRecoveryWorkflow(
                 RunProgressPrinter::printRunResult);
     }
 
+    /** Starts the components that a reverted run still keeps stopped. The confirmation of the revert covers this. */
+    ExitCode closeRevertedRun(String id) throws UsageException, IOException {
+        var run = engine.findRun(id);
+        return new RunRecoveryWorkflow(terminal, engine, connections, inventory, true, hasYesOption)
+                .confirmAndExecute(
+                        run,
+                        RecoveryRequest.Purpose.RESUME,
+                        "",
+                        (fleet, view) -> engine.resume(run, fleet, List.of(), view),
+                        RunProgressPrinter::printRunResult);
+    }
+
     private static String describeNextStep(RunState state) {
         if (state.isStopped()) {
             return ", and repeat the task that has failed";
@@ -167,6 +179,11 @@ record RunRecoveryWorkflow(
                 result = operation.execute(fleet, view);
                 new DecryptedFileCleaner(engine.store(), engine.clock())
                         .removeUnusedRunFiles(run.runId(), terminal::printNote);
+                var replacing = engine.store().findOverwritingRun(run.runId());
+                if (replacing.isPresent() && run.isCommitted()) {
+                    return view.printClosedRun(result, replacing.get());
+                }
+                view.findComponentsHeldByOtherRuns(result, fleet, engine.store(), Optional.empty());
                 // The engine may have learned only from the hosts that the run is superseded.
                 code = engine.store().findSupersedingRun(run.runId()).isPresent()
                         ? view.printRollbackResult(result, true)

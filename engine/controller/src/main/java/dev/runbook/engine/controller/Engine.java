@@ -56,6 +56,7 @@ import dev.runbook.engine.runtime.execute.RunOwnershipTransfer;
 import dev.runbook.engine.runtime.execute.ServiceHolds;
 import dev.runbook.engine.runtime.execute.StageSource;
 import dev.runbook.engine.runtime.execute.UnknownOutcomeAction;
+import dev.runbook.engine.runtime.journal.HostPlanFile.StoredPlan;
 import dev.runbook.engine.runtime.journal.JournalFile;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunJournal;
@@ -409,7 +410,8 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
     }
 
     /**
-     * Resumes an unfinished or stopped run. A run that was rolling back continues to roll back.
+     * Resumes an unfinished or stopped run. A run that was rolling back continues to roll back. If a later run has replaced the data of
+     * a committed run, only starts the stopped services, and then marks the run as abandoned.
      *
      * @param decisions the user's answers for the actions whose results are unknown
      * @throws UsageException if {@link PreviousRun#requireResumable} fails, or another process is executing the run
@@ -420,9 +422,37 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
         if (isSuperseded(run, fleet, listener)) {
             return rollBack(run, fleet, decisions, listener);
         }
+        var later =
+                new LaterRunGuard(fleet, run.runId(), run.state()).findRunThatReplacedData(this::hasRecoveryStrategy);
+        if (later.isPresent()) {
+            return closeReplacedRun(run, later.get(), fleet, listener);
+        }
         run.requireResumable();
         run.requireSecrets(false);
         return continueRun(run, fleet, listener, run.goesForward(), executor -> executor.resume(decisions));
+    }
+
+    private boolean hasRecoveryStrategy(StoredPlan stored) {
+        try {
+            return PreviousRun.of(stored.began().run(), List.of(stored.began(), stored.planned()))
+                    .hasRecoveryStrategy(catalog);
+        } catch (UsageException e) {
+            throw new IllegalStateException("a stored plan has no start record", e);
+        }
+    }
+
+    /** Omits the {@code finally} section, which would announce a success. */
+    private RunResult closeReplacedRun(PreviousRun run, String later, NodeSet fleet, RunListener listener)
+            throws UsageException, IOException {
+        listener.onNotice("Run " + later + " has replaced the data of run " + run.runId() + ". The components that run "
+                + run.runId() + " still keeps stopped are started, and its other steps are omitted.");
+        var events = new ArrayList<>(run.events());
+        var result = executeFromJournal(run, events, fleet, StageSource.NONE, listener, RunExecutor::closeReplacedRun);
+        if (result.outcome() instanceof RunOutcome.SuccessOutcome) {
+            store.markAbandoned(run.runId(), later);
+            deleteUnusableResults(run.runId(), events);
+        }
+        return result;
     }
 
     /**

@@ -56,11 +56,6 @@ public record RevertPlanner(
     public Optional<RevertPlan> plan() throws UsageException, IOException {
         var strategy = requireRevertible(engine.catalog(), earlier);
         var inventory = given.withValues(List.of());
-        var blocker = strategy.findRevertBlocker(earlier);
-        if (blocker.isPresent()) {
-            new PreviousRunConnector(engine).abandonTakeover(earlier, inventory, listener);
-            throw new UsageException(blocker.get());
-        }
         if (!earlier.hasEnded()) {
             // Release the host locks of a killed runbook process, because they would block the revert. The revert
             // reports any hosts that remain locked.
@@ -68,7 +63,7 @@ public record RevertPlanner(
         }
         var method = strategy.planRevert(engine, earlier, given, listener);
         for (var abandoned : new AbandonedRunTracker(engine.store()).listRunsOverwrittenBy(earlier.runId())) {
-            if (strategy.isResponsibleFor(abandoned)) {
+            if (strategy.isResponsibleFor(abandoned) && !abandoned.isCommitted()) {
                 listener.onNotice(
                         "warning: this revert returns to the state that the abandoned run " + abandoned.runId()
                                 + " left behind. It does not use the data that the abandoned run has retained, which"

@@ -30,9 +30,6 @@ public interface RecoveryStrategy {
      */
     List<String> describeNewData(ServiceHolds.Inspection inspection, NodeSet fleet);
 
-    /** Returns the error message if the operator must do something before the revert. The run then keeps its locks. */
-    Optional<String> findRevertBlocker(PreviousRun run);
-
     /**
      * Decides how to revert a run. Changes nothing. To use the run's own runbook again, see {@code RunRepetition}.
      *

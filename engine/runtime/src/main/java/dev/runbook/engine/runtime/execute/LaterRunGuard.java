@@ -4,6 +4,7 @@ import dev.runbook.api.action.Action;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.OperationFailure;
 import dev.runbook.api.step.StepExecutionRole;
+import dev.runbook.engine.runtime.journal.HostPlanFile.StoredPlan;
 import dev.runbook.engine.runtime.journal.RunPlan;
 import dev.runbook.engine.runtime.journal.RunState;
 import dev.runbook.engine.transport.NodeSet;
@@ -13,8 +14,8 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
@@ -45,13 +46,18 @@ public record LaterRunGuard(NodeSet fleet, String run, RunState state) {
         var unfinished = PendingRollbackHostFinder.findHostsWithChanges(state);
         var finished = new ArrayList<>(fleet.nodes().keySet());
         finished.removeAll(unfinished);
-        return ReachableHosts.query(finished, host -> findRunThatStartedClusterWithout(unfinished, host))
+        return ReachableHosts.query(
+                        finished,
+                        host -> findRunThatStartedCluster(
+                                host,
+                                later -> unfinished.isEmpty()
+                                        || !later.began().hosts().containsAll(unfinished)))
                 .values()
                 .stream()
                 .findFirst();
     }
 
-    private Optional<String> findRunThatStartedClusterWithout(Set<String> excluded, String host)
+    private Optional<String> findRunThatStartedCluster(String host, Predicate<StoredPlan> condition)
             throws NodeUnreachableException {
         var node = fleet.node(host);
         for (var later : listLaterRuns(host)) {
@@ -60,9 +66,7 @@ public record LaterRunGuard(NodeSet fleet, String run, RunState state) {
             }
             try {
                 var stored = RunOwnershipTransfer.readStoredPlan(node, later).orElse(null);
-                if (stored != null
-                        && startsCluster(stored.planned().plan())
-                        && (excluded.isEmpty() || !stored.began().hosts().containsAll(excluded))) {
+                if (stored != null && startsCluster(stored.planned().plan()) && condition.test(stored)) {
                     return Optional.of(later);
                 }
             } catch (IOException e) {
@@ -71,6 +75,21 @@ public record LaterRunGuard(NodeSet fleet, String run, RunState state) {
             }
         }
         return Optional.empty();
+    }
+
+    /**
+     * Returns a later committed run that has started the members on other data, if this run is committed and unfinished.
+     * The remaining steps of this run were planned for data that the members no longer have.
+     */
+    public Optional<String> findRunThatReplacedData(Predicate<StoredPlan> replacesData) {
+        if (state.phase() != RunState.RunPhase.COMMITTED
+                || state.plan().filter(LaterRunGuard::startsCluster).isEmpty()) {
+            return Optional.empty();
+        }
+        return ReachableHosts.query(fleet.nodes().keySet(), host -> findRunThatStartedCluster(host, replacesData))
+                .values()
+                .stream()
+                .findFirst();
     }
 
     private static boolean startsCluster(RunPlan plan) {

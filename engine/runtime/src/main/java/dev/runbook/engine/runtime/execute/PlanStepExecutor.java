@@ -113,6 +113,20 @@ final class PlanStepExecutor {
         return run(plan, 0, StaleCheckFinder.findStaleSteps(plan, log.state()));
     }
 
+    /** Executes the unfinished steps that end the outage, and omits all other steps. */
+    ExecutionResult endOutage(RunPlan plan) {
+        for (var step : plan.steps()) {
+            if (step.roles().contains(StepExecutionRole.ENDS_OUTAGE)
+                    && !log.state().finished().contains(step.index())) {
+                var earlyResult = runStepGroup(plan, List.of(step));
+                if (earlyResult.isPresent()) {
+                    return earlyResult.get();
+                }
+            }
+        }
+        return finish();
+    }
+
     /** Executes the remaining steps of the newest stage. */
     ExecutionResult runNewestStage(RunPlan plan) {
         return run(plan, plan.stages().getLast().firstStep(), List.of());

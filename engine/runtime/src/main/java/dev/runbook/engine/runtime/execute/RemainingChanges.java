@@ -159,7 +159,7 @@ public final class RemainingChanges {
     }
 
     /** Returns the hosts on which the given steps have stopped a service and have not started it, by service. */
-    private static Map<String, Set<String>> findStoppedServices(Collection<StepState> steps) {
+    public static Map<String, Set<String>> findStoppedServices(Collection<StepState> steps) {
         var hostsByService = new TreeMap<String, Set<String>>();
         for (var step : steps) {
             step.actions().forEach((host, actions) -> {

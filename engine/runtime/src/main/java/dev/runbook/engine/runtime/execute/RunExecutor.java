@@ -232,6 +232,14 @@ public final class RunExecutor {
         return runUnlessLockIsLost(() -> resumeFromJournal(decisions));
     }
 
+    /**
+     * Ends a committed run whose data a later run has replaced. Only starts the services that the run still keeps stopped.
+     */
+    public RunOutcome closeReplacedRun() {
+        return runUnlessLockIsLost(() -> runWithLocks(
+                HostReachabilityPolicy.ANY_HOST, List.of(), _ -> List.of(), _ -> finishStages(stages.endOutage())));
+    }
+
     private RunOutcome resumeFromJournal(List<UnknownOutcomeAction.UserDecision> decisions) {
         return switch (log.state().phase()) {
             case ENDED -> {

@@ -145,6 +145,14 @@ final class StageRunner {
         }
     }
 
+    /** Starts the services that a committed run still keeps stopped, and omits its other steps. */
+    Ending endOutage() {
+        return switch (createStepExecutor(locks.lockFailuresByHost()).endOutage(getPlan())) {
+            case PlanStepExecutor.ExecutionResult.FinishedResult(var outcome) -> new Ending.Finished(outcome);
+            case PlanStepExecutor.ExecutionResult.FailedResult(var cause) -> fail(cause);
+        };
+    }
+
     /** Acts on the answer to a finished stage. Returns empty if there are more steps to execute. */
     private Optional<Ending> advanceForward() {
         var results = collector.collect(log.state(), Optional.empty(), Set.of());

@@ -10,7 +10,6 @@ import dev.runbook.engine.controller.runs.RecoveryStrategy;
 import dev.runbook.engine.controller.runs.RevertPlan;
 import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.runtime.execute.ServiceHolds;
-import dev.runbook.engine.runtime.journal.RunPlan;
 import dev.runbook.engine.transport.NodeSet;
 import dev.runbook.etcd.cluster.model.ControlPlaneRoles;
 import dev.runbook.etcd.operations.restore.EtcdRevertPlanner;
@@ -48,15 +47,6 @@ public final class EtcdRecoveryStrategy implements RecoveryStrategy {
     }
 
     @Override
-    public Optional<String> findRevertBlocker(PreviousRun run) {
-        var started = run.state().steps();
-        return listPendingStarts(run).stream().allMatch(step -> started.containsKey(step.index()))
-                ? Optional.empty()
-                : Optional.of("run " + run.runId() + " has not restarted the API servers yet. Complete the run with "
-                        + SuggestedCommand.of("resume", run.runId()).inBackticks() + ", then revert it.");
-    }
-
-    @Override
     public Optional<RevertPlan.Method> planRevert(
             EngineContext engine, PreviousRun run, RunbookLoadRequest given, PlanListener listener)
             throws UsageException {
@@ -83,20 +73,6 @@ public final class EtcdRecoveryStrategy implements RecoveryStrategy {
     @Override
     public Optional<String> findBackupKind(PreviousRun run) {
         return hasRole(run, ControlPlaneRoles.SAVES_SNAPSHOT) ? Optional.of("snapshot") : Optional.empty();
-    }
-
-    /** Returns whether a run has left control plane components stopped. A revert starts only the components that it stops. */
-    public static boolean hasLeftComponentsStopped(PreviousRun run) {
-        return !listPendingStarts(run).isEmpty();
-    }
-
-    private static List<RunPlan.Step> listPendingStarts(PreviousRun run) {
-        var finished = run.state().finished();
-        return run.plan().steps().stream()
-                .filter(step -> step.roles().contains(StepExecutionRole.ENDS_OUTAGE)
-                        && !finished.contains(step.index())
-                        && step.actions().values().stream().anyMatch(actions -> !actions.isEmpty()))
-                .toList();
     }
 
     private static boolean hasRole(PreviousRun run, StepExecutionRole role) {

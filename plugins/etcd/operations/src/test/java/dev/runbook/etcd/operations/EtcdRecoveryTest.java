@@ -24,9 +24,12 @@ import dev.runbook.engine.language.inventory.source.InvocationEnvironment;
 import dev.runbook.engine.runtime.execute.PendingRollbackHostFinder;
 import dev.runbook.engine.runtime.execute.RunOutcome;
 import dev.runbook.engine.runtime.journal.RunEvent;
+import dev.runbook.engine.runtime.simulator.InjectedFaultType;
 import dev.runbook.engine.runtime.simulator.SimulatedNode;
 import dev.runbook.engine.transport.Node;
 import dev.runbook.engine.transport.NodeSet;
+import dev.runbook.etcd.cluster.components.UnreleasedHolds;
+import dev.runbook.etcd.cluster.facts.ControlPlaneComponent;
 import dev.runbook.etcd.cluster.simulation.SimulatedControlPlane;
 import dev.runbook.etcd.operations.restore.EtcdRevertMethod;
 import java.io.IOException;
@@ -46,6 +49,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Applies shipped runbooks to one simulated cluster, and checks what the engine offers after a failure. */
@@ -339,6 +343,68 @@ class EtcdRecoveryTest implements RecoveryListener {
 
         assertThatThrownBy(() -> engine.planRevert(taken, createRequest(runbook), this))
                 .hasMessageContaining("Repeat this command with -e reason=STRING. ");
+    }
+
+    /** Fails the move of a manifest back into the manifest directory. */
+    @ParameterizedTest
+    @CsvSource({
+        "cp2, kube-apiserver, kube-apiserver kube-controller-manager kube-scheduler kubelet",
+        "cp1 cp2 cp3, kube-controller-manager, kube-controller-manager"
+    })
+    void revertsAndClosesRunThatFailedAfterCommit(String hosts, String component, String expected) throws Exception {
+        var plan = planRestore();
+        var run = engine.findRun(engine.apply(plan, failStartOf(component, List.of(hosts.split(" "))))
+                .run());
+
+        var held = UnreleasedHolds.findInJournal(run.state());
+        assertThat(held).containsOnlyKeys(expected.split(" "));
+        assertThat(held.values()).allMatch(Set.of(hosts.split(" "))::equals);
+        assertThat(UnreleasedHolds.findOnHost(plan.fleet().node("cp2")).get(run.runId()))
+                .containsExactlyInAnyOrder(expected.replace(" kubelet", "").split(" "));
+
+        // The lease of a simulated API server does not expire.
+        var method = engine.planRevert(run, createRequest("restore", "allow=api-server-not-in-inventory"), this)
+                .orElseThrow()
+                .method();
+        var second = engine.plan(((EtcdRevertMethod.SnapshotRestore) method).request(), this);
+        assertThat(second).as("%s: %s", held, output).isInstanceOf(PlanResult.PreparedPlan.class);
+        var revert = apply((PlanResult.PreparedPlan) second);
+        assertThat(engine.resume(run, plan.fleet(), List.of(), _ -> {}).outcome())
+                .isEqualTo(new RunOutcome.SuccessOutcome());
+
+        assertThat(engine.store().findOverwritingRun(run.runId())).contains(revert.runId());
+        for (var host : nodes.keySet()) {
+            assertThat(listContainers(host)).containsAll(ControlPlaneComponent.ALL);
+            assertThat(UnreleasedHolds.findOnHost(plan.fleet().node(host))).isEmpty();
+        }
+    }
+
+    private RunListener failStartOf(String component, List<String> hosts) {
+        return event -> {
+            if (event instanceof RunEvent.StepIntended step && step.type().equals("start-apiserver")) {
+                for (var host : hosts) {
+                    var node = (SimulatedNode) Objects.requireNonNull(nodes.get(host));
+                    int offset = (int) step.actions().getOrDefault(host, List.of()).stream()
+                            .filter(action -> action.direction().appliesToNormalRun())
+                            .takeWhile(action ->
+                                    action.streamAffectedPaths().noneMatch(path -> path.endsWith(component + ".yaml")))
+                            .count();
+                    node.faultInjector()
+                            .injectFaultAt(node.executedActions().size() + offset, InjectedFaultType.FAILED_BEFORE);
+                }
+            } else if (event instanceof RunEvent.RunEnded) {
+                nodes.values()
+                        .forEach(node -> ((SimulatedNode) node).faultInjector().clearFaults());
+            }
+        };
+    }
+
+    @Test
+    void ignoresComponentsOfRemovedMember() throws Exception {
+        var plan = plan("remove-member", "member=cp3");
+        apply(plan);
+
+        assertThat(UnreleasedHolds.findOnHost(plan.fleet().node("cp3"))).isEmpty();
     }
 
     private Engine createOtherEngine() {

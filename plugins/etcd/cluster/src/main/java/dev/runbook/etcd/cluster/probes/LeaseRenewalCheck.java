@@ -4,6 +4,7 @@ import dev.runbook.api.action.ProbeResult;
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.etcd.cluster.client.EtcdMemberClient;
 import dev.runbook.etcd.cluster.client.MemberUnreachableException;
+import dev.runbook.etcd.cluster.facts.ControlPlaneComponent;
 import dev.runbook.etcd.cluster.model.EtcdAlarms;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -66,6 +67,12 @@ final class LeaseRenewalCheck {
             return new ProbeResult.ProbeSuccess(
                     Optional.of("etcd contains no Kubernetes leases, so nothing was checked"));
         }
+        // No wait can help a component that an earlier run keeps stopped, or whose manifest is missing.
+        var absent = ControlPlaneComponent.KUBERNETES_COMPONENTS.stream()
+                .filter(name ->
+                        leaders.containsKey(name) && !requiredLeaders.isEmpty() && !requiredLeaders.contains(name))
+                .toList();
+        leaders.keySet().removeAll(absent);
         addProblem(
                 problems,
                 "controllers",
@@ -85,7 +92,12 @@ final class LeaseRenewalCheck {
                 "clients are still routed to these API servers; run `kubectl get endpointslices kubernetes` to see"
                         + " when their endpoints are removed");
         return problems.isEmpty()
-                ? new ProbeResult.ProbeSuccess()
+                ? new ProbeResult.ProbeSuccess(
+                        absent.isEmpty()
+                                ? Optional.empty()
+                                : Optional.of(
+                                        String.join(" and ", absent)
+                                                + " was not checked, because no host of this run is configured to run it with leader election"))
                 : new ProbeResult.ProbeFailure("leases were not renewed by " + String.join("; ", problems));
     }
 

@@ -84,6 +84,15 @@ class RenewedLeasesTest {
                             .toString())
                     .contains("leases were not renewed by controllers kube-controller-manager (");
 
+            // Waiting cannot help a component that no host runs.
+            var onlyScheduler = new LeaseRenewalProbe(
+                    access, 1, Optional.of(List.of("kube-scheduler")), Optional.empty(), Optional.empty());
+            put(etcd, List.of("leases/kube-system/kube-controller-manager"));
+            assertThat(node.evaluateProbe(onlyScheduler, SHORT_TIMEOUT))
+                    .isInstanceOf(ProbeResult.ProbeSuccess.class)
+                    .asString()
+                    .contains("kube-controller-manager was not checked");
+
             // Another control plane in the same etcd has its own leases.
             etcd.etcdctl("put", "/prod/leases/kube-system/kube-controller-manager", "x");
             var other = new LeaseRenewalProbe(access, 1, leaders, Optional.of("/prod/"), Optional.empty());

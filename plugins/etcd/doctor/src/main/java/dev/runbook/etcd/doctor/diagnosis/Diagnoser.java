@@ -170,9 +170,12 @@ public final class Diagnoser {
             found.removeIf(SeparatedHostChecks::isConsequence);
             found.add(separation.get());
         }
+        var unfinished = new UnfinishedRunChecks(cluster, commands);
+        found.removeIf(unfinished::isExplainedByHold);
         if (found.stream().noneMatch(Cause::isError)) {
             found.addAll(listUnexplainedSymptoms());
         }
+        found.addAll(unfinished.findCauses());
         var explained = ConfigurationChecks.explain(cluster, commands, found);
         var causes = Cause.mergeAcrossHosts(new RestartChecks(cluster, commands).review(explained)).stream()
                 .sorted(Comparator.comparing((Cause cause) -> Impact.of(cause, cluster))

@@ -119,7 +119,9 @@ record RunLockChecks(ClusterView cluster, ShellCommandBuilder commands) {
         var resume = List.of(commands.formatSubcommand(List.of("resume", run), options));
         var hosts = ClusterView.toNames(locked);
         var summary = "run " + run + " did not finish, and still holds the locks";
-        var cause = Cause.onHosts(CauseKind.UNFINISHED_RUN, hosts, summary, describeLock(lock));
+        var evidence = new ArrayList<>(describeLock(lock));
+        evidence.addAll(new UnfinishedRunChecks(cluster, commands).describeHeldComponents(run));
+        var cause = Cause.onHosts(CauseKind.UNFINISHED_RUN, hosts, summary, evidence);
         if (withPlan.isEmpty()) {
             return cause.withAlternative(NextStep.createHarmlessStep(
                     "Release the locks. The run stopped before it changed anything.",

@@ -100,7 +100,7 @@ public record EvidenceCollector(
         var _ = NodeSet.runInParallel(reached.keySet(), name -> {
             var host = facts.of(name);
             try {
-                var found = new HostEvidenceCollector(nodes, host, clock).collect(localRuns, services);
+                var found = new HostEvidenceCollector(nodes, host, clock).collect(localRuns, services, facts);
                 hosts.put(name, found);
                 if (host.member().isPresent()) {
                     var collector = new MemberStorageCollector(

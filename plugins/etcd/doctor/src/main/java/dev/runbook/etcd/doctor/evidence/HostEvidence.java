@@ -25,6 +25,7 @@ import java.util.Optional;
  * @param wal how far back the write-ahead log of the host's member reaches
  * @param caKeys the path of the private key of each CA whose key is on the host, by the path of the CA's certificate.
  *     The keys are searched for only if the configuration has a fault, or a certificate has expired.
+ * @param unfinishedRuns the runs that are searched for only if a Kubernetes component is missing or not ready
  */
 public record HostEvidence(
         HostConfiguration configuration,
@@ -38,7 +39,8 @@ public record HostEvidence(
         Map<String, String> movedManifests,
         Optional<HeldLock> lock,
         Optional<WalReach> wal,
-        Map<String, String> caKeys) {
+        Map<String, String> caKeys,
+        List<UnfinishedRun> unfinishedRuns) {
     public HostEvidence {
         fileSystems = List.copyOf(fileSystems);
         logs = Map.copyOf(logs);
@@ -46,6 +48,7 @@ public record HostEvidence(
         strayManifests = List.copyOf(strayManifests);
         movedManifests = Map.copyOf(movedManifests);
         caKeys = Map.copyOf(caKeys);
+        unfinishedRuns = List.copyOf(unfinishedRuns);
     }
 
     /** The error of a container runtime that does not respond, and the runtime's systemd unit if one was found. */
@@ -72,6 +75,17 @@ public record HostEvidence(
             Optional<String> runbook,
             boolean hasLocalJournal) {}
 
+    /**
+     * A run that holds components on the host, or that this controller knows to have failed after its commit step.
+     *
+     * @param hasLocalJournal whether this controller has the run's journal
+     */
+    public record UnfinishedRun(String id, boolean committed, List<String> heldComponents, boolean hasLocalJournal) {
+        public UnfinishedRun {
+            heldComponents = List.copyOf(heldComponents);
+        }
+    }
+
     HostEvidence withPeerProbes(Map<String, ProbeResult> results) {
         return new HostEvidence(
                 configuration,
@@ -85,7 +99,8 @@ public record HostEvidence(
                 movedManifests,
                 lock,
                 wal,
-                caKeys);
+                caKeys,
+                unfinishedRuns);
     }
 
     public ComponentLog logOf(String component) {

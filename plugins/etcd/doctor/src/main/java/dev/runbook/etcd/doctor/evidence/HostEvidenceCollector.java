@@ -13,10 +13,12 @@ import dev.runbook.engine.runtime.execute.RunOwnershipTransfer;
 import dev.runbook.engine.transport.Node;
 import dev.runbook.engine.transport.NodeSet;
 import dev.runbook.etcd.cluster.components.ApiServerAddress;
+import dev.runbook.etcd.cluster.components.UnreleasedHolds;
 import dev.runbook.etcd.cluster.configcheck.ComponentSetting;
 import dev.runbook.etcd.cluster.configcheck.HostConfiguration;
 import dev.runbook.etcd.cluster.containers.ContainerLogQuery;
 import dev.runbook.etcd.cluster.containers.RunningContainersQuery;
+import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.ControlPlaneComponent;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.model.KubeadmFiles;
@@ -58,7 +60,8 @@ record HostEvidenceCollector(NodeSet nodes, HostFacts host, Clock clock) {
     private static final Pattern ANONYMOUS_REQUEST_REJECTED = Pattern.compile("HTTP/1\\.[01] 40[13]");
 
     /** Gathers everything except the probes of the peers. */
-    HostEvidence collect(LocalRunRecords localRuns, ServiceEvidence services) throws NodeUnreachableException {
+    HostEvidence collect(LocalRunRecords localRuns, ServiceEvidence services, ClusterFacts cluster)
+            throws NodeUnreachableException {
         var fileSystems = readFileSystems();
         var apiServerFailure = probeApiServer();
         var configuration = host.identity().uid() == 0
@@ -78,7 +81,30 @@ record HostEvidenceCollector(NodeSet nodes, HostFacts host, Clock clock) {
                 host.member().isPresent() && !nodes.isSimulated()
                         ? new RemoteWal(node(), host.member().get().walPath()).readReach()
                         : Optional.empty(),
-                findCaKeys(configuration));
+                findCaKeys(configuration),
+                host.identity().uid() == 0
+                                && (apiServerFailure.isPresent() || UnreleasedHolds.mayExistOn(host, cluster))
+                        ? findUnfinishedRuns(localRuns)
+                        : List.of());
+    }
+
+    /** A committed run has released its locks, so only its plan and its journal show that it is unfinished. */
+    private List<HostEvidence.UnfinishedRun> findUnfinishedRuns(LocalRunRecords localRuns)
+            throws NodeUnreachableException {
+        var held = UnreleasedHolds.findOnHost(node());
+        var found = new ArrayList<HostEvidence.UnfinishedRun>();
+        boolean hasLaterCommit = false;
+        for (var run : node().listRuns().reversed()) {
+            boolean isLocal = localRuns.journals().contains(run);
+            boolean isCommitted = RunOwnershipTransfer.hasCommitRecord(node().readJournal(run));
+            // A run that holds nothing is no longer of interest once a later run has changed the cluster.
+            if (held.containsKey(run)
+                    || (!hasLaterCommit && isLocal && localRuns.isUnfinished().test(run))) {
+                found.add(new HostEvidence.UnfinishedRun(run, isCommitted, held.getOrDefault(run, List.of()), isLocal));
+            }
+            hasLaterCommit |= isCommitted;
+        }
+        return found;
     }
 
     /** Looks for ca.key next to ca.crt (kubeadm), and for ca-key.pem next to ca.pem (cfssl). No key is read. */

@@ -93,7 +93,8 @@ final class SampleCluster {
                             Map.of(),
                             Optional.empty(),
                             Optional.empty(),
-                            Map.of()));
+                            Map.of(),
+                            List.of()));
         }
     }
 
@@ -516,7 +517,8 @@ final class SampleCluster {
                         old.movedManifests(),
                         old.lock(),
                         Optional.of(new WalReach(1, 0xc1, true, SampleFacts.NOW.minus(age))),
-                        old.caKeys()));
+                        old.caKeys(),
+                        old.unfinishedRuns()));
         return this;
     }
 
