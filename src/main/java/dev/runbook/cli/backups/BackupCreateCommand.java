@@ -1,5 +1,6 @@
 package dev.runbook.cli.backups;
 
+import dev.runbook.etcd.cluster.facts.MemberUnreachableReason;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.SensitiveString;
 import dev.runbook.api.model.SuggestedCommand;
@@ -175,7 +176,7 @@ final class BackupCreateCommand implements Callable<Integer> {
         } catch (MemberUnreachableException | NodeUnreachableException e) {
             throw new NoSuitableMemberException(
                     "failed to create backup " + target + ": " + e.getMessage(),
-                    "run the command again; the partial backup is incomplete and will never be used");
+                    e instanceof MemberUnreachableException failure && failure.reason() == MemberUnreachableReason.DENIED ? BackupEndpointSelector.AUTH_HINT : "run the command again; the partial backup is incomplete and will never be used");
         }
     }
 

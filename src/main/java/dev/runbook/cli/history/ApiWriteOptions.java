@@ -245,10 +245,7 @@ final class ApiWriteOptions {
         terminal.environment().hosts().markChanged();
         var results = new ArrayList<>(UndeleteExecutor.execute(plan, client, parseWait(), terminal::printNote));
         plan.unrecoverable()
-                .forEach(object -> results.add(new ObjectResult(
-                        object,
-                        ObjectResult.Outcome.FAILED,
-                        "its earlier value is older than the log, or cannot be decoded")));
+                .forEach((object, obstacle) -> results.add(new ObjectResult(object, ObjectResult.Outcome.FAILED, obstacle.reason())));
         terminal.printLines(UndeleteOutputFormatter.formatResults(results));
         terminal.printLines(footer);
         boolean isComplete = UndeleteOutputFormatter.areAllSuccessful(results);

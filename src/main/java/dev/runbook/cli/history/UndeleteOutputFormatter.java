@@ -54,13 +54,8 @@ final class UndeleteOutputFormatter {
                                     .skip(2)
                                     .forEach(line -> lines.add(DETAIL_INDENT + line)));
         }
-        plan.unrecoverable()
-                .forEach(object -> lines.add(
-                        "  ! " + object + "  (its earlier value is older than the log, or cannot be decoded)"));
-        if (!plan.unrecoverable().isEmpty()) {
-            lines.add(
-                    "hint: Pass --from with a backup that has the objects whose values are missing. `undelete` can also skip them with --exclude.");
-        }
+        plan.unrecoverable().forEach((object, obstacle) -> lines.add("  ! " + object + "  (" + obstacle.reason() + ")"));
+plan.unrecoverable().values().stream().distinct().forEach(obstacle -> lines.add("hint: " + obstacle.advice() + ". --exclude skips such objects."));
         plan.unreadable().forEach(object -> lines.add("  - " + object + " cannot be decoded"));
         omitted.forEach((reason, kinds) ->
                 lines.add("These objects are omitted unless you pass --all (" + reason + "): "

@@ -1,5 +1,6 @@
 package dev.runbook.cli.snapshot;
 
+import dev.runbook.etcd.cluster.kms.KmsDataKeys;
 import dev.runbook.cli.inventory.ClusterSession;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.caller.UsageException;
@@ -66,9 +67,16 @@ public final class DecryptionOptions {
         return file == null ? Optional.empty() : Optional.of(readEncryptionConfiguration(file));
     }
 
-    /** Returns the configuration that the option names, or else that of an API server on the hosts, which stays in memory. */
-    public Optional<EncryptionConfiguration> loadConfiguration(Terminal terminal, ClusterSession session)
-            throws UsageException {
+    /**
+ * Returns the configuration that the option names, or else that of an API server on the hosts, which stays in memory.
+ * While the session is open, the configuration can use the KMS plugins of the hosts.
+ */
+public Optional<EncryptionConfiguration> loadConfiguration(Terminal terminal, ClusterSession session) throws UsageException {
+var kms = new KmsDataKeys(session.facts().hosts().values(), session.fleet()::node, failure -> terminal.printNote("warning: " + failure));
+return findConfiguration(terminal, session).map(configuration -> configuration.withKms(kms));
+}
+
+private Optional<EncryptionConfiguration> findConfiguration(Terminal terminal, ClusterSession session) throws UsageException {
         for (var host : session.facts().hosts().values()) {
             var text = host.encryption().flatMap(EncryptionConfigFile::text);
             if (file == null && text.isPresent()) {

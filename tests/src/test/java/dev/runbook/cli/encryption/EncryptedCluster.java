@@ -1,5 +1,6 @@
 package dev.runbook.cli.encryption;
 
+import dev.runbook.fleet.TestKmsPlugin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.terminal.ExitCode;
@@ -55,6 +56,7 @@ final class EncryptedCluster implements AutoCloseable {
 
     private final ControlPlane cluster;
     private final Path directory;
+private final List<TestKmsPlugin> kmsPlugins = new ArrayList<>();
 
     private EncryptedCluster(ControlPlane cluster, Path directory) {
         this.cluster = cluster;
@@ -77,19 +79,20 @@ final class EncryptedCluster implements AutoCloseable {
                     .redirectErrorStream(true)
                     .start();
             assertThat(copy.waitFor()).as("copy kube-apiserver from the PATH").isZero();
-            var serving = ca.issueCertificate("CN=kube-apiserver", List.of(), List.of(node.address()));
+            var serving = ca.issueCertificate("CN=kube-apiserver", List.of("kubernetes.default.svc"), List.of(node.address()));
             write(node, "/etc/kubernetes/pki/ca.crt", ca.caCertificateAndKey().certificate());
             write(node, "/etc/kubernetes/pki/apiserver.crt", serving.certificate());
             write(node, "/etc/kubernetes/pki/apiserver.key", serving.key());
             write(node, "/etc/kubernetes/admin.conf", """
                 current-context: admin
-                contexts: [{name: admin, context: {user: admin}}]
+                clusters: [{name: test, cluster: {server: "https://%s:6443", certificate-authority-data: %s}}]
+                contexts: [{name: admin, context: {cluster: test, user: admin}}]
                 users:
                   - name: admin
                     user:
                       client-certificate-data: %s
                       client-key-data: %s
-                """.formatted(encode(admin.certificate()), encode(admin.key())));
+                """.formatted(node.address(), encode(ca.caCertificateAndKey().certificate()), encode(admin.certificate()), encode(admin.key())));
             write(node, "/etc/systemd/system/kube-apiserver.service", """
                 [Service]
                 TimeoutStopSec=1
@@ -102,9 +105,9 @@ final class EncryptedCluster implements AutoCloseable {
                   --tls-private-key-file=/etc/kubernetes/pki/apiserver.key --service-account-issuer=https://example \\
                   --service-account-key-file=/etc/kubernetes/pki/apiserver.crt --authorization-mode=RBAC \\
                   --service-account-signing-key-file=/etc/kubernetes/pki/apiserver.key \\
-                  --service-cluster-ip-range=10.96.0.0/16
-                """.formatted(node.address(), CONFIG));
-        }
+                  --service-cluster-ip-range=10.96.0.0/16 --feature-gates=KMSv1=true
+                """.formatted(node.address(), CONFIG)); }
+started.installKmsPlugins(configuration, TestKmsPlugin.Form.UNIT, "/run/kms");
         started.setUp(configuration);
         return started;
     }
@@ -113,12 +116,17 @@ final class EncryptedCluster implements AutoCloseable {
     static EncryptedCluster startWithKubeadm(Path directory, String configuration) throws IOException {
         var fleet = TestCluster.startWithStackedEtcd(2);
         var started = new EncryptedCluster(ControlPlane.stacked(fleet), directory);
+// The API server sees this directory under another path.
+started.installKmsPlugins(configuration, TestKmsPlugin.Form.STATIC_POD, "/run/kms-on-host");
         for (var node : fleet.nodes()) {
             run(node, """
                 systemctl stop kubelet
                 sed -i -e '/^    - kube-apiserver$/a\\    - --encryption-provider-config=%1$s' \\
                   -e '/^    volumeMounts:$/a\\    - {name: encryption, mountPath: %1$s, readOnly: true}' \\
                   -e '/^  volumes:$/a\\  - {name: encryption, hostPath: {path: %1$s, type: File}}' \\
+                  -e '/^    - kube-apiserver$/a\\    - --feature-gates=KMSv1=true' \\
+                  -e '/^    volumeMounts:$/a\\    - {name: kms, mountPath: /run/kms}' \\
+                  -e '/^  volumes:$/a\\  - {name: kms, hostPath: {path: /run/kms-on-host, type: DirectoryOrCreate}}' \\
                   /etc/kubernetes/manifests/kube-apiserver.yaml
                 """.formatted(CONFIG));
         }
@@ -126,7 +134,18 @@ final class EncryptedCluster implements AutoCloseable {
         return started;
     }
 
-    private void setUp(String configuration) throws IOException {
+    private void installKmsPlugins(String configuration, TestKmsPlugin.Form form, String socketDirectory) {
+if (configuration.endsWith(KmsScenario.PROVIDERS)) {
+kmsPlugins.add(new TestKmsPlugin(nodes(), form, "kms-v2", socketDirectory + "/socket"));
+kmsPlugins.add(new TestKmsPlugin(nodes(), form, "kms-v1", "@kms-v1"));
+kmsPlugins.forEach(TestKmsPlugin::install);
+}
+}
+
+/** Returns the plugins of {@link KmsScenario#PROVIDERS}, in that order. */
+List<TestKmsPlugin> kmsPlugins() { return kmsPlugins; }
+
+private void setUp(String configuration) throws IOException {
         Files.writeString(
                 directory.resolve("api-servers.yml"),
                 nodes().stream()

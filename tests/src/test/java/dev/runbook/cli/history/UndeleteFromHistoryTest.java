@@ -269,7 +269,7 @@ class UndeleteFromHistoryTest {
 
         var deleted = runAccident(put.replace("VALUE", "3") + "; etcdctl del /registry/configmaps/newer/future");
         assertThat(undo(deleted, false, false, false).plan().unrecoverable())
-                .containsExactly("configmaps/newer/future");
+                .containsOnlyKeys("configmaps/newer/future");
         assertThat(cluster.runShell(read)).isEmpty();
 
         undo(deleted, false, false, true);
@@ -571,7 +571,7 @@ class UndeleteFromHistoryTest {
         cluster.runShell("etcdctl compact --physical $(kubectl get configmap later -o"
                 + " 'jsonpath={.metadata.resourceVersion}')");
         var withoutBackup = plan(purged, List.of());
-        assertThat(withoutBackup.unrecoverable()).containsExactly("configmaps/shop/old");
+        assertThat(withoutBackup.unrecoverable()).containsOnlyKeys("configmaps/shop/old");
         assertThat(describeOrigins(withoutBackup))
                 .containsOnlyKeys("shop", "changed", "new")
                 .allSatisfy((_, origin) -> assertThat(origin).startsWith("from the write-ahead log"));

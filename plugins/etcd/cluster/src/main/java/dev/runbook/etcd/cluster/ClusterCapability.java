@@ -1,5 +1,6 @@
 package dev.runbook.etcd.cluster;
 
+import dev.runbook.etcd.cluster.kms.KmsPluginProbe;
 import dev.runbook.api.action.Probe;
 import dev.runbook.api.facts.Facts;
 import dev.runbook.api.step.StepType;
@@ -94,7 +95,7 @@ public final class ClusterCapability implements Capability {
                 ContainerRunningProbe.class,
                 ContainerStoppedProbe.class,
                 StartupRequirementsProbe.class,
-                HandshakeProbe.class,
+                HandshakeProbe.class, KmsPluginProbe.class,
                 ReplaceKubeadmConfigAction.class,
                 VerifyLogUnchangedAction.class,
                 MoveLeader.class,

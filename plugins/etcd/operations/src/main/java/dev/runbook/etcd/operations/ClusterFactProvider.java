@@ -1,5 +1,6 @@
 package dev.runbook.etcd.operations;
 
+import dev.runbook.etcd.cluster.kms.KmsKeyCheck;
 import dev.runbook.api.facts.Facts;
 import dev.runbook.api.step.ControllerFileAccess;
 import dev.runbook.engine.language.RunbookLoadRequest;
@@ -92,8 +93,8 @@ public final class ClusterFactProvider implements FactProvider {
             throws UnfulfilledRequestException {
         var facts = gathered;
         for (var capability : EtcdPlugin.CAPABILITIES) {
-            facts = capability.gatherRequested(facts, requests, sources);
-        }
-        return facts;
+            facts = capability.gatherRequested(facts, requests, sources); }
+// New hosts have an encryption configuration only now.
+return KmsKeyCheck.gather(facts, requests, sources);
     }
 }

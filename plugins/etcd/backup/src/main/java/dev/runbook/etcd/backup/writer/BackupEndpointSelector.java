@@ -1,5 +1,6 @@
 package dev.runbook.etcd.backup.writer;
 
+import dev.runbook.etcd.cluster.planning.EtcdAuthChecks;
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.engine.transport.NodeSet;
 import dev.runbook.etcd.backup.BackupSide;
@@ -26,6 +27,9 @@ import java.util.stream.Collectors;
 
 /** Selects the etcd member to back up over direct connections, without SSH, for example from a pod. */
 public record BackupEndpointSelector(MemberDialer dialer, Optional<MemberDialer.TlsCredentials> tls) {
+/** The advice for a member that denies access. An endpoint does not reveal how the member authenticates clients. */
+public static final String AUTH_HINT = "authentication is enabled in etcd. If etcd runs with --client-cert-auth, use the certificate of an etcd user that has the root role. " + EtcdAuthChecks.DISABLE_AUTH_HINT;
+
     /**
      * The member selected for the backup.
      *
@@ -226,7 +230,7 @@ public record BackupEndpointSelector(MemberDialer dialer, Optional<MemberDialer.
                 ? "pass the CA that signed the etcd certificates and a client certificate and key that etcd trusts;"
                         + " the endpoint must use a name or address listed in the etcd certificate"
                 : unreachableReasons.contains(MemberUnreachableReason.DENIED)
-                        ? "use the certificate of an etcd user that has the root role"
+                        ? AUTH_HINT
                         : "check that etcd is running and listening on the endpoint, that the scheme (http or https)"
                                 + " is correct, and that no firewall blocks the connection";
     }

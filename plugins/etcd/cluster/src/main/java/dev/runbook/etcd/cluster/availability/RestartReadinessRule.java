@@ -62,7 +62,7 @@ public final class RestartReadinessRule implements PlanRule {
         if (problems.isEmpty()) {
             return planned.withActions(actions);
         }
-        if (general.isStateFlagSetByEarlierStep(ControlPlaneFlag.RESTART_FAULTS_ACCEPTED)) {
+        if (general.isStateFlagSetByEarlierStep(ControlPlaneFlag.RESTART_FAULTS_ACCEPTED) || problems.stream().noneMatch(Problem::isError)) {
             List<Problem> warnings = new ArrayList<>(planned.warnings());
             problems.forEach(problem -> warnings.add(problem.asWarning()));
             return new StepPlan.PlannedActions(

@@ -1,5 +1,6 @@
 package dev.runbook.etcd.cluster.components;
 
+import dev.runbook.etcd.cluster.kms.KmsPluginProbe;
 import dev.runbook.etcd.cluster.containers.StartupRequirementsProbe;
 import dev.runbook.etcd.cluster.facts.ApiServerFacts;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
@@ -65,7 +66,11 @@ public final class ServiceRestartChecks {
                 if (faults.stream().noneMatch(fault -> preventsHandshake(fault.requirement(), connection))) {
                     connections.add(connection);
                 }
-            } else if (need instanceof StartupRequirement.RequiredUnit unit) {
+            } else if (need instanceof StartupRequirement.RequiredKmsPlugin plugin) {
+if (!isAccepted && found.unmetReason().isEmpty() && context.cluster().mayServeApi()) {
+actions.addWaitForProbe(new KmsPluginProbe(plugin), PREREQUISITES_TIMEOUT);
+}
+} else if (need instanceof StartupRequirement.RequiredUnit unit) {
                 // The flags are checked only in the plan, because the run may replace them together with the binary.
                 needs.add(new StartupRequirement.RequiredUnit(unit.component(), unit.unit(), List.of()));
             } else if (need.isCheckedOnHost() && !(need instanceof StartupRequirement.RequiredUnitReload)) {
@@ -82,7 +87,7 @@ public final class ServiceRestartChecks {
     }
 
     private static boolean preventsHandshake(StartupRequirement fault, RequiredConnection connection) {
-        return !(fault instanceof RequiredConnection) && fault.component().equals(connection.component());
+        return !(fault instanceof RequiredConnection || fault instanceof StartupRequirement.RequiredKmsPlugin) && fault.component().equals(connection.component());
     }
 
     /**

@@ -26,9 +26,7 @@ public final class EtcdctlHints {
         var words = new ArrayList<String>();
         if (member.source() instanceof MemberConfigSource.StaticPodSource
                 && !host.tools().containsKey("etcdctl")) {
-            host.containers().stream()
-                    .filter(container -> container.name().equals("etcd"))
-                    .findFirst()
+            ControlPlaneComponent.findContainer(host, ControlPlaneComponent.ETCD)
                     .ifPresent(container -> words.add("kubectl -n kube-system exec " + container.pod() + " --"));
         }
         words.add("etcdctl --endpoints=" + member.access().url());

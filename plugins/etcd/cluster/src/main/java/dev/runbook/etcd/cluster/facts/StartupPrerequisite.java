@@ -20,7 +20,8 @@ public record StartupPrerequisite(StartupRequirement requirement, Optional<Strin
                         ? "issue a correct certificate, for example with "
                                 + SuggestedCommand.apply("renew-certificates").inBackticks()
                         : "make " + file.path() + " agree with the other end of the connection";
-            case StartupRequirement.RequiredConnection _ ->
+            case StartupRequirement.RequiredKmsPlugin _ -> "start or repair the KMS plugin";
+case StartupRequirement.RequiredConnection _ ->
                 "read the log of the member at that address, correct the certificate or the firewall";
         };
     }

@@ -1,5 +1,6 @@
 package dev.runbook.etcd.cluster.model;
 
+import java.time.Duration;
 import dev.runbook.api.model.StoredName;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +23,7 @@ public sealed interface StartupRequirement {
     default boolean isCheckedOnHost() {
         return switch (this) {
             case RequiredPath _, RequiredImage _, RequiredUnit _, RequiredUnitReload _ -> true;
-            case RequiredSetting _, RequiredKubeletSettings _, RequiredTlsFile _, RequiredConnection _ -> false;
+            case RequiredSetting _, RequiredKubeletSettings _, RequiredTlsFile _, RequiredKmsPlugin _, RequiredConnection _ -> false;
         };
     }
 
@@ -198,7 +199,20 @@ public sealed interface StartupRequirement {
         }
     }
 
-    enum RequiredFileType {
+    /**
+ * A KMS plugin that works. A running API server has cached its data keys, but a new one needs the plugin.
+ *
+ * @param provider the name in the EncryptionConfiguration
+ * @param socket the path on the host, or {@code @} and the name of an abstract socket
+ */
+@StoredName("requirement.kms-plugin")
+record RequiredKmsPlugin(String provider, String apiVersion, String socket, Duration timeout) implements StartupRequirement {
+@Override public String component() { return "kube-apiserver"; }
+
+@Override public String describe() { return "the KMS provider " + provider; }
+}
+
+enum RequiredFileType {
         /** A path that must exist and be non-empty. Any file type other than a directory is accepted. */
         FILE,
         /** A regular file, which may be empty. */

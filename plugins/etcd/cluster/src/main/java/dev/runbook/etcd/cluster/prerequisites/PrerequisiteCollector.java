@@ -36,8 +36,7 @@ public final class PrerequisiteCollector {
     /** The paths of the API servers' EncryptionConfigurations, which may refer to the sockets of KMS plugins. */
     private final List<String> encryptionConfigurations = new ArrayList<>();
 
-    private static final Pattern KMS_SOCKET =
-            Pattern.compile("(?m)^\\s*(?:- )?endpoint:\\s*[\"']?unix://(/[^\"'\\s#]+)");
+    
 
     /**
      * A kubeconfig that a component uses. {@code toHostPath} maps a path in the kubeconfig to the path on the host, if
@@ -50,9 +49,7 @@ public final class PrerequisiteCollector {
         return FILE_REFERENCE.matcher(configuration).results().map(named -> named.group(1));
     }
 
-    public static Stream<String> findKmsSockets(String configuration) {
-        return KMS_SOCKET.matcher(configuration).results().map(named -> named.group(1));
-    }
+    
 
     public void addRequirement(StartupRequirement requirement) {
         all.add(requirement);

@@ -83,7 +83,9 @@ public record StaticPod(String id, Map<String, String> executables) {
                         .findFirst();
     }
 
-    public boolean isNamed(String name) {
+    public String name() { return id.substring(id.indexOf('/') + 1); }
+
+public boolean isNamed(String name) {
         return id.endsWith("/" + name);
     }
 

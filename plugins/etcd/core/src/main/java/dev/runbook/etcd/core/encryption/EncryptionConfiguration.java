@@ -1,5 +1,6 @@
 package dev.runbook.etcd.core.encryption;
 
+import java.util.LinkedHashSet;
 import com.google.protobuf.ByteString;
 import dev.runbook.etcd.core.config.KubernetesYaml;
 import java.security.GeneralSecurityException;
@@ -41,12 +42,46 @@ public final class EncryptionConfiguration {
     }
 
     private final List<EncryptionKey> keys;
-    private final Set<String> plugins;
+    /** Decrypts the values of {@code kms} providers, whose keys are not in the configuration. */
+@FunctionalInterface
+public interface KmsDecryptor {
+/** Returns the plaintext of the value under the etcd key {@code path}, or empty if no plugin decrypts it. */
+Optional<byte[]> decrypt(KmsEnvelope value, byte[] path);
+}
 
-    private EncryptionConfiguration(List<EncryptionKey> keys, Set<String> plugins) {
-        this.keys = List.copyOf(keys);
-        this.plugins = Set.copyOf(plugins);
-    }
+private final List<KmsProvider> plugins;
+private final KmsDecryptor kms;
+
+private EncryptionConfiguration(List<EncryptionKey> keys, List<KmsProvider> plugins, KmsDecryptor kms) {
+this.keys = List.copyOf(keys);
+this.plugins = List.copyOf(plugins);
+this.kms = kms;
+}
+
+/** Returns a copy that can also decrypt the values of {@code kms} providers. */
+public EncryptionConfiguration withKms(KmsDecryptor decryptor) {
+return new EncryptionConfiguration(keys, plugins, decryptor);
+}
+
+/** Lists the distinct {@code kms} providers of a configuration, or none if the text is not valid YAML. */
+public static List<KmsProvider> listKmsProviders(String text) {
+return listKmsProviders(KubernetesYaml.readTreeOrMissing(text));
+}
+
+private static List<KmsProvider> listKmsProviders(JsonNode tree) {
+var providers = new LinkedHashSet<KmsProvider>();
+for (var resource : tree.path("resources")) {
+for (var provider : resource.path("providers")) {
+JsonNode kms = provider.path("kms");
+if (kms.isObject()) {
+// An abstract socket is written as unix:///@NAME.
+String socket = kms.path("endpoint").asString("").replaceFirst("^unix:(//)?(/(?=@))?", "");
+providers.add(new KmsProvider(kms.path("name").asString(""), kms.path("apiVersion").asString("v1"), socket, kms.path("timeout").asString("3s")));
+}
+}
+}
+return List.copyOf(providers);
+}
 
     /**
      * Parses the content of the file passed to {@code --encryption-provider-config}.
@@ -69,10 +104,10 @@ public final class EncryptionConfiguration {
                     "the file is not an EncryptionConfiguration because it has no `resources` list");
         }
         var keys = new ArrayList<EncryptionKey>();
-        var plugins = new HashSet<String>();
+        
         for (var resource : tree.path("resources")) {
             for (var provider : resource.path("providers")) {
-                plugins.add(provider.path("kms").path("name").asString(""));
+                
                 for (var algorithm : List.of("aescbc", "aesgcm", "secretbox")) {
                     for (var key : provider.path(algorithm).path("keys")) {
                         keys.add(parseKey(algorithm, key));
@@ -80,7 +115,7 @@ public final class EncryptionConfiguration {
                 }
             }
         }
-        return new EncryptionConfiguration(keys, plugins);
+        return new EncryptionConfiguration(keys, listKmsProviders(tree), (_, _) -> Optional.empty());
     }
 
     /** Returns why an API server rejects a configuration when it starts. The reason never contains a secret. */
@@ -129,11 +164,8 @@ public final class EncryptionConfiguration {
         }
     }
 
-    /** Returns whether the EncryptionConfiguration has a key or a KMS plugin with the given name. */
-    boolean hasKey(String provider, String keyName) {
-        return provider.equals("kms")
-                ? plugins.contains(keyName)
-                : !findKeys(provider, keyName).isEmpty();
+    /** Returns whether the EncryptionConfiguration has a key or a KMS provider for the given prefix. */
+    boolean hasKey(EncryptionPrefix prefix) { return prefix.isKms() ? plugins.stream().anyMatch(plugin -> plugin.matches(prefix)) : !findKeys(prefix.provider(), prefix.keyName()).isEmpty();
     }
 
     /**
@@ -142,8 +174,7 @@ public final class EncryptionConfiguration {
      */
     public boolean canRead(byte[] path, byte[] value) {
         var prefix = EncryptionPrefix.parseFromValue(value);
-        if (prefix.isPresent() && prefix.get().provider().equals("kms")) {
-            return plugins.contains(prefix.get().keyName());
+        if (prefix.isPresent() && prefix.get().isKms()) { return hasKey(prefix.get());
         }
         try {
             decrypt(path, value);
@@ -168,16 +199,14 @@ public final class EncryptionConfiguration {
         var head = envelope.get();
         var named = findKeys(head.provider(), head.keyName());
         var ciphertext = Arrays.copyOfRange(value, head.length(), value.length);
-        var plaintext = named.stream()
-                .flatMap(key -> tryDecrypt(key, ciphertext, path).stream())
-                .findFirst();
+        var plaintext = head.isKms() ? KmsEnvelope.parse(value).flatMap(parsed -> kms.decrypt(parsed, path)) : named.stream().flatMap(key -> tryDecrypt(key.provider(), key.secret().toByteArray(), ciphertext, path).stream()).findFirst();
         if (plaintext.isPresent()) {
             return plaintext.get();
         }
         throw new DecryptionException(
                 named.isEmpty()
                         ? "the value is encrypted by provider " + head.provider() + " with key " + head.keyName()
-                                + (head.provider().equals("kms")
+                                + (head.isKms()
                                         ? ", which only the KMS plugin can decrypt"
                                         : ", which is not in the configuration")
                         : "the value cannot be decrypted with key " + head.keyName()
@@ -189,13 +218,13 @@ public final class EncryptionConfiguration {
      * Returns the plaintext, or empty if the given encryption key cannot decrypt the value. Different Kubernetes
      * resources may use different keys with the same name.
      */
-    private static Optional<byte[]> tryDecrypt(EncryptionKey key, byte[] ciphertext, byte[] path) {
+    static Optional<byte[]> tryDecrypt(String algorithm, byte[] key, byte[] ciphertext, byte[] path) {
         try {
             return Optional.of(
-                    switch (key.provider) {
-                        case "aescbc" -> decryptAesCbc(key.secret.toByteArray(), ciphertext);
-                        case "aesgcm" -> decryptAesGcm(key.secret.toByteArray(), ciphertext, path);
-                        default -> Secretbox.decrypt(key.secret.toByteArray(), ciphertext);
+                    switch (algorithm) {
+                        case "aescbc" -> decryptAesCbc(key, ciphertext);
+                        case "aesgcm" -> decryptAesGcm(key, ciphertext, path);
+                        default -> Secretbox.decrypt(key, ciphertext);
                     });
         } catch (GeneralSecurityException
                 | IllegalArgumentException

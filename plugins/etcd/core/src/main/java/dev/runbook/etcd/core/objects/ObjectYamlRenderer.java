@@ -36,7 +36,8 @@ public final class ObjectYamlRenderer {
             case StoredObject.EncryptedValue encrypted ->
                 "# encrypted at rest by provider " + encrypted.provider() + " " + encrypted.version() + " with key "
                         + encrypted.keyName() + ", " + value.length + " bytes\n";
-            case StoredObject.UnrecognizedValue other -> renderRawBytes(value);
+            case StoredObject.CborValue _ -> "# stored as CBOR, which runbook cannot decode\n" + renderRawBytes(value);
+case StoredObject.UnrecognizedValue other -> renderRawBytes(value);
         };
     }
 

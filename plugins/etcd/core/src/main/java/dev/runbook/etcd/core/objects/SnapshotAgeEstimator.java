@@ -30,7 +30,7 @@ public final class SnapshotAgeEstimator {
                 case StoredObject.ProtobufValue protobuf ->
                     String.valueOf(
                             ObjectMetaDecoder.decodeMetadata(protobuf.raw()).getOrDefault("creationTimestamp", ""));
-                case StoredObject.EncryptedValue _, StoredObject.UnrecognizedValue _ -> "";
+                case StoredObject.EncryptedValue _, StoredObject.CborValue _, StoredObject.UnrecognizedValue _ -> "";
             };
             return text.isEmpty() ? Optional.empty() : Optional.of(Instant.parse(text));
         } catch (IOException | DateTimeException corrupt) {

@@ -25,7 +25,8 @@ public sealed interface StoredObject {
             case ProtobufValue _ -> "protobuf";
             case EncryptedValue(var provider, var version, var key) ->
                 "encrypted(" + provider + " " + version + ", key " + key + ")";
-            case UnrecognizedValue _ -> "other";
+            case CborValue _ -> "cbor";
+case UnrecognizedValue _ -> "other";
         };
     }
 
@@ -46,7 +47,10 @@ public sealed interface StoredObject {
     /** A value that is encrypted at rest. See {@link EncryptionPrefix} for the components. */
     record EncryptedValue(String provider, String version, String keyName) implements StoredObject {}
 
-    /** An etcd value that is not a Kubernetes object, such as a compaction marker or another application's data. */
+    /** A custom resource that was stored with the feature gate CBORServingAndStorage. Its content is not decoded. */
+record CborValue() implements StoredObject {}
+
+/** An etcd value that is not a Kubernetes object, such as a compaction marker or another application's data. */
     record UnrecognizedValue() implements StoredObject {}
 
     /** Detects the encoding of an etcd value and reads its Kubernetes storage envelope. */
@@ -64,7 +68,9 @@ public sealed interface StoredObject {
         } catch (IOException | JacksonException corrupt) {
             return new UnrecognizedValue();
         }
-        return EncryptionPrefix.parseFromValue(value)
+        // Kubernetes starts with the tag of self-described CBOR (RFC 8949, section 3.4.6).
+if (value.length > 3 && value[0] == (byte) 0xd9 && value[1] == (byte) 0xd9 && value[2] == (byte) 0xf7) { return new CborValue(); }
+return EncryptionPrefix.parseFromValue(value)
                 .<StoredObject>map(prefix -> new EncryptedValue(prefix.provider(), prefix.version(), prefix.keyName()))
                 .orElseGet(UnrecognizedValue::new);
     }

@@ -1,5 +1,7 @@
 package dev.runbook.etcd.doctor.diagnosis;
 
+import java.util.ArrayList;
+import dev.runbook.etcd.cluster.model.StartupRequirement;
 import static dev.runbook.etcd.cluster.facts.ControlPlaneComponent.API_SERVER;
 import static dev.runbook.etcd.cluster.facts.ControlPlaneComponent.ETCD;
 
@@ -51,7 +53,21 @@ record ApiReadinessChecks(ClusterView cluster, ShellCommandBuilder commands, Hos
                 : urls.anyMatch(wanted::equals);
     }
 
-    /** Reports an API server that is not ready although a member that it uses is healthy. */
+    /** Reports the KMS plugins that do not work. An API server needs up to a minute to notice that. */
+List<Cause> findKmsCauses() {
+List<Cause> causes = new ArrayList<>();
+for (var unmet : host.listUnmetPrerequisites()) {
+if (unmet.requirement() instanceof StartupRequirement.RequiredKmsPlugin plugin) {
+var evidence = new ArrayList<>(List.of("The API server needs " + plugin.describe() + "."));
+cluster.evidenceOf(host).apiServerFailure().ifPresent(failure -> evidence.add("/readyz: " + failure));
+var advice = "Start or repair the KMS plugin. Do not restart the API servers until the plugin works: a running API server has cached its data keys, but a new one cannot read any encrypted object.";
+causes.add(Cause.onHost(CauseKind.KMS_PLUGIN, host, unmet.unmetReason().orElseThrow(), evidence, advice));
+}
+}
+return causes;
+}
+
+/** Reports an API server that is not ready although a member that it uses is healthy. */
     Optional<Cause> describeSymptom() {
         var failure = cluster.evidenceOf(host).apiServerFailure();
         var backends = findBackends();
@@ -59,7 +75,7 @@ record ApiReadinessChecks(ClusterView cluster, ShellCommandBuilder commands, Hos
                 && (backends.isEmpty()
                         ? cluster.hasQuorum() && !hasFailedMember()
                         : backends.stream().anyMatch(this::isServingClients));
-        if (failure.isEmpty() || !etcdWorks) {
+        if (failure.isEmpty() || !etcdWorks || !findKmsCauses().isEmpty()) {
             return Optional.empty();
         }
         if (ComponentState.of(host, API_SERVER).hasProcess()) {

@@ -1,5 +1,6 @@
 package dev.runbook.etcd.doctor.diagnosis;
 
+import dev.runbook.etcd.cluster.facts.ControlPlaneComponent;
 import static dev.runbook.etcd.cluster.facts.ControlPlaneComponent.ETCD;
 
 import dev.runbook.api.model.Problem;
@@ -371,9 +372,7 @@ record MemberStateChecks(ClusterView cluster, ShellCommandBuilder commands, Host
 
     /** Returns the command that stops the member's container, which the kubelet then replaces. */
     private List<String> buildStopContainerCommand() {
-        var id = host.containers().stream()
-                .filter(container -> container.name().equals(ETCD))
-                .findFirst()
+        var id = ControlPlaneComponent.findContainer(host, ETCD)
                 .orElseThrow()
                 .id();
         return host.tools().containsKey("crictl")

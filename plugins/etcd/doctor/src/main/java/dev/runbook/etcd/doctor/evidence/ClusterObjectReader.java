@@ -40,12 +40,7 @@ final class ClusterObjectReader {
 
     /** Returns the name of a host's node, which the kubelet appends to the names of its static pods. */
     static Optional<String> findNodeName(HostFacts host) {
-        return host.containers().stream()
-                .filter(container -> host.manifest(container.name()).isPresent()
-                        && container.pod().startsWith(container.name() + "-"))
-                .map(container -> container.pod().substring(container.name().length() + 1))
-                .filter(name -> name.matches("[a-z0-9][a-z0-9.-]*"))
-                .findFirst();
+        return ControlPlaneComponent.findNodeName(host.containers().stream().filter(container -> host.manifest(container.name()).isPresent()).toList());
     }
 
     /** Reads the objects that concern the given hosts, which run an API server. */

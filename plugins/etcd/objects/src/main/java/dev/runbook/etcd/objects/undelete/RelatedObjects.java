@@ -1,5 +1,6 @@
 package dev.runbook.etcd.objects.undelete;
 
+import java.util.EnumSet;
 import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.core.objects.RegistryKey;
 import dev.runbook.etcd.core.objects.RestoreStage;
@@ -106,6 +107,7 @@ public final class RelatedObjects {
     private final Map<RegistryKey, Optional<UnstructuredObject>> decoded = new HashMap<>();
     private final Map<RegistryKey, BackupObject> objects = new LinkedHashMap<>();
     private final Map<RegistryKey, String> unreadable = new LinkedHashMap<>();
+private final Set<DecodingObstacle> obstacles = EnumSet.noneOf(DecodingObstacle.class);
     private final Set<RegistryKey> excluded = new HashSet<>();
     private final Deque<BackupObject> unvisited = new ArrayDeque<>();
 
@@ -193,7 +195,10 @@ public final class RelatedObjects {
         return List.copyOf(unreadable.values());
     }
 
-    /** Returns whether an {@code --exclude} pattern matched at least one object. */
+    /** Returns why the {@link #unreadable} objects cannot be decoded. */
+List<DecodingObstacle> obstacles() { return List.copyOf(obstacles); }
+
+/** Returns whether an {@code --exclude} pattern matched at least one object. */
     boolean hasExcludedObjectMatching(ObjectPattern exclusion) {
         return excluded.stream().anyMatch(exclusion::matches);
     }
@@ -408,9 +413,9 @@ public final class RelatedObjects {
                 unvisited.add(object);
             }
         } else if (!isExcluded) {
-            unreadable.put(
-                    key,
-                    key + " (" + StoredObject.of(source.readValue(entry.key())).encoding() + ")");
+            var value = StoredObject.of(source.readValue(entry.key()));
+unreadable.put(key, key + " (" + value.encoding() + ")");
+obstacles.add(DecodingObstacle.of(value));
         }
     }
 

@@ -1,5 +1,8 @@
 package dev.runbook.etcd.objects.undelete;
 
+import java.util.Collections;
+import java.util.TreeMap;
+import java.util.SortedMap;
 import dev.runbook.etcd.core.objects.RegistryKey;
 import java.util.List;
 import java.util.function.Predicate;
@@ -14,7 +17,7 @@ import java.util.stream.Stream;
  * @param cluster the URL of the API server and the name of the kubeconfig context
  * @param objects the planned action for each object, in execution order
  * @param unreadable the objects that are skipped because they cannot be decoded
- * @param unrecoverable the objects whose deletion is in the log, but whose value was not found
+ * @param unrecoverable the objects whose change is in the log, but whose earlier value was not found or not decoded
  * @param warnings the warnings that do not concern a single object
  */
 public record UndeletePlan(
@@ -22,13 +25,13 @@ public record UndeletePlan(
         String cluster,
         List<PlannedObject> objects,
         List<String> unreadable,
-        List<String> unrecoverable,
+        SortedMap<String, DecodingObstacle> unrecoverable,
         List<String> warnings,
         boolean dropUnknownFields) {
     public UndeletePlan {
         objects = List.copyOf(objects);
         unreadable = List.copyOf(unreadable);
-        unrecoverable = List.copyOf(unrecoverable);
+        unrecoverable = Collections.unmodifiableSortedMap(new TreeMap<>(unrecoverable));
         warnings = List.copyOf(warnings);
     }
 

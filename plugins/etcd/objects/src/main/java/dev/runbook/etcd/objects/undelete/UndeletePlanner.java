@@ -1,5 +1,7 @@
 package dev.runbook.etcd.objects.undelete;
 
+import java.util.stream.Collectors;
+import java.util.TreeMap;
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.objects.lookup.CompletedHistory;
@@ -108,12 +110,12 @@ public record UndeletePlanner(
                     || planned.action() == PlannedObject.Action.OVERWRITE;
             objects.add(origin != null && isRestored ? planned.withNote(origin) : planned);
         }
-        return new UndeletePlan(
-                plan.source(),
+        var unrecoverable = new TreeMap<String, DecodingObstacle>();
+deleted.listUnrecoverable().forEach(key -> unrecoverable.put(key, DecodingObstacle.MISSING_OR_INVALID));
+return new UndeletePlan(plan.source(),
                 plan.cluster(),
                 List.copyOf(objects),
-                plan.unreadable(),
-                deleted.listUnrecoverable(),
+                plan.unreadable(), unrecoverable,
                 List.copyOf(warnings),
                 plan.dropUnknownFields());
     }
@@ -134,8 +136,7 @@ public record UndeletePlanner(
                 && (!options.skipUnreadable() || related.objects().isEmpty())) {
             throw new UndeleteException(
                     "cannot decode these objects: " + String.join(", ", related.unreadable()),
-                    "pass --encryption-config FILE to decrypt objects that are encrypted at rest, or --skip-unreadable"
-                            + " to restore only the other objects");
+                    related.obstacles().stream().map(DecodingObstacle::advice).collect(Collectors.joining("; ")) + ". Pass --skip-unreadable to restore only the other objects");
         }
         for (var pattern : selection.excludes()) {
             if (!related.hasExcludedObjectMatching(pattern)) {
@@ -147,8 +148,7 @@ public record UndeletePlanner(
                 related.source().describe(),
                 client.describeCluster(),
                 objects,
-                related.unreadable(),
-                List.of(),
+                related.unreadable(), new TreeMap<>(),
                 warnings,
                 options.dropUnknownFields());
     }

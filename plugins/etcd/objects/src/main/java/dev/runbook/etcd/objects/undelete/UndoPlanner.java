@@ -1,5 +1,6 @@
 package dev.runbook.etcd.objects.undelete;
 
+import java.util.SortedMap;
 import dev.runbook.engine.formats.text.CountFormatter;
 import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.core.bbolt.MappedMemoryReader;
@@ -60,7 +61,7 @@ public final class UndoPlanner {
     private final UndeleteOptions options;
     private final boolean deleteCreated;
     private final List<String> warnings = new ArrayList<>();
-    private final List<String> unrecoverable = new ArrayList<>();
+    private final SortedMap<String, DecodingObstacle> unrecoverable = new TreeMap<>();
 
     /** Maps the UID of a created object to an object that Kubernetes would delete with it, and that the range did not create. */
     private final Map<String, RegistryKey> endangered = new HashMap<>();
@@ -468,8 +469,8 @@ public final class UndoPlanner {
                 .filter(value -> value.byteSize() > 0)
                 .orElse(change.lastValue())));
         if (!key.isCreatedWithNamespace()) {
-            unrecoverable.add(key.toString());
-            if (encoding instanceof StoredObject.EncryptedValue) {
+            var obstacle = DecodingObstacle.of(encoding);
+unrecoverable.put(key.toString(), obstacle); if (obstacle == DecodingObstacle.MISSING_KEY) {
                 warnings.add(key + " is " + encoding.encoding() + "; pass --encryption-config FILE with that key");
             }
         }

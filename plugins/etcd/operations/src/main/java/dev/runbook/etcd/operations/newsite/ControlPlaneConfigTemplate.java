@@ -1,5 +1,6 @@
 package dev.runbook.etcd.operations.newsite;
 
+import dev.runbook.etcd.cluster.kms.KmsPlugin;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.api.model.SensitiveString;
@@ -111,10 +112,11 @@ final class ControlPlaneConfigTemplate {
                             .map(MatchResult::group)
                             .filter(ControlPlaneConfigTemplate::isFileCommonToAllHosts));
         }
-        findEncryptionConfig().flatMap(EncryptionConfigFile::text).stream()
-                .flatMap(text -> PrerequisiteCollector.findKmsSockets(text.reveal()))
-                .forEach(socket -> needs.addPath(
-                        API_SERVER, StartupRequirement.RequiredFileType.SOCKET, socket, Optional.empty()));
+        findEncryptionConfig().stream()
+.flatMap(file -> KmsPlugin.list(host, file, Optional.of(getFileText(KubeadmFiles.API_SERVER))).stream())
+.flatMap(plugin -> plugin.socket().stream())
+.filter(socket -> socket.startsWith("/"))
+.forEach(socket -> needs.addPath(API_SERVER, StartupRequirement.RequiredFileType.SOCKET, socket, Optional.empty()));
     }
 
     static FileSource fromArchive(HostFileTarArchive archive) {

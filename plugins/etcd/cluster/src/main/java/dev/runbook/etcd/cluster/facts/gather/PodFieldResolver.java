@@ -1,5 +1,6 @@
 package dev.runbook.etcd.cluster.facts.gather;
 
+import dev.runbook.etcd.cluster.facts.ControlPlaneComponent;
 import dev.runbook.api.action.HostQuery;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.facts.SystemdUnitFacts;
@@ -48,13 +49,7 @@ public final class PodFieldResolver {
 
     /** Derives the node name from a running static pod, whose name ends with the node name. */
     private static Optional<String> findNodeNameInPods(CachingHostQueryClient host) {
-        return host.getResult(new RunningContainersQuery(), HostQueryResult.ContainerList.class).stream()
-                .flatMap(running -> running.containers().stream())
-                .filter(container -> HostFactCollector.PODS.contains(container.name()))
-                .filter(container -> container.pod().startsWith(container.name() + "-"))
-                .map(container -> container.pod().substring(container.name().length() + 1))
-                .filter(name -> !name.isEmpty())
-                .findFirst();
+        return host.getResult(new RunningContainersQuery(), HostQueryResult.ContainerList.class).flatMap(running -> ControlPlaneComponent.findNodeName(running.containers()));
     }
 
     private static String readKubeletFlags(CachingHostQueryClient host, Optional<SystemdUnitFacts> kubelet)

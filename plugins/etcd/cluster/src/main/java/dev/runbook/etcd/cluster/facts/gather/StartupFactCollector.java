@@ -97,11 +97,7 @@ public final class StartupFactCollector {
                         || (unit.unit().equals(KUBELET) ? pods : unit.isActive()))
                 .sorted(Comparator.comparing(SystemdUnitFacts::unit))
                 .toList();
-        var texts = readTextFiles(running.stream()
-                .flatMap(unit -> SystemdUnit.tryParseSystemctlShowOutput(unit.formatProperties()).stream())
-                .flatMap(service -> service.environmentFiles().stream())
-                .map(SystemdUnit.EnvironmentFileReference::path)
-                .toList());
+        var texts = readEnvironmentFiles(running);
         running.forEach(unit -> new SystemdUnitPrerequisiteFinder(unit)
                 .add(
                         needs,
@@ -110,11 +106,17 @@ public final class StartupFactCollector {
                                 ? member.map(MemberFacts::flags)
                                 : Optional.empty()));
         addReferencedFiles();
-        var encryption = readEncryptionConfig();
+        var encryption = readEncryptionConfig(units);
         return new StartupFacts(checkPrerequisites(), encryption, collectApiServerFacts(units));
     }
 
-    private Map<String, String> readTextFiles(List<String> paths) throws NodeUnreachableException {
+    private Map<String, String> readEnvironmentFiles(List<SystemdUnitFacts> units) throws NodeUnreachableException { return readTextFiles(units.stream()
+                .flatMap(unit -> SystemdUnit.tryParseSystemctlShowOutput(unit.formatProperties()).stream())
+                .flatMap(service -> service.environmentFiles().stream())
+                .map(SystemdUnit.EnvironmentFileReference::path)
+                .toList()); }
+
+private Map<String, String> readTextFiles(List<String> paths) throws NodeUnreachableException {
         var distinctPaths = List.copyOf(new LinkedHashSet<>(paths));
         var texts = new HashMap<String, String>();
         if (distinctPaths.isEmpty()) {
@@ -174,16 +176,20 @@ public final class StartupFactCollector {
     }
 
     /** Reads the API server's EncryptionConfiguration, so that its keys can be compared with those a snapshot needs. */
-    private Optional<EncryptionConfigFile> readEncryptionConfig() throws NodeUnreachableException {
-        var path = needs.encryptionConfigurationPaths().stream().findFirst();
+    private Optional<EncryptionConfigFile> readEncryptionConfig(Map<String, SystemdUnitFacts> units) throws NodeUnreachableException {
+var source = needs;
+var unit = units.get(API_SERVER + ".service");
+if (unit != null && needs.getFlags(API_SERVER).isEmpty()) {
+// The prerequisites of a stopped unit are not checked, but a restore starts the unit.
+source = new PrerequisiteCollector();
+new SystemdUnitPrerequisiteFinder(unit).add(source, readEnvironmentFiles(List.of(unit)), Optional.empty());
+}
+var path = source.encryptionConfigurationPaths().stream().findFirst();
         if (path.isEmpty()) {
             return Optional.empty();
         }
         var text = Optional.ofNullable(readTextFiles(List.of(path.get())).get(path.get()));
-        text.stream()
-                .flatMap(PrerequisiteCollector::findKmsSockets)
-                .forEach(socket -> needs.addPath(
-                        "kube-apiserver", StartupRequirement.RequiredFileType.SOCKET, socket, Optional.empty()));
+        
         return Optional.of(new EncryptionConfigFile(path.get(), text.map(SensitiveString::new)));
     }
 
