@@ -29,12 +29,13 @@ public record TestKmsPlugin(List<TestClusterNode> nodes, Form form, String name,
             throw new UncheckedIOException(e);
         }
         setKeys("k1");
-        run(switch (form) {
-            case UNIT -> """
+        run(
+                switch (form) {
+                    case UNIT -> """
                 printf '[Service]\\nExecStart=/usr/bin/perl /opt/kms/plugin.pl /opt/kms/%1$s.keys %2$s\\n' >/etc/systemd/system/%1$s.service
                 systemctl daemon-reload
                 """.formatted(name, socket);
-            case STATIC_POD -> """
+                    case STATIC_POD -> """
                 cat >/opt/kms/%1$s.yaml <<END
                 apiVersion: v1
                 kind: Pod
@@ -57,7 +58,7 @@ public record TestKmsPlugin(List<TestClusterNode> nodes, Form form, String name,
                   - {name: socket, hostPath: {path: %3$s}}
                 END
                 """.formatted(name, socket, socketDirectory());
-        });
+                });
         start();
     }
 
@@ -71,19 +72,21 @@ public record TestKmsPlugin(List<TestClusterNode> nodes, Form form, String name,
     }
 
     public void start() {
-        run(switch (form) {
-            case UNIT -> "systemctl start " + name;
-            case STATIC_POD -> "mv /opt/kms/" + name + ".yaml /etc/kubernetes/manifests/";
-        });
+        run(
+                switch (form) {
+                    case UNIT -> "systemctl start " + name;
+                    case STATIC_POD -> "mv /opt/kms/" + name + ".yaml /etc/kubernetes/manifests/";
+                });
         run("until " + formatListeningTest() + "; do sleep 0.1; done");
     }
 
     /** Stops the plugin. The file of the socket stays. */
     public void stop() {
-        run(switch (form) {
-            case UNIT -> "systemctl stop " + name;
-            case STATIC_POD -> "mv /etc/kubernetes/manifests/" + name + ".yaml /opt/kms/";
-        });
+        run(
+                switch (form) {
+                    case UNIT -> "systemctl stop " + name;
+                    case STATIC_POD -> "mv /etc/kubernetes/manifests/" + name + ".yaml /opt/kms/";
+                });
         run("while " + formatListeningTest() + "; do sleep 0.1; done");
     }
 

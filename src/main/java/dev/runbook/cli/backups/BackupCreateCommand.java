@@ -1,6 +1,5 @@
 package dev.runbook.cli.backups;
 
-import dev.runbook.etcd.cluster.facts.MemberUnreachableReason;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.SensitiveString;
 import dev.runbook.api.model.SuggestedCommand;
@@ -25,6 +24,7 @@ import dev.runbook.etcd.backup.writer.NoSuitableMemberException;
 import dev.runbook.etcd.cluster.client.JetcdMemberDialer;
 import dev.runbook.etcd.cluster.client.MemberDialer;
 import dev.runbook.etcd.cluster.client.MemberUnreachableException;
+import dev.runbook.etcd.cluster.facts.MemberUnreachableReason;
 import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
 import dev.runbook.etcd.cluster.model.EtcdConnectionConfig.TlsFiles;
 import java.io.IOException;
@@ -176,7 +176,10 @@ final class BackupCreateCommand implements Callable<Integer> {
         } catch (MemberUnreachableException | NodeUnreachableException e) {
             throw new NoSuitableMemberException(
                     "failed to create backup " + target + ": " + e.getMessage(),
-                    e instanceof MemberUnreachableException failure && failure.reason() == MemberUnreachableReason.DENIED ? BackupEndpointSelector.AUTH_HINT : "run the command again; the partial backup is incomplete and will never be used");
+                    e instanceof MemberUnreachableException failure
+                                    && failure.reason() == MemberUnreachableReason.DENIED
+                            ? BackupEndpointSelector.AUTH_HINT
+                            : "run the command again; the partial backup is incomplete and will never be used");
         }
     }
 

@@ -245,7 +245,8 @@ final class ApiWriteOptions {
         terminal.environment().hosts().markChanged();
         var results = new ArrayList<>(UndeleteExecutor.execute(plan, client, parseWait(), terminal::printNote));
         plan.unrecoverable()
-                .forEach((object, obstacle) -> results.add(new ObjectResult(object, ObjectResult.Outcome.FAILED, obstacle.reason())));
+                .forEach((object, obstacle) ->
+                        results.add(new ObjectResult(object, ObjectResult.Outcome.FAILED, obstacle.reason())));
         terminal.printLines(UndeleteOutputFormatter.formatResults(results));
         terminal.printLines(footer);
         boolean isComplete = UndeleteOutputFormatter.areAllSuccessful(results);

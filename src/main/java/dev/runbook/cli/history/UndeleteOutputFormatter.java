@@ -54,8 +54,11 @@ final class UndeleteOutputFormatter {
                                     .skip(2)
                                     .forEach(line -> lines.add(DETAIL_INDENT + line)));
         }
-        plan.unrecoverable().forEach((object, obstacle) -> lines.add("  ! " + object + "  (" + obstacle.reason() + ")"));
-plan.unrecoverable().values().stream().distinct().forEach(obstacle -> lines.add("hint: " + obstacle.advice() + ". --exclude skips such objects."));
+        plan.unrecoverable()
+                .forEach((object, obstacle) -> lines.add("  ! " + object + "  (" + obstacle.reason() + ")"));
+        plan.unrecoverable().values().stream()
+                .distinct()
+                .forEach(obstacle -> lines.add("hint: " + obstacle.advice() + ". --exclude skips such objects."));
         plan.unreadable().forEach(object -> lines.add("  - " + object + " cannot be decoded"));
         omitted.forEach((reason, kinds) ->
                 lines.add("These objects are omitted unless you pass --all (" + reason + "): "

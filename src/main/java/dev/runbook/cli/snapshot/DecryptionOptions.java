@@ -1,10 +1,10 @@
 package dev.runbook.cli.snapshot;
 
-import dev.runbook.etcd.cluster.kms.KmsDataKeys;
 import dev.runbook.cli.inventory.ClusterSession;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.etcd.cluster.facts.EncryptionConfigFile;
+import dev.runbook.etcd.cluster.kms.KmsDataKeys;
 import dev.runbook.etcd.core.encryption.EncryptionConfiguration;
 import dev.runbook.etcd.core.encryption.EncryptionConfiguration.DecryptionException;
 import dev.runbook.etcd.core.store.MvccKeyValue;
@@ -68,15 +68,20 @@ public final class DecryptionOptions {
     }
 
     /**
- * Returns the configuration that the option names, or else that of an API server on the hosts, which stays in memory.
- * While the session is open, the configuration can use the KMS plugins of the hosts.
- */
-public Optional<EncryptionConfiguration> loadConfiguration(Terminal terminal, ClusterSession session) throws UsageException {
-var kms = new KmsDataKeys(session.facts().hosts().values(), session.fleet()::node, failure -> terminal.printNote("warning: " + failure));
-return findConfiguration(terminal, session).map(configuration -> configuration.withKms(kms));
-}
+     * Returns the configuration that the option names, or else that of an API server on the hosts, which stays in memory.
+     * While the session is open, the configuration can use the KMS plugins of the hosts.
+     */
+    public Optional<EncryptionConfiguration> loadConfiguration(Terminal terminal, ClusterSession session)
+            throws UsageException {
+        var kms = new KmsDataKeys(
+                session.facts().hosts().values(),
+                session.fleet()::node,
+                failure -> terminal.printNote("warning: " + failure));
+        return findConfiguration(terminal, session).map(configuration -> configuration.withKms(kms));
+    }
 
-private Optional<EncryptionConfiguration> findConfiguration(Terminal terminal, ClusterSession session) throws UsageException {
+    private Optional<EncryptionConfiguration> findConfiguration(Terminal terminal, ClusterSession session)
+            throws UsageException {
         for (var host : session.facts().hosts().values()) {
             var text = host.encryption().flatMap(EncryptionConfigFile::text);
             if (file == null && text.isPresent()) {

@@ -69,7 +69,11 @@ final class SnapshotGetCommand implements Callable<Integer> {
             }
             var value = decryption.decryptValue(found.getFirst());
             terminal.printDocument(renderYaml(found.getFirst(), value).stripTrailing() + "\n");
-            if (StoredObject.of(value) instanceof StoredObject.EncryptedValue encrypted) { terminal.printNote(encrypted.provider().equals("kms") ? "the value is encrypted, and only the KMS plugin of the cluster can decrypt it" : "the value is encrypted; pass --encryption-config FILE to decrypt it");
+            if (StoredObject.of(value) instanceof StoredObject.EncryptedValue encrypted) {
+                terminal.printNote(
+                        encrypted.provider().equals("kms")
+                                ? "the value is encrypted, and only the KMS plugin of the cluster can decrypt it"
+                                : "the value is encrypted; pass --encryption-config FILE to decrypt it");
             }
         }
         return ExitCode.DONE.number();

@@ -1,6 +1,5 @@
 package dev.runbook.cli.encryption;
 
-import dev.runbook.fleet.TestKmsPlugin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.terminal.ExitCode;
@@ -13,6 +12,7 @@ import dev.runbook.fleet.DebianSuite;
 import dev.runbook.fleet.LoginAccount;
 import dev.runbook.fleet.TestCluster;
 import dev.runbook.fleet.TestClusterNode;
+import dev.runbook.fleet.TestKmsPlugin;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -56,7 +56,7 @@ final class EncryptedCluster implements AutoCloseable {
 
     private final ControlPlane cluster;
     private final Path directory;
-private final List<TestKmsPlugin> kmsPlugins = new ArrayList<>();
+    private final List<TestKmsPlugin> kmsPlugins = new ArrayList<>();
 
     private EncryptedCluster(ControlPlane cluster, Path directory) {
         this.cluster = cluster;
@@ -79,7 +79,8 @@ private final List<TestKmsPlugin> kmsPlugins = new ArrayList<>();
                     .redirectErrorStream(true)
                     .start();
             assertThat(copy.waitFor()).as("copy kube-apiserver from the PATH").isZero();
-            var serving = ca.issueCertificate("CN=kube-apiserver", List.of("kubernetes.default.svc"), List.of(node.address()));
+            var serving = ca.issueCertificate(
+                    "CN=kube-apiserver", List.of("kubernetes.default.svc"), List.of(node.address()));
             write(node, "/etc/kubernetes/pki/ca.crt", ca.caCertificateAndKey().certificate());
             write(node, "/etc/kubernetes/pki/apiserver.crt", serving.certificate());
             write(node, "/etc/kubernetes/pki/apiserver.key", serving.key());
@@ -92,7 +93,11 @@ private final List<TestKmsPlugin> kmsPlugins = new ArrayList<>();
                     user:
                       client-certificate-data: %s
                       client-key-data: %s
-                """.formatted(node.address(), encode(ca.caCertificateAndKey().certificate()), encode(admin.certificate()), encode(admin.key())));
+                """.formatted(
+                            node.address(),
+                            encode(ca.caCertificateAndKey().certificate()),
+                            encode(admin.certificate()),
+                            encode(admin.key())));
             write(node, "/etc/systemd/system/kube-apiserver.service", """
                 [Service]
                 TimeoutStopSec=1
@@ -106,8 +111,9 @@ private final List<TestKmsPlugin> kmsPlugins = new ArrayList<>();
                   --service-account-key-file=/etc/kubernetes/pki/apiserver.crt --authorization-mode=RBAC \\
                   --service-account-signing-key-file=/etc/kubernetes/pki/apiserver.key \\
                   --service-cluster-ip-range=10.96.0.0/16 --feature-gates=KMSv1=true
-                """.formatted(node.address(), CONFIG)); }
-started.installKmsPlugins(configuration, TestKmsPlugin.Form.UNIT, "/run/kms");
+                """.formatted(node.address(), CONFIG));
+        }
+        started.installKmsPlugins(configuration, TestKmsPlugin.Form.UNIT, "/run/kms");
         started.setUp(configuration);
         return started;
     }
@@ -116,8 +122,8 @@ started.installKmsPlugins(configuration, TestKmsPlugin.Form.UNIT, "/run/kms");
     static EncryptedCluster startWithKubeadm(Path directory, String configuration) throws IOException {
         var fleet = TestCluster.startWithStackedEtcd(2);
         var started = new EncryptedCluster(ControlPlane.stacked(fleet), directory);
-// The API server sees this directory under another path.
-started.installKmsPlugins(configuration, TestKmsPlugin.Form.STATIC_POD, "/run/kms-on-host");
+        // The API server sees this directory under another path.
+        started.installKmsPlugins(configuration, TestKmsPlugin.Form.STATIC_POD, "/run/kms-on-host");
         for (var node : fleet.nodes()) {
             run(node, """
                 systemctl stop kubelet
@@ -135,17 +141,19 @@ started.installKmsPlugins(configuration, TestKmsPlugin.Form.STATIC_POD, "/run/km
     }
 
     private void installKmsPlugins(String configuration, TestKmsPlugin.Form form, String socketDirectory) {
-if (configuration.endsWith(KmsScenario.PROVIDERS)) {
-kmsPlugins.add(new TestKmsPlugin(nodes(), form, "kms-v2", socketDirectory + "/socket"));
-kmsPlugins.add(new TestKmsPlugin(nodes(), form, "kms-v1", "@kms-v1"));
-kmsPlugins.forEach(TestKmsPlugin::install);
-}
-}
+        if (configuration.endsWith(KmsScenario.PROVIDERS)) {
+            kmsPlugins.add(new TestKmsPlugin(nodes(), form, "kms-v2", socketDirectory + "/socket"));
+            kmsPlugins.add(new TestKmsPlugin(nodes(), form, "kms-v1", "@kms-v1"));
+            kmsPlugins.forEach(TestKmsPlugin::install);
+        }
+    }
 
-/** Returns the plugins of {@link KmsScenario#PROVIDERS}, in that order. */
-List<TestKmsPlugin> kmsPlugins() { return kmsPlugins; }
+    /** Returns the plugins of {@link KmsScenario#PROVIDERS}, in that order. */
+    List<TestKmsPlugin> kmsPlugins() {
+        return kmsPlugins;
+    }
 
-private void setUp(String configuration) throws IOException {
+    private void setUp(String configuration) throws IOException {
         Files.writeString(
                 directory.resolve("api-servers.yml"),
                 nodes().stream()

@@ -36,24 +36,28 @@ class KeyRotationTest implements CompletionCheck.Subject {
 
     @Test
     @Completes(RUNBOOK)
-    void rotatesTheKeyAndRestoresWithKmsUnderSystemd() throws IOException, InterruptedException { try (var cluster = EncryptedCluster.startUnderSystemd(directory, TWO_RESOURCES + KmsScenario.PROVIDERS)) {
+    void rotatesTheKeyAndRestoresWithKmsUnderSystemd() throws IOException, InterruptedException {
+        try (var cluster = EncryptedCluster.startUnderSystemd(directory, TWO_RESOURCES + KmsScenario.PROVIDERS)) {
             assertThat(cluster.findKeysInEtcd("secrets/", "configmaps/")).containsExactly("key1");
 
             var result = cluster.runCli(ExitCode.DONE, "apply", RUNBOOK, "-y");
 
-            assertThat(result.stdout()).contains("still need the old key key1", CONFIG + ".retired-" + result.runId()); cluster.assertRotated(result);
+            assertThat(result.stdout()).contains("still need the old key key1", CONFIG + ".retired-" + result.runId());
+            cluster.assertRotated(result);
 
-// This scenario shares the cluster, because the start of the API servers is the most expensive part.
-new KmsScenario(cluster, directory).run(); } }
+            // This scenario shares the cluster, because the start of the API servers is the most expensive part.
+            new KmsScenario(cluster, directory).run();
+        }
+    }
 
-@Test
-@Tag("thorough")
-@ResourceLock(ControlPlanes.STACKED_FLEET)
-void restoresWithKmsPluginsInStaticPods() throws IOException {
-try (var cluster = EncryptedCluster.startWithKubeadm(directory, TWO_RESOURCES + KmsScenario.PROVIDERS)) {
-new KmsScenario(cluster, directory).run();
-}
-}
+    @Test
+    @Tag("thorough")
+    @ResourceLock(ControlPlanes.STACKED_FLEET)
+    void restoresWithKmsPluginsInStaticPods() throws IOException {
+        try (var cluster = EncryptedCluster.startWithKubeadm(directory, TWO_RESOURCES + KmsScenario.PROVIDERS)) {
+            new KmsScenario(cluster, directory).run();
+        }
+    }
 
     @Test
     @Tag("thorough")

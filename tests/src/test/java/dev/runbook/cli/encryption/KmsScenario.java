@@ -38,20 +38,23 @@ record KmsScenario(EncryptedCluster cluster, Path directory) {
 
         version2.stop();
         version1.setKeys("k2");
-        assertThat(cluster.runCli(ExitCode.PREFLIGHT, "plan", "restore", "-e", snapshot).toString())
+        assertThat(cluster.runCli(ExitCode.PREFLIGHT, "plan", "restore", "-e", snapshot)
+                        .toString())
                 .contains("cannot-restart", "the KMS plugin does not answer at " + version2.socket())
                 .contains("encryption-key-missing", "KMS provider old", "key k1 does not exist");
         assertThat(cluster.cli().run(cluster.arguments("doctor")).stdout())
                 .contains("the KMS plugin does not answer at " + version2.socket(), "Do not restart the API servers")
                 .doesNotContain("the cause is unknown");
-        assertThat(cluster.runCli(ExitCode.STUCK, "history", "undo", deletion, "-y").toString())
+        assertThat(cluster.runCli(ExitCode.STUCK, "history", "undo", deletion, "-y")
+                        .toString())
                 .contains("the KMS plugin does not answer", "no KMS plugin has decrypted it")
                 .doesNotContain("older than the log", "--encryption-config");
 
         version2.setKeys("k2");
         version2.start();
         version1.setKeys("k1", "k2");
-        assertThat(cluster.runCli(ExitCode.PREFLIGHT, "plan", "restore", "-e", snapshot).toString())
+        assertThat(cluster.runCli(ExitCode.PREFLIGHT, "plan", "restore", "-e", snapshot)
+                        .toString())
                 .contains("encryption-key-missing", "the key k1 of the KMS provider new")
                 .doesNotContain("cannot-restart", "KMS provider old");
 
@@ -60,7 +63,8 @@ record KmsScenario(EncryptedCluster cluster, Path directory) {
         cluster.runCli(ExitCode.DONE, "undelete", "limitranges/default/kept", "-y");
         assertObjectsExistAndDelete();
 
-        assertThat(cluster.runCli(ExitCode.DONE, "apply", "restore", "-y", "-e", snapshot).toString())
+        assertThat(cluster.runCli(ExitCode.DONE, "apply", "restore", "-y", "-e", snapshot)
+                        .toString())
                 .doesNotContain("kms-not-checked");
         assertObjectsExistAndDelete();
     }
@@ -81,7 +85,8 @@ record KmsScenario(EncryptedCluster cluster, Path directory) {
 
     private void assertObjectsExistAndDelete() {
         for (String resource : new String[] {ACCOUNTS, LIMITS}) {
-            assertThat(cluster.request(cluster.nodes().getLast(), resource + "/kept")).contains("needs the plugin");
+            assertThat(cluster.request(cluster.nodes().getLast(), resource + "/kept"))
+                    .contains("needs the plugin");
             delete(resource);
         }
     }

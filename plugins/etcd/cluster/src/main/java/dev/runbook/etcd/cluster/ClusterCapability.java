@@ -1,6 +1,5 @@
 package dev.runbook.etcd.cluster;
 
-import dev.runbook.etcd.cluster.kms.KmsPluginProbe;
 import dev.runbook.api.action.Probe;
 import dev.runbook.api.facts.Facts;
 import dev.runbook.api.step.StepType;
@@ -29,6 +28,7 @@ import dev.runbook.etcd.cluster.facts.gather.MemberDataFactCollector;
 import dev.runbook.etcd.cluster.facts.gather.ProbeFactCollector;
 import dev.runbook.etcd.cluster.facts.gather.RunningClusterReader;
 import dev.runbook.etcd.cluster.handshake.HandshakeProbe;
+import dev.runbook.etcd.cluster.kms.KmsPluginProbe;
 import dev.runbook.etcd.cluster.kubeadm.ReplaceKubeadmConfigAction;
 import dev.runbook.etcd.cluster.lifecycle.PatchManifestStep;
 import dev.runbook.etcd.cluster.lifecycle.ReleaseLeaderLeasesStep;
@@ -95,7 +95,8 @@ public final class ClusterCapability implements Capability {
                 ContainerRunningProbe.class,
                 ContainerStoppedProbe.class,
                 StartupRequirementsProbe.class,
-                HandshakeProbe.class, KmsPluginProbe.class,
+                HandshakeProbe.class,
+                KmsPluginProbe.class,
                 ReplaceKubeadmConfigAction.class,
                 VerifyLogUnchangedAction.class,
                 MoveLeader.class,

@@ -1,6 +1,5 @@
 package dev.runbook.etcd.operations;
 
-import dev.runbook.etcd.cluster.kms.KmsKeyCheck;
 import dev.runbook.api.facts.Facts;
 import dev.runbook.api.step.ControllerFileAccess;
 import dev.runbook.engine.language.RunbookLoadRequest;
@@ -13,6 +12,7 @@ import dev.runbook.etcd.cluster.availability.SystemStepRule;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.gather.ClusterFactCollector;
+import dev.runbook.etcd.cluster.kms.KmsKeyCheck;
 import dev.runbook.etcd.cluster.snapshot.CachingSnapshotReader;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -93,8 +93,9 @@ public final class ClusterFactProvider implements FactProvider {
             throws UnfulfilledRequestException {
         var facts = gathered;
         for (var capability : EtcdPlugin.CAPABILITIES) {
-            facts = capability.gatherRequested(facts, requests, sources); }
-// New hosts have an encryption configuration only now.
-return KmsKeyCheck.gather(facts, requests, sources);
+            facts = capability.gatherRequested(facts, requests, sources);
+        }
+        // New hosts have an encryption configuration only now.
+        return KmsKeyCheck.gather(facts, requests, sources);
     }
 }

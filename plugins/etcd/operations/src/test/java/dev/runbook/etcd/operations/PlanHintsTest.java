@@ -9,6 +9,7 @@ import dev.runbook.api.model.Problem;
 import dev.runbook.engine.runtime.plan.Planner;
 import dev.runbook.etcd.cluster.facts.CertificateFacts;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
+import dev.runbook.etcd.cluster.facts.ControlPlaneComponent;
 import dev.runbook.etcd.cluster.facts.FactEdits;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberUnreachableReason;
@@ -47,6 +48,30 @@ class PlanHintsTest {
                         .toList();
         assertThat(found).as(result.toString()).isNotEmpty();
         return found.getFirst();
+    }
+
+    @Test
+    void advisesRenamingContainerOfSecondStaticPod() throws IOException {
+        var facts = editAllHosts(STACKED, host -> {
+            var containers = FactEdits.withContainer("etcd", "etcd-events-" + host.host())
+                    .apply(host)
+                    .containers()
+                    .reversed();
+            var directory =
+                    FactEdits.copy(host.manifests().orElseThrow(), Map.of("otherFiles", List.of("events.yaml")));
+            return FactEdits.copy(host, Map.of("containers", containers, "manifests", Optional.of(directory)));
+        });
+
+        assertThat(findProblem(planSteps(facts, "- preflight:"), "container-name-conflict")
+                        .next())
+                .contains("give the container a name other than etcd")
+                .doesNotContain("kubectl");
+        assertThat(ControlPlaneComponent.findNodeName(facts.of("cp1").containers()))
+                .contains("cp1");
+        assertThat(ControlPlaneComponent.findContainer(facts.of("cp1"), "etcd")
+                        .orElseThrow()
+                        .pod())
+                .isEqualTo("etcd-cp1");
     }
 
     @Test

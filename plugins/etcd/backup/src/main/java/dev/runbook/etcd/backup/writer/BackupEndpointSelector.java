@@ -1,6 +1,5 @@
 package dev.runbook.etcd.backup.writer;
 
-import dev.runbook.etcd.cluster.planning.EtcdAuthChecks;
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.engine.transport.NodeSet;
 import dev.runbook.etcd.backup.BackupSide;
@@ -16,6 +15,7 @@ import dev.runbook.etcd.cluster.facts.MemberUnreachableReason;
 import dev.runbook.etcd.cluster.lineage.CurrentCluster;
 import dev.runbook.etcd.cluster.lineage.ObservedMember;
 import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
+import dev.runbook.etcd.cluster.planning.EtcdAuthChecks;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -27,8 +27,10 @@ import java.util.stream.Collectors;
 
 /** Selects the etcd member to back up over direct connections, without SSH, for example from a pod. */
 public record BackupEndpointSelector(MemberDialer dialer, Optional<MemberDialer.TlsCredentials> tls) {
-/** The advice for a member that denies access. An endpoint does not reveal how the member authenticates clients. */
-public static final String AUTH_HINT = "authentication is enabled in etcd. If etcd runs with --client-cert-auth, use the certificate of an etcd user that has the root role. " + EtcdAuthChecks.DISABLE_AUTH_HINT;
+    /** The advice for a member that denies access. An endpoint does not reveal how the member authenticates clients. */
+    public static final String AUTH_HINT =
+            "authentication is enabled in etcd. If etcd runs with --client-cert-auth, use the certificate of an etcd user that has the root role. "
+                    + EtcdAuthChecks.DISABLE_AUTH_HINT;
 
     /**
      * The member selected for the backup.

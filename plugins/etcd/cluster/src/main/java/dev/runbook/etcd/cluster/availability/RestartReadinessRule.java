@@ -62,7 +62,8 @@ public final class RestartReadinessRule implements PlanRule {
         if (problems.isEmpty()) {
             return planned.withActions(actions);
         }
-        if (general.isStateFlagSetByEarlierStep(ControlPlaneFlag.RESTART_FAULTS_ACCEPTED) || problems.stream().noneMatch(Problem::isError)) {
+        if (general.isStateFlagSetByEarlierStep(ControlPlaneFlag.RESTART_FAULTS_ACCEPTED)
+                || problems.stream().noneMatch(Problem::isError)) {
             List<Problem> warnings = new ArrayList<>(planned.warnings());
             problems.forEach(problem -> warnings.add(problem.asWarning()));
             return new StepPlan.PlannedActions(

@@ -1,6 +1,5 @@
 package dev.runbook.etcd.cluster.checks;
 
-import dev.runbook.etcd.cluster.kms.KmsKeyCheck;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.ControllerFileAccess;
@@ -26,6 +25,7 @@ import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
 import dev.runbook.etcd.cluster.facts.MemberStatusResult;
 import dev.runbook.etcd.cluster.facts.PeerUrls;
+import dev.runbook.etcd.cluster.kms.KmsKeyCheck;
 import dev.runbook.etcd.cluster.model.ControlPlaneFlag;
 import dev.runbook.etcd.cluster.model.StartupRequirement;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
@@ -121,9 +121,10 @@ public final class PreflightStep extends ControlPlaneStep<PreflightStep.Paramete
 
     @Override
     public List<FactRequest> listFactRequests(Parameters parameters, HostFacts host) {
-        var requests = new ArrayList<FactRequest>(List.of(new ClusterFactRequest.StoppedMembersRequest(), new ClusterFactRequest.ExcludedMembersRequest()));
-parameters.snapshot().ifPresent(path -> requests.add(new KmsKeyCheck.Request(path)));
-return requests;
+        var requests = new ArrayList<FactRequest>(List.of(
+                new ClusterFactRequest.StoppedMembersRequest(), new ClusterFactRequest.ExcludedMembersRequest()));
+        parameters.snapshot().ifPresent(path -> requests.add(new KmsKeyCheck.Request(path)));
+        return requests;
     }
 
     @Override
@@ -275,19 +276,23 @@ return requests;
     }
 
     /** The API cannot move a static pod, whose name ends with the name of its node. */
-private static String adviseOnNameClash(HostFacts facts, String name, List<String> pods) {
-var directory = facts.manifests().orElseThrow();
-var suffix = "-" + ControlPlaneComponent.findNodeName(facts.containers()).orElse("");
-if (!directory.otherFiles().isEmpty() && pods.stream().allMatch(pod -> pod.endsWith(suffix))) {
-return "in the manifest of the other static pod in " + directory.path() + ", give the container a name other than " + name + " (spec.containers[].name). Leave " + directory.fileName(name) + " as it is. Edit one host at a time, because the kubelet restarts the pod";
-}
-return "first back up any data that the other pods store only on this node (emptyDir, local"
-                                + " volumes), such as the etcd data of another cluster. Then move every listed pod"
-                                + " except the control plane's static pod to another node with `kubectl cordon`"
-                                + " and `kubectl delete pod`";
-}
+    private static String adviseOnNameClash(HostFacts facts, String name, List<String> pods) {
+        var directory = facts.manifests().orElseThrow();
+        var suffix =
+                "-" + ControlPlaneComponent.findNodeName(facts.containers()).orElse("");
+        if (!directory.otherFiles().isEmpty() && pods.stream().allMatch(pod -> pod.endsWith(suffix))) {
+            return "in the manifest of the other static pod in " + directory.path()
+                    + ", give the container a name other than " + name + " (spec.containers[].name). Leave "
+                    + directory.fileName(name)
+                    + " as it is. Edit one host at a time, because the kubelet restarts the pod";
+        }
+        return "first back up any data that the other pods store only on this node (emptyDir, local"
+                + " volumes), such as the etcd data of another cluster. Then move every listed pod"
+                + " except the control plane's static pod to another node with `kubectl cordon`"
+                + " and `kubectl delete pod`";
+    }
 
-private static List<Problem> checkCertificateExpiry(HostFacts facts, Instant now, Duration minValidity) {
+    private static List<Problem> checkCertificateExpiry(HostFacts facts, Instant now, Duration minValidity) {
         return facts.certificates().stream()
                 .filter(certificate -> certificate.notAfter().isBefore(now.plus(minValidity)))
                 .map(certificate -> Problem.onHost(

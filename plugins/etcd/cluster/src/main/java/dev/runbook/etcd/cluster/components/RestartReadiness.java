@@ -128,12 +128,17 @@ public record RestartReadiness(ControlPlaneContext context) {
         HostFacts culprit = server.orElse(context.facts());
         return server.map(RestartReadiness::listFileFaults).orElse(List.of(fault)).stream()
                 .filter(each -> !omitsExpiry || !culprit.isCertificateExpired(each.requirement()))
-                .map(each -> isTolerated(each.requirement()) ? createProblem(culprit.host(), each).asWarning() : createProblem(culprit.host(), each)).toList(); }
+                .map(each -> isTolerated(each.requirement())
+                        ? createProblem(culprit.host(), each).asWarning()
+                        : createProblem(culprit.host(), each))
+                .toList();
+    }
 
-/** Returns whether a fault is only a warning. Without a serving API server, no cached data key can be lost. */
-private boolean isTolerated(StartupRequirement need) {
-return need instanceof StartupRequirement.RequiredKmsPlugin && !context.cluster().mayServeApi();
-}
+    /** Returns whether a fault is only a warning. Without a serving API server, no cached data key can be lost. */
+    private boolean isTolerated(StartupRequirement need) {
+        return need instanceof StartupRequirement.RequiredKmsPlugin
+                && !context.cluster().mayServeApi();
+    }
 
     private static Problem createProblem(String host, StartupPrerequisite unmet) {
         StartupRequirement need = unmet.requirement();

@@ -1,6 +1,5 @@
 package dev.runbook.etcd.cluster.components;
 
-import dev.runbook.etcd.cluster.kms.KmsPluginProbe;
 import dev.runbook.etcd.cluster.containers.StartupRequirementsProbe;
 import dev.runbook.etcd.cluster.facts.ApiServerFacts;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
@@ -8,6 +7,7 @@ import dev.runbook.etcd.cluster.facts.MemberStatusResult;
 import dev.runbook.etcd.cluster.facts.MemberStatusResult.ReachableMemberStatus;
 import dev.runbook.etcd.cluster.facts.StartupPrerequisite;
 import dev.runbook.etcd.cluster.handshake.HandshakeProbe;
+import dev.runbook.etcd.cluster.kms.KmsPluginProbe;
 import dev.runbook.etcd.cluster.model.ControlPlaneFlag;
 import dev.runbook.etcd.cluster.model.ExpectedMemberState;
 import dev.runbook.etcd.cluster.model.StartupRequirement;
@@ -67,10 +67,12 @@ public final class ServiceRestartChecks {
                     connections.add(connection);
                 }
             } else if (need instanceof StartupRequirement.RequiredKmsPlugin plugin) {
-if (!isAccepted && found.unmetReason().isEmpty() && context.cluster().mayServeApi()) {
-actions.addWaitForProbe(new KmsPluginProbe(plugin), PREREQUISITES_TIMEOUT);
-}
-} else if (need instanceof StartupRequirement.RequiredUnit unit) {
+                if (!isAccepted
+                        && found.unmetReason().isEmpty()
+                        && context.cluster().mayServeApi()) {
+                    actions.addWaitForProbe(new KmsPluginProbe(plugin), PREREQUISITES_TIMEOUT);
+                }
+            } else if (need instanceof StartupRequirement.RequiredUnit unit) {
                 // The flags are checked only in the plan, because the run may replace them together with the binary.
                 needs.add(new StartupRequirement.RequiredUnit(unit.component(), unit.unit(), List.of()));
             } else if (need.isCheckedOnHost() && !(need instanceof StartupRequirement.RequiredUnitReload)) {
@@ -87,7 +89,8 @@ actions.addWaitForProbe(new KmsPluginProbe(plugin), PREREQUISITES_TIMEOUT);
     }
 
     private static boolean preventsHandshake(StartupRequirement fault, RequiredConnection connection) {
-        return !(fault instanceof RequiredConnection || fault instanceof StartupRequirement.RequiredKmsPlugin) && fault.component().equals(connection.component());
+        return !(fault instanceof RequiredConnection || fault instanceof StartupRequirement.RequiredKmsPlugin)
+                && fault.component().equals(connection.component());
     }
 
     /**

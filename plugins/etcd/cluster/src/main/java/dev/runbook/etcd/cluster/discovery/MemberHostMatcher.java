@@ -141,16 +141,20 @@ public final class MemberHostMatcher {
                 .map(CandidateHost::resolveName)
                 .collect(Collectors.groupingBy(it -> it, Collectors.counting()));
         // The lease of a host that is down has expired, so the host is assumed to be like the members that respond.
-var examined = machines.stream().filter(machine -> machine.member.isPresent() && machine.facts.isPresent()).toList();
-boolean isStacked = !examined.isEmpty() && examined.stream().allMatch(machine -> machine.apiServer);
-return machines.stream().map(machine -> new DiscoveredHost(
+        var examined = machines.stream()
+                .filter(machine -> machine.member.isPresent() && machine.facts.isPresent())
+                .toList();
+        boolean isStacked = !examined.isEmpty() && examined.stream().allMatch(machine -> machine.apiServer);
+        return machines.stream()
+                .map(machine -> new DiscoveredHost(
                         names.getOrDefault(machine.resolveName(), 1L) > 1
                                 ? machine.primaryHostAddress()
                                         .orElseGet(() -> machine.resolveName() + "-" + machine.etcdMemberId())
                                 : machine.resolveName(),
                         machine.primaryHostAddress(),
                         machine.member.map(peer -> resolveMemberName(machine, peer)),
-                        machine.apiServer || (isStacked && machine.member.isPresent()), machine.facts.isPresent() ? Optional.empty() : findUnreachableReason(machine)))
+                        machine.apiServer || (isStacked && machine.member.isPresent()),
+                        machine.facts.isPresent() ? Optional.empty() : findUnreachableReason(machine)))
                 .sorted(Comparator.comparing(host -> toNaturalSortKey(host.name())))
                 .toList();
     }

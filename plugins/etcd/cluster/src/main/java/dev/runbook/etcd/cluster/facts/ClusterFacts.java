@@ -99,11 +99,12 @@ public record ClusterFacts(
         return new ClusterFacts(others, groups, down, OnDemandFacts.NONE);
     }
 
-/** Returns whether an API server is running and can read from etcd, as far as the facts show. It need not be ready. */
-public boolean mayServeApi() {
-return hosts.values().stream().anyMatch(host -> host.isComponentRunning(ControlPlaneComponent.API_SERVER))
-&& (members().isEmpty() || memberStatuses().anyMatch(status -> status.leaderId().isPresent()));
-}
+    /** Returns whether an API server is running and can read from etcd, as far as the facts show. It need not be ready. */
+    public boolean mayServeApi() {
+        return hosts.values().stream().anyMatch(host -> host.isComponentRunning(ControlPlaneComponent.API_SERVER))
+                && (members().isEmpty()
+                        || memberStatuses().anyMatch(status -> status.leaderId().isPresent()));
+    }
 
     public ClusterFacts withHost(HostFacts host) {
         var all = new LinkedHashMap<>(hosts);

@@ -1,11 +1,11 @@
 package dev.runbook.etcd.cluster.facts;
 
-import dev.runbook.etcd.core.config.StaticPod;
-import java.util.Comparator;
-import java.util.Optional;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.etcd.cluster.model.StartupRequirement;
+import dev.runbook.etcd.core.config.StaticPod;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The names of the control-plane components, in startup order. */
@@ -37,24 +37,35 @@ public final class ControlPlaneComponent {
     }
 
     /**
- * Derives the name of the node from the static pods, to whose names the kubelet appends it. The pod etcd-events-cp1
- * alone would suggest the node events-cp1, so the name that fits the most pods wins.
- */
-public static Optional<String> findNodeName(List<HostQueryResult.ContainerInfo> containers) {
-List<String> names = containers.stream()
-.filter(container -> ALL.contains(container.name()) && container.pod().startsWith(container.name() + "-"))
-.map(container -> container.pod().substring(container.name().length() + 1))
-.filter(name -> name.matches("[a-z0-9][a-z0-9.-]*")).toList();
-return names.stream().max(Comparator.comparingLong(name -> names.stream().filter(other -> ("-" + other).endsWith("-" + name)).count()));
-}
+     * Derives the name of the node from the static pods, to whose names the kubelet appends it. The pod etcd-events-cp1
+     * alone would suggest the node events-cp1, so the name that fits the most pods wins.
+     */
+    public static Optional<String> findNodeName(List<HostQueryResult.ContainerInfo> containers) {
+        List<String> names = containers.stream()
+                .filter(container ->
+                        ALL.contains(container.name()) && container.pod().startsWith(container.name() + "-"))
+                .map(container -> container.pod().substring(container.name().length() + 1))
+                .filter(name -> name.matches("[a-z0-9][a-z0-9.-]*"))
+                .toList();
+        return names.stream()
+                .max(Comparator.comparingLong(name -> names.stream()
+                        .filter(other -> ("-" + other).endsWith("-" + name))
+                        .count()));
+    }
 
-/** Returns the running container of a component. If several pods have such a container, prefers the pod of the manifest. */
-public static Optional<HostQueryResult.ContainerInfo> findContainer(HostFacts facts, String component) {
-String pod = facts.manifest(component).flatMap(file -> StaticPod.read(file.text())).map(StaticPod::name).orElse(component) + "-" + findNodeName(facts.containers()).orElse("");
-return facts.containers().stream().filter(container -> container.name().equals(component)).max(Comparator.comparing(container -> container.pod().equals(pod)));
-}
+    /** Returns the running container of a component. If several pods have such a container, prefers the pod of the manifest. */
+    public static Optional<HostQueryResult.ContainerInfo> findContainer(HostFacts facts, String component) {
+        String pod = facts.manifest(component)
+                        .flatMap(file -> StaticPod.read(file.text()))
+                        .map(StaticPod::name)
+                        .orElse(component)
+                + "-" + findNodeName(facts.containers()).orElse("");
+        return facts.containers().stream()
+                .filter(container -> container.name().equals(component))
+                .max(Comparator.comparing(container -> container.pod().equals(pod)));
+    }
 
-public static List<String> findPodsWithContainer(HostFacts facts, String name) {
+    public static List<String> findPodsWithContainer(HostFacts facts, String name) {
         return facts.containers().stream()
                 .filter(container -> container.name().equals(name))
                 .map(HostQueryResult.ContainerInfo::pod)

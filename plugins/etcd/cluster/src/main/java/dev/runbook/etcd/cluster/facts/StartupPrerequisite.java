@@ -21,7 +21,7 @@ public record StartupPrerequisite(StartupRequirement requirement, Optional<Strin
                                 + SuggestedCommand.apply("renew-certificates").inBackticks()
                         : "make " + file.path() + " agree with the other end of the connection";
             case StartupRequirement.RequiredKmsPlugin _ -> "start or repair the KMS plugin";
-case StartupRequirement.RequiredConnection _ ->
+            case StartupRequirement.RequiredConnection _ ->
                 "read the log of the member at that address, correct the certificate or the firewall";
         };
     }

@@ -4,12 +4,12 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.google.protobuf.ByteString;
 import dev.runbook.api.action.HostConnection;
-import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.action.PluginQuery;
 import dev.runbook.api.action.ShellCall;
 import dev.runbook.api.action.ShellScript;
 import dev.runbook.api.action.SimulatedHost;
+import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.etcd.cluster.model.StartupRequirement.RequiredKmsPlugin;
 import dev.runbook.etcd.core.encryption.KmsException;
 import dev.runbook.etcd.core.encryption.KmsException.Kind;
@@ -72,7 +72,9 @@ record KmsCallQuery(RequiredKmsPlugin plugin, String method, ByteString request)
             case "missing" -> new KmsException(Kind.NO_ANSWER, "the socket does not exist");
             case "7" -> new KmsException(Kind.NO_ANSWER, "the connection is refused");
             case "28" ->
-                new KmsException(Kind.NO_ANSWER, "the request timed out after " + plugin.timeout().toSeconds() + " s");
+                new KmsException(
+                        Kind.NO_ANSWER,
+                        "the request timed out after " + plugin.timeout().toSeconds() + " s");
             case "52", "55", "56" -> new KmsException(Kind.NO_ANSWER, "the connection is closed without a response");
             case "denied" -> new KmsException(Kind.NO_ACCESS, "only root may use the socket");
             case "127" -> new KmsException(Kind.NO_ACCESS, "curl is not installed");
@@ -88,7 +90,9 @@ record KmsCallQuery(RequiredKmsPlugin plugin, String method, ByteString request)
         String metadata = response;
         if (response.startsWith("\0", start)) {
             byte[] body = response.substring(start).getBytes(ISO_8859_1);
-            int length = body.length < FRAME_HEADER_BYTES ? -1 : ByteBuffer.wrap(body).getInt(1);
+            int length = body.length < FRAME_HEADER_BYTES
+                    ? -1
+                    : ByteBuffer.wrap(body).getInt(1);
             if (length < 0 || length > body.length - FRAME_HEADER_BYTES) {
                 throw new KmsException(Kind.REJECTED, "its response is incomplete");
             }
@@ -108,6 +112,7 @@ record KmsCallQuery(RequiredKmsPlugin plugin, String method, ByteString request)
     private static String unescape(String text) {
         return ESCAPED_CHARACTER
                 .matcher(text)
-                .replaceAll(found -> Matcher.quoteReplacement(Character.toString(Integer.parseInt(found.group(1), 16))));
+                .replaceAll(
+                        found -> Matcher.quoteReplacement(Character.toString(Integer.parseInt(found.group(1), 16))));
     }
 }

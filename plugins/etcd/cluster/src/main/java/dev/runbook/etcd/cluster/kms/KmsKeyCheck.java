@@ -1,9 +1,9 @@
 package dev.runbook.etcd.cluster.kms;
 
 import dev.runbook.api.action.HostConnection;
+import dev.runbook.api.facts.Facts;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.FactRequest;
-import dev.runbook.api.facts.Facts;
 import dev.runbook.engine.formats.text.CountFormatter;
 import dev.runbook.engine.runtime.facts.FactProvider.FactSources;
 import dev.runbook.engine.runtime.facts.FactProvider.HostFactRequest;
@@ -80,7 +80,8 @@ public final class KmsKeyCheck {
         for (KmsSample sample : samples) {
             // The pre-flight checks report a provider that the configuration lacks.
             List<KmsPlugin> candidates = plugins.stream()
-                    .filter(plugin -> plugin.provider().matches(sample.envelope().key().prefix()))
+                    .filter(plugin ->
+                            plugin.provider().matches(sample.envelope().key().prefix()))
                     .toList();
             findFailure(candidates, sample).ifPresent(reason -> reportMissingKey(sample, reason));
         }
@@ -111,11 +112,13 @@ public final class KmsKeyCheck {
                 return Optional.empty();
             }
             try {
-                if (sample.isDecryptedBy(plugin.connect(node).decryptKey(sample.envelope().key()))) {
+                if (sample.isDecryptedBy(
+                        plugin.connect(node).decryptKey(sample.envelope().key()))) {
                     return Optional.empty();
                 }
-                failure = Optional.of("the KMS plugin at " + plugin.toRequirement().socket()
-                        + " has a different key with the same ID, or the value is corrupt");
+                failure = Optional.of(
+                        "the KMS plugin at " + plugin.toRequirement().socket()
+                                + " has a different key with the same ID, or the value is corrupt");
             } catch (KmsException e) {
                 if (e.kind() != KmsException.Kind.REJECTED) {
                     unusable.add(plugin);

@@ -30,7 +30,10 @@ public record KmsPlugin(String host, KmsProvider provider, Optional<String> sock
     /** Lists the plugins of a host. Returns none if the configuration is unknown or invalid, which other checks report. */
     public static List<KmsPlugin> listOn(HostFacts host) {
         return host.encryption()
-                .map(file -> list(host.host(), file, host.manifest(ControlPlaneComponent.API_SERVER).map(it -> it.text())))
+                .map(file -> list(
+                        host.host(),
+                        file,
+                        host.manifest(ControlPlaneComponent.API_SERVER).map(it -> it.text())))
                 .orElse(List.of());
     }
 
@@ -79,13 +82,17 @@ public record KmsPlugin(String host, KmsProvider provider, Optional<String> sock
     private static boolean mayStartWithApiServer(HostFacts host) {
         return !host.isComponentRunning(ControlPlaneComponent.API_SERVER)
                 && host.manifest(ControlPlaneComponent.API_SERVER)
-                        .filter(file -> KubernetesYaml.readTreeOrMissing(file.text()).at("/spec/containers").size() > 1)
+                        .filter(file -> KubernetesYaml.readTreeOrMissing(file.text())
+                                        .at("/spec/containers")
+                                        .size()
+                                > 1)
                         .isPresent();
     }
 
     RequiredKmsPlugin toRequirement() {
         // The extra second is for a host that is busy.
-        Duration timeout = Durations.parse(provider.timeout()).orElse(MAX_TIMEOUT).plusSeconds(1);
+        Duration timeout =
+                Durations.parse(provider.timeout()).orElse(MAX_TIMEOUT).plusSeconds(1);
         return new RequiredKmsPlugin(
                 provider.name(),
                 provider.apiVersion(),
@@ -95,7 +102,8 @@ public record KmsPlugin(String host, KmsProvider provider, Optional<String> sock
 
     KmsClient connect(HostConnection node) throws KmsException {
         if (socket.isEmpty()) {
-            throw new KmsException(KmsException.Kind.NO_ACCESS, "the socket is in no hostPath volume of the API server");
+            throw new KmsException(
+                    KmsException.Kind.NO_ACCESS, "the socket is in no hostPath volume of the API server");
         }
         return connect(node, toRequirement());
     }
@@ -110,12 +118,11 @@ public record KmsPlugin(String host, KmsProvider provider, Optional<String> sock
     }
 
     static String describe(RequiredKmsPlugin plugin, KmsException failure) {
-        String state =
-                switch (failure.kind()) {
-                    case NO_ANSWER -> "does not answer";
-                    case REJECTED -> "reports an error";
-                    case NO_ACCESS -> "cannot be asked";
-                };
+        String state = switch (failure.kind()) {
+            case NO_ANSWER -> "does not answer";
+            case REJECTED -> "reports an error";
+            case NO_ACCESS -> "cannot be asked";
+        };
         return "the KMS plugin " + state + " at " + plugin.socket() + ": " + failure.reason();
     }
 }

@@ -1,7 +1,7 @@
 package dev.runbook.etcd.cluster.model;
 
-import java.time.Duration;
 import dev.runbook.api.model.StoredName;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -200,19 +200,26 @@ public sealed interface StartupRequirement {
     }
 
     /**
- * A KMS plugin that works. A running API server has cached its data keys, but a new one needs the plugin.
- *
- * @param provider the name in the EncryptionConfiguration
- * @param socket the path on the host, or {@code @} and the name of an abstract socket
- */
-@StoredName("requirement.kms-plugin")
-record RequiredKmsPlugin(String provider, String apiVersion, String socket, Duration timeout) implements StartupRequirement {
-@Override public String component() { return "kube-apiserver"; }
+     * A KMS plugin that works. A running API server has cached its data keys, but a new one needs the plugin.
+     *
+     * @param provider the name in the EncryptionConfiguration
+     * @param socket the path on the host, or {@code @} and the name of an abstract socket
+     */
+    @StoredName("requirement.kms-plugin")
+    record RequiredKmsPlugin(String provider, String apiVersion, String socket, Duration timeout)
+            implements StartupRequirement {
+        @Override
+        public String component() {
+            return "kube-apiserver";
+        }
 
-@Override public String describe() { return "the KMS provider " + provider; }
-}
+        @Override
+        public String describe() {
+            return "the KMS provider " + provider;
+        }
+    }
 
-enum RequiredFileType {
+    enum RequiredFileType {
         /** A path that must exist and be non-empty. Any file type other than a directory is accepted. */
         FILE,
         /** A regular file, which may be empty. */

@@ -36,8 +36,6 @@ public final class PrerequisiteCollector {
     /** The paths of the API servers' EncryptionConfigurations, which may refer to the sockets of KMS plugins. */
     private final List<String> encryptionConfigurations = new ArrayList<>();
 
-    
-
     /**
      * A kubeconfig that a component uses. {@code toHostPath} maps a path in the kubeconfig to the path on the host, if
      * there is one.
@@ -48,8 +46,6 @@ public final class PrerequisiteCollector {
     public static Stream<String> findReferencedFiles(String configuration) {
         return FILE_REFERENCE.matcher(configuration).results().map(named -> named.group(1));
     }
-
-    
 
     public void addRequirement(StartupRequirement requirement) {
         all.add(requirement);

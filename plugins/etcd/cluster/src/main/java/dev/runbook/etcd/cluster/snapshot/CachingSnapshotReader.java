@@ -179,8 +179,9 @@ public final class CachingSnapshotReader implements SnapshotReader {
     @Override
     public List<String> findMissingEncryptionKeys(Path path, Optional<SensitiveString> configuration) {
         try {
-            
-            return readEncryptedObjects(path).findMissingKeys(configuration.map(text -> EncryptionConfiguration.parse(text.reveal())));
+
+            return readEncryptedObjects(path)
+                    .findMissingKeys(configuration.map(text -> EncryptionConfiguration.parse(text.reveal())));
         } catch (InvalidSnapshotException unreadable) {
             // Ignore an unreadable snapshot here. The error is reported by read(), or by the restore itself if the
             // snapshot is not downloaded.
@@ -189,16 +190,17 @@ public final class CachingSnapshotReader implements SnapshotReader {
     }
 
     /** Collects the encrypted objects once, although every host with an API server is checked against them. */
-public synchronized EncryptedObjects readEncryptedObjects(Path path) throws InvalidSnapshotException {
-var objects = encryptedObjects.get(path);
-if (objects == null) {
-objects = EncryptedObjects.collectFromSnapshot(keys(path));
-encryptedObjects.put(path, objects);
-}
-return objects;
-}
+    public synchronized EncryptedObjects readEncryptedObjects(Path path) throws InvalidSnapshotException {
+        var objects = encryptedObjects.get(path);
+        if (objects == null) {
+            objects = EncryptedObjects.collectFromSnapshot(keys(path));
+            encryptedObjects.put(path, objects);
+        }
+        return objects;
+    }
 
-@Override public OptionalLong findAuthFlagOffset(Path path) {
+    @Override
+    public OptionalLong findAuthFlagOffset(Path path) {
         try {
             return keys(path).findAuthFlagOffset();
         } catch (InvalidSnapshotException e) {

@@ -70,6 +70,19 @@ class DiscoveredInventoryTest {
             """);
     }
 
+    @Test
+    void assumesApiServerOnUnreachableMemberOfStackedClusterAfterItsLeaseHasExpired() {
+        var known = roster(STACKED);
+        var withoutLeases =
+                new ClusterMembership(known.source(), known.clusterId(), known.members(), List.of(), List.of());
+        var matching = new MemberHostMatcher(withoutLeases, _ -> false);
+        matching.recordQueryResult("cp1.example", host(0));
+        matching.recordQueryResult(Problem.onHost("10.0.0.2", "unreachable", "no SSH connection", ""));
+        matching.recordQueryResult(Problem.onHost("10.0.0.3", "unreachable", "no SSH connection", ""));
+
+        assertThat(matching.listHosts()).hasSize(3).allMatch(DiscoveredHost::apiServer);
+    }
+
     @ParameterizedTest
     @CsvSource({"c1, '', SPLIT", "c2, 10.0.0.1, SPLIT", "c2, '', OTHER_CLUSTER"})
     void recognizesFormerPeerThatRunsAlone(String clusterId, String configuredPeer, MembershipConflict.Kind expected) {

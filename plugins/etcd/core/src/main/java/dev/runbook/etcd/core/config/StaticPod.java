@@ -83,9 +83,11 @@ public record StaticPod(String id, Map<String, String> executables) {
                         .findFirst();
     }
 
-    public String name() { return id.substring(id.indexOf('/') + 1); }
+    public String name() {
+        return id.substring(id.indexOf('/') + 1);
+    }
 
-public boolean isNamed(String name) {
+    public boolean isNamed(String name) {
         return id.endsWith("/" + name);
     }
 

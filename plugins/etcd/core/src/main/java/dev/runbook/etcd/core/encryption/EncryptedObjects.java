@@ -1,10 +1,10 @@
 package dev.runbook.etcd.core.encryption;
 
-import java.nio.charset.StandardCharsets;
 import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.core.bbolt.MappedMemoryReader;
 import dev.runbook.etcd.core.snapshot.KeyspaceView;
 import dev.runbook.etcd.core.store.MvccKeyValue;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,11 +14,12 @@ import java.util.Optional;
 /** The encrypted objects in a snapshot, grouped by encryption key, with one sample value for each key. */
 public final class EncryptedObjects {
     /** One of the values that need the same key of a KMS plugin. All values of a KMS v1 provider count as one group. */
-public record KmsSample(String etcdKey, KmsEnvelope envelope, long count) {
-public boolean isDecryptedBy(byte[] dataKey) {
-return envelope.decrypt(dataKey, etcdKey.getBytes(StandardCharsets.UTF_8)).isPresent();
-}
-}
+    public record KmsSample(String etcdKey, KmsEnvelope envelope, long count) {
+        public boolean isDecryptedBy(byte[] dataKey) {
+            return envelope.decrypt(dataKey, etcdKey.getBytes(StandardCharsets.UTF_8))
+                    .isPresent();
+        }
+    }
 
     /**
      * A sample encrypted value and the number of objects that use its encryption key. This is a class rather than a
@@ -37,8 +38,8 @@ return envelope.decrypt(dataKey, etcdKey.getBytes(StandardCharsets.UTF_8)).isPre
 
     private record KmsKeyName(EncryptionPrefix prefix, String keyId) {}
 
-private final Map<EncryptionPrefix, EncryptedValueSample> samples = new LinkedHashMap<>();
-private final Map<KmsKeyName, KmsSample> kmsSamples = new LinkedHashMap<>();
+    private final Map<EncryptionPrefix, EncryptedValueSample> samples = new LinkedHashMap<>();
+    private final Map<KmsKeyName, KmsSample> kmsSamples = new LinkedHashMap<>();
 
     private EncryptedObjects() {}
 
@@ -53,14 +54,23 @@ private final Map<KmsKeyName, KmsSample> kmsSamples = new LinkedHashMap<>();
         EncryptionPrefix.parseFromValue(MappedMemoryReader.copyToByteArray(start))
                 .ifPresent(prefix -> {
                     samples.computeIfAbsent(prefix, _ -> new EncryptedValueSample(key)).count++;
-if (prefix.isKms()) { KmsEnvelope.parse(key.valueBytes()).ifPresent(envelope -> recordKmsObject(key, envelope)); } }); }
+                    if (prefix.isKms()) {
+                        KmsEnvelope.parse(key.valueBytes()).ifPresent(envelope -> recordKmsObject(key, envelope));
+                    }
+                });
+    }
 
-private void recordKmsObject(MvccKeyValue key, KmsEnvelope envelope) {
-kmsSamples.merge(new KmsKeyName(envelope.key().prefix(), envelope.key().keyId()), new KmsSample(key.keyAsString(), envelope, 1), (first, _) -> new KmsSample(first.etcdKey(), first.envelope(), first.count() + 1));
-}
+    private void recordKmsObject(MvccKeyValue key, KmsEnvelope envelope) {
+        kmsSamples.merge(
+                new KmsKeyName(envelope.key().prefix(), envelope.key().keyId()),
+                new KmsSample(key.keyAsString(), envelope, 1),
+                (first, _) -> new KmsSample(first.etcdKey(), first.envelope(), first.count() + 1));
+    }
 
-/** Returns one value for each key ID of each {@code kms} provider. */
-public List<KmsSample> listKmsSamples() { return List.copyOf(kmsSamples.values()); }
+    /** Returns one value for each key ID of each {@code kms} provider. */
+    public List<KmsSample> listKmsSamples() {
+        return List.copyOf(kmsSamples.values());
+    }
 
     /**
      * Describes each encryption key that the snapshot needs but the EncryptionConfiguration lacks, including the number
@@ -72,8 +82,8 @@ public List<KmsSample> listKmsSamples() { return List.copyOf(kmsSamples.values()
     public List<String> findMissingKeys(Optional<EncryptionConfiguration> configuration) {
         var missing = new ArrayList<String>();
         samples.forEach((name, sample) -> {
-            var description = name.keyName() + " (" + name.provider() + (name.isKms() ? " " + name.version() : "") + ", " + sample.count
-                    + (sample.count == 1 ? " object" : " objects");
+            var description = name.keyName() + " (" + name.provider() + (name.isKms() ? " " + name.version() : "")
+                    + ", " + sample.count + (sample.count == 1 ? " object" : " objects");
             if (configuration.isEmpty() || !configuration.get().hasKey(name)) {
                 missing.add(description + ")");
             } else if (!configuration.get().canRead(sample.path, sample.value)) {

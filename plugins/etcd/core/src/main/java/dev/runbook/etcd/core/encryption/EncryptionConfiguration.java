@@ -1,6 +1,5 @@
 package dev.runbook.etcd.core.encryption;
 
-import java.util.LinkedHashSet;
 import com.google.protobuf.ByteString;
 import dev.runbook.etcd.core.config.KubernetesYaml;
 import java.security.GeneralSecurityException;
@@ -8,7 +7,7 @@ import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -43,45 +42,49 @@ public final class EncryptionConfiguration {
 
     private final List<EncryptionKey> keys;
     /** Decrypts the values of {@code kms} providers, whose keys are not in the configuration. */
-@FunctionalInterface
-public interface KmsDecryptor {
-/** Returns the plaintext of the value under the etcd key {@code path}, or empty if no plugin decrypts it. */
-Optional<byte[]> decrypt(KmsEnvelope value, byte[] path);
-}
+    @FunctionalInterface
+    public interface KmsDecryptor {
+        /** Returns the plaintext of the value under the etcd key {@code path}, or empty if no plugin decrypts it. */
+        Optional<byte[]> decrypt(KmsEnvelope value, byte[] path);
+    }
 
-private final List<KmsProvider> plugins;
-private final KmsDecryptor kms;
+    private final List<KmsProvider> plugins;
+    private final KmsDecryptor kms;
 
-private EncryptionConfiguration(List<EncryptionKey> keys, List<KmsProvider> plugins, KmsDecryptor kms) {
-this.keys = List.copyOf(keys);
-this.plugins = List.copyOf(plugins);
-this.kms = kms;
-}
+    private EncryptionConfiguration(List<EncryptionKey> keys, List<KmsProvider> plugins, KmsDecryptor kms) {
+        this.keys = List.copyOf(keys);
+        this.plugins = List.copyOf(plugins);
+        this.kms = kms;
+    }
 
-/** Returns a copy that can also decrypt the values of {@code kms} providers. */
-public EncryptionConfiguration withKms(KmsDecryptor decryptor) {
-return new EncryptionConfiguration(keys, plugins, decryptor);
-}
+    /** Returns a copy that can also decrypt the values of {@code kms} providers. */
+    public EncryptionConfiguration withKms(KmsDecryptor decryptor) {
+        return new EncryptionConfiguration(keys, plugins, decryptor);
+    }
 
-/** Lists the distinct {@code kms} providers of a configuration, or none if the text is not valid YAML. */
-public static List<KmsProvider> listKmsProviders(String text) {
-return listKmsProviders(KubernetesYaml.readTreeOrMissing(text));
-}
+    /** Lists the distinct {@code kms} providers of a configuration, or none if the text is not valid YAML. */
+    public static List<KmsProvider> listKmsProviders(String text) {
+        return listKmsProviders(KubernetesYaml.readTreeOrMissing(text));
+    }
 
-private static List<KmsProvider> listKmsProviders(JsonNode tree) {
-var providers = new LinkedHashSet<KmsProvider>();
-for (var resource : tree.path("resources")) {
-for (var provider : resource.path("providers")) {
-JsonNode kms = provider.path("kms");
-if (kms.isObject()) {
-// An abstract socket is written as unix:///@NAME.
-String socket = kms.path("endpoint").asString("").replaceFirst("^unix:(//)?(/(?=@))?", "");
-providers.add(new KmsProvider(kms.path("name").asString(""), kms.path("apiVersion").asString("v1"), socket, kms.path("timeout").asString("3s")));
-}
-}
-}
-return List.copyOf(providers);
-}
+    private static List<KmsProvider> listKmsProviders(JsonNode tree) {
+        var providers = new LinkedHashSet<KmsProvider>();
+        for (var resource : tree.path("resources")) {
+            for (var provider : resource.path("providers")) {
+                JsonNode kms = provider.path("kms");
+                if (kms.isObject()) {
+                    // An abstract socket is written as unix:///@NAME.
+                    String socket = kms.path("endpoint").asString("").replaceFirst("^unix:(//)?(/(?=@))?", "");
+                    providers.add(new KmsProvider(
+                            kms.path("name").asString(""),
+                            kms.path("apiVersion").asString("v1"),
+                            socket,
+                            kms.path("timeout").asString("3s")));
+                }
+            }
+        }
+        return List.copyOf(providers);
+    }
 
     /**
      * Parses the content of the file passed to {@code --encryption-provider-config}.
@@ -104,10 +107,10 @@ return List.copyOf(providers);
                     "the file is not an EncryptionConfiguration because it has no `resources` list");
         }
         var keys = new ArrayList<EncryptionKey>();
-        
+
         for (var resource : tree.path("resources")) {
             for (var provider : resource.path("providers")) {
-                
+
                 for (var algorithm : List.of("aescbc", "aesgcm", "secretbox")) {
                     for (var key : provider.path(algorithm).path("keys")) {
                         keys.add(parseKey(algorithm, key));
@@ -165,7 +168,10 @@ return List.copyOf(providers);
     }
 
     /** Returns whether the EncryptionConfiguration has a key or a KMS provider for the given prefix. */
-    boolean hasKey(EncryptionPrefix prefix) { return prefix.isKms() ? plugins.stream().anyMatch(plugin -> plugin.matches(prefix)) : !findKeys(prefix.provider(), prefix.keyName()).isEmpty();
+    boolean hasKey(EncryptionPrefix prefix) {
+        return prefix.isKms()
+                ? plugins.stream().anyMatch(plugin -> plugin.matches(prefix))
+                : !findKeys(prefix.provider(), prefix.keyName()).isEmpty();
     }
 
     /**
@@ -174,7 +180,8 @@ return List.copyOf(providers);
      */
     public boolean canRead(byte[] path, byte[] value) {
         var prefix = EncryptionPrefix.parseFromValue(value);
-        if (prefix.isPresent() && prefix.get().isKms()) { return hasKey(prefix.get());
+        if (prefix.isPresent() && prefix.get().isKms()) {
+            return hasKey(prefix.get());
         }
         try {
             decrypt(path, value);
@@ -199,7 +206,12 @@ return List.copyOf(providers);
         var head = envelope.get();
         var named = findKeys(head.provider(), head.keyName());
         var ciphertext = Arrays.copyOfRange(value, head.length(), value.length);
-        var plaintext = head.isKms() ? KmsEnvelope.parse(value).flatMap(parsed -> kms.decrypt(parsed, path)) : named.stream().flatMap(key -> tryDecrypt(key.provider(), key.secret().toByteArray(), ciphertext, path).stream()).findFirst();
+        var plaintext = head.isKms()
+                ? KmsEnvelope.parse(value).flatMap(parsed -> kms.decrypt(parsed, path))
+                : named.stream()
+                        .flatMap(key ->
+                                tryDecrypt(key.provider(), key.secret().toByteArray(), ciphertext, path).stream())
+                        .findFirst();
         if (plaintext.isPresent()) {
             return plaintext.get();
         }

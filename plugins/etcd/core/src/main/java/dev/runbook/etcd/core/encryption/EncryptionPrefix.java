@@ -17,9 +17,11 @@ public record EncryptionPrefix(String provider, String version, String keyName, 
 
     private static final Pattern SYNTAX = Pattern.compile("k8s:enc:([^:]*):([^:]*):([^:]*):");
 
-    public boolean isKms() { return provider.equals("kms"); }
+    public boolean isKms() {
+        return provider.equals("kms");
+    }
 
-/** Parses the {@code k8s:enc:} prefix of an etcd value. Returns empty if the value is not encrypted. */
+    /** Parses the {@code k8s:enc:} prefix of an etcd value. Returns empty if the value is not encrypted. */
     public static Optional<EncryptionPrefix> parseFromValue(byte[] value) {
         var prefix =
                 SYNTAX.matcher(new String(value, 0, Math.min(value.length, MAX_LENGTH), StandardCharsets.ISO_8859_1));

@@ -39,7 +39,8 @@ public record KmsClient(String apiVersion, Transport transport) {
     /** Returns the plaintext of a data key, which is secret. */
     public byte[] decryptKey(KmsEnvelope.EncryptedKey key) throws KmsException {
         if (apiVersion.equals("v1")) {
-            return readField(call("Decrypt", encode(VERSION_1, key.ciphertext())), 1).toByteArray();
+            return readField(call("Decrypt", encode(VERSION_1, key.ciphertext())), 1)
+                    .toByteArray();
         }
         var request = encode(key.ciphertext(), createRequestId(), ByteString.copyFromUtf8(key.keyId()));
         key.annotations().forEach(entry -> request.mergeLengthDelimitedField(4, entry));
@@ -54,7 +55,8 @@ public record KmsClient(String apiVersion, Transport transport) {
     private UnknownFieldSet call(String method, UnknownFieldSet.Builder request) throws KmsException {
         String service = (apiVersion.equals("v1") ? "v1beta1" : "v2") + ".KeyManagementService/";
         try {
-            return UnknownFieldSet.parseFrom(transport.call(service + method, request.build().toByteString()));
+            return UnknownFieldSet.parseFrom(
+                    transport.call(service + method, request.build().toByteString()));
         } catch (InvalidProtocolBufferException e) {
             throw new KmsException(KmsException.Kind.REJECTED, "its response to " + method + " is malformed");
         }

@@ -30,10 +30,12 @@ public record KmsEnvelope(EncryptedKey key, ByteString data, boolean isSeed) {
 
     /** Parses an etcd value. Returns empty if the value is corrupt, or was not written by a {@code kms} provider. */
     public static Optional<KmsEnvelope> parse(byte[] value) {
-        return EncryptionPrefix.parseFromValue(value).filter(EncryptionPrefix::isKms).flatMap(prefix -> {
-            var body = ByteString.copyFrom(value, prefix.length(), value.length - prefix.length());
-            return prefix.version().equals("v1") ? parseVersion1(prefix, body) : parseVersion2(prefix, body);
-        });
+        return EncryptionPrefix.parseFromValue(value)
+                .filter(EncryptionPrefix::isKms)
+                .flatMap(prefix -> {
+                    var body = ByteString.copyFrom(value, prefix.length(), value.length - prefix.length());
+                    return prefix.version().equals("v1") ? parseVersion1(prefix, body) : parseVersion2(prefix, body);
+                });
     }
 
     /** The body consists of the length of the key in two bytes, the key and the data. */

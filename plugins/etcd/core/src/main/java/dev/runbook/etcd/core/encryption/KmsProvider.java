@@ -10,6 +10,8 @@ package dev.runbook.etcd.core.encryption;
 public record KmsProvider(String name, String apiVersion, String socket, String timeout) {
     /** Returns whether an API server passes values with the given prefix to this provider. */
     public boolean matches(EncryptionPrefix prefix) {
-        return prefix.isKms() && prefix.keyName().equals(name) && prefix.version().equals(apiVersion);
+        return prefix.isKms()
+                && prefix.keyName().equals(name)
+                && prefix.version().equals(apiVersion);
     }
 }

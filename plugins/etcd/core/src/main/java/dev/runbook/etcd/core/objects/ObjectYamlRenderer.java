@@ -37,7 +37,7 @@ public final class ObjectYamlRenderer {
                 "# encrypted at rest by provider " + encrypted.provider() + " " + encrypted.version() + " with key "
                         + encrypted.keyName() + ", " + value.length + " bytes\n";
             case StoredObject.CborValue _ -> "# stored as CBOR, which runbook cannot decode\n" + renderRawBytes(value);
-case StoredObject.UnrecognizedValue other -> renderRawBytes(value);
+            case StoredObject.UnrecognizedValue other -> renderRawBytes(value);
         };
     }
 

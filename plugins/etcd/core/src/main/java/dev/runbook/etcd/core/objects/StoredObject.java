@@ -26,7 +26,7 @@ public sealed interface StoredObject {
             case EncryptedValue(var provider, var version, var key) ->
                 "encrypted(" + provider + " " + version + ", key " + key + ")";
             case CborValue _ -> "cbor";
-case UnrecognizedValue _ -> "other";
+            case UnrecognizedValue _ -> "other";
         };
     }
 
@@ -48,9 +48,9 @@ case UnrecognizedValue _ -> "other";
     record EncryptedValue(String provider, String version, String keyName) implements StoredObject {}
 
     /** A custom resource that was stored with the feature gate CBORServingAndStorage. Its content is not decoded. */
-record CborValue() implements StoredObject {}
+    record CborValue() implements StoredObject {}
 
-/** An etcd value that is not a Kubernetes object, such as a compaction marker or another application's data. */
+    /** An etcd value that is not a Kubernetes object, such as a compaction marker or another application's data. */
     record UnrecognizedValue() implements StoredObject {}
 
     /** Detects the encoding of an etcd value and reads its Kubernetes storage envelope. */
@@ -69,8 +69,10 @@ record CborValue() implements StoredObject {}
             return new UnrecognizedValue();
         }
         // Kubernetes starts with the tag of self-described CBOR (RFC 8949, section 3.4.6).
-if (value.length > 3 && value[0] == (byte) 0xd9 && value[1] == (byte) 0xd9 && value[2] == (byte) 0xf7) { return new CborValue(); }
-return EncryptionPrefix.parseFromValue(value)
+        if (value.length > 3 && value[0] == (byte) 0xd9 && value[1] == (byte) 0xd9 && value[2] == (byte) 0xf7) {
+            return new CborValue();
+        }
+        return EncryptionPrefix.parseFromValue(value)
                 .<StoredObject>map(prefix -> new EncryptedValue(prefix.provider(), prefix.version(), prefix.keyName()))
                 .orElseGet(UnrecognizedValue::new);
     }

@@ -58,7 +58,8 @@ public record UnstructuredObject(ObjectNode fields, List<String> undecoded) {
             case StoredObject.ProtobufValue(var apiVersion, var kind, var raw) ->
                 BuiltInKindDecoder.decode(apiVersion, kind, raw)
                         .map(decoded -> new UnstructuredObject(decoded.tree(), decoded.undecoded()));
-            case StoredObject.EncryptedValue _, StoredObject.CborValue _, StoredObject.UnrecognizedValue _ -> Optional.empty();
+            case StoredObject.EncryptedValue _, StoredObject.CborValue _, StoredObject.UnrecognizedValue _ ->
+                Optional.empty();
         };
     }
 

@@ -230,6 +230,8 @@ class ObjectsTest {
     void classifiesEncryptedAndCorruptValues() {
         assertThat(StoredObject.of("k8s:enc:aescbc:v1:key1:\1\2".getBytes(UTF_8)))
                 .isEqualTo(new StoredObject.EncryptedValue("aescbc", "v1", "key1"));
+        assertThat(StoredObject.of(new byte[] {(byte) 0xd9, (byte) 0xd9, (byte) 0xf7, (byte) 0xa0}))
+                .isEqualTo(new StoredObject.CborValue());
         assertThat(StoredObject.of("k8s:enc:x".getBytes(UTF_8))).isEqualTo(new StoredObject.UnrecognizedValue());
         assertThat(StoredObject.of("k8s\0\377\377".getBytes(UTF_8))).isEqualTo(new StoredObject.UnrecognizedValue());
         assertThat(StoredObject.of("{".getBytes(UTF_8))).isEqualTo(new StoredObject.UnrecognizedValue());

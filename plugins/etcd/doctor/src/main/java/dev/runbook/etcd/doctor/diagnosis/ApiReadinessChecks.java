@@ -1,14 +1,14 @@
 package dev.runbook.etcd.doctor.diagnosis;
 
-import java.util.ArrayList;
-import dev.runbook.etcd.cluster.model.StartupRequirement;
 import static dev.runbook.etcd.cluster.facts.ControlPlaneComponent.API_SERVER;
 import static dev.runbook.etcd.cluster.facts.ControlPlaneComponent.ETCD;
 
 import dev.runbook.etcd.cluster.facts.ApiServerFacts;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
+import dev.runbook.etcd.cluster.model.StartupRequirement;
 import dev.runbook.etcd.doctor.evidence.ComponentState;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -54,20 +54,22 @@ record ApiReadinessChecks(ClusterView cluster, ShellCommandBuilder commands, Hos
     }
 
     /** Reports the KMS plugins that do not work. An API server needs up to a minute to notice that. */
-List<Cause> findKmsCauses() {
-List<Cause> causes = new ArrayList<>();
-for (var unmet : host.listUnmetPrerequisites()) {
-if (unmet.requirement() instanceof StartupRequirement.RequiredKmsPlugin plugin) {
-var evidence = new ArrayList<>(List.of("The API server needs " + plugin.describe() + "."));
-cluster.evidenceOf(host).apiServerFailure().ifPresent(failure -> evidence.add("/readyz: " + failure));
-var advice = "Start or repair the KMS plugin. Do not restart the API servers until the plugin works: a running API server has cached its data keys, but a new one cannot read any encrypted object.";
-causes.add(Cause.onHost(CauseKind.KMS_PLUGIN, host, unmet.unmetReason().orElseThrow(), evidence, advice));
-}
-}
-return causes;
-}
+    List<Cause> findKmsCauses() {
+        List<Cause> causes = new ArrayList<>();
+        for (var unmet : host.listUnmetPrerequisites()) {
+            if (unmet.requirement() instanceof StartupRequirement.RequiredKmsPlugin plugin) {
+                var evidence = new ArrayList<>(List.of("The API server needs " + plugin.describe() + "."));
+                cluster.evidenceOf(host).apiServerFailure().ifPresent(failure -> evidence.add("/readyz: " + failure));
+                var advice =
+                        "Start or repair the KMS plugin. Do not restart the API servers until the plugin works: a running API server has cached its data keys, but a new one cannot read any encrypted object.";
+                causes.add(Cause.onHost(
+                        CauseKind.KMS_PLUGIN, host, unmet.unmetReason().orElseThrow(), evidence, advice));
+            }
+        }
+        return causes;
+    }
 
-/** Reports an API server that is not ready although a member that it uses is healthy. */
+    /** Reports an API server that is not ready although a member that it uses is healthy. */
     Optional<Cause> describeSymptom() {
         var failure = cluster.evidenceOf(host).apiServerFailure();
         var backends = findBackends();

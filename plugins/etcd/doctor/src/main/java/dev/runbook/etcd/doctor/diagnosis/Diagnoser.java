@@ -148,8 +148,9 @@ public final class Diagnoser {
         found.addAll(new ArchiveChecks(cluster, commands).findCauses());
         found.addAll(new DatabaseChecks(cluster, commands).findCauses());
         cluster.reachableHosts().forEach(host -> found.addAll(new HostChecks(cluster, commands, host).findCauses()));
-        cluster.reachableHosts().forEach(host -> found.addAll(new ApiReadinessChecks(cluster, commands, host).findKmsCauses()));
-var serviceCauses = new ArrayList<>(diagnoseServices());
+        cluster.reachableHosts()
+                .forEach(host -> found.addAll(new ApiReadinessChecks(cluster, commands, host).findKmsCauses()));
+        var serviceCauses = new ArrayList<>(diagnoseServices());
         serviceCauses.addAll(services.findCauses(
                 Stream.concat(found.stream(), serviceCauses.stream()).toList()));
         found.addAll(runs.findCauses(serviceCauses.stream().anyMatch(Cause::isError)));

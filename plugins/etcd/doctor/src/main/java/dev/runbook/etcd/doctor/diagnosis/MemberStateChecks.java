@@ -1,12 +1,12 @@
 package dev.runbook.etcd.doctor.diagnosis;
 
-import dev.runbook.etcd.cluster.facts.ControlPlaneComponent;
 import static dev.runbook.etcd.cluster.facts.ControlPlaneComponent.ETCD;
 
 import dev.runbook.api.model.Problem;
 import dev.runbook.etcd.cluster.availability.MemberWithOutdatedVersion;
 import dev.runbook.etcd.cluster.binaries.EtcdServerBinary;
 import dev.runbook.etcd.cluster.components.ApiServerAddress;
+import dev.runbook.etcd.cluster.facts.ControlPlaneComponent;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberDataOnDisk;
 import dev.runbook.etcd.cluster.facts.MemberStatusResult;
@@ -372,9 +372,7 @@ record MemberStateChecks(ClusterView cluster, ShellCommandBuilder commands, Host
 
     /** Returns the command that stops the member's container, which the kubelet then replaces. */
     private List<String> buildStopContainerCommand() {
-        var id = ControlPlaneComponent.findContainer(host, ETCD)
-                .orElseThrow()
-                .id();
+        var id = ControlPlaneComponent.findContainer(host, ETCD).orElseThrow().id();
         return host.tools().containsKey("crictl")
                 ? List.of("crictl", "stop", "--timeout", "10", id)
                 : List.of("ctr", "-n", "k8s.io", "tasks", "kill", "-s", "SIGKILL", id);

@@ -72,7 +72,8 @@ record RestartChecks(ClusterView cluster, ShellCommandBuilder commands) {
     }
 
     private boolean isExplained(Fault fault, List<Cause> causes) {
-        if (fault.host().isCertificateExpired(fault.need()) || fault.need() instanceof StartupRequirement.RequiredKmsPlugin
+        if (fault.host().isCertificateExpired(fault.need())
+                || fault.need() instanceof StartupRequirement.RequiredKmsPlugin
                 || (isFileOrImage(fault.need()) && !isLocked(fault.host()))) {
             return true;
         }

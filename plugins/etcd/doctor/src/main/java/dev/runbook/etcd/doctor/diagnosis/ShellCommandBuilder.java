@@ -208,7 +208,8 @@ public record ShellCommandBuilder(
     /** Returns the command that runs etcdctl against the host's running member, in its container if necessary. */
     String formatEtcdctl(HostFacts host, String... arguments) {
         var words = new ArrayList<String>();
-        ControlPlaneComponent.findContainer(host, ControlPlaneComponent.ETCD).filter(_ -> !host.tools().containsKey("etcdctl"))
+        ControlPlaneComponent.findContainer(host, ControlPlaneComponent.ETCD)
+                .filter(_ -> !host.tools().containsKey("etcdctl"))
                 .ifPresent(container -> words.addAll(
                         host.tools().containsKey("ctr")
                                 ? List.of(

@@ -40,7 +40,9 @@ final class ClusterObjectReader {
 
     /** Returns the name of a host's node, which the kubelet appends to the names of its static pods. */
     static Optional<String> findNodeName(HostFacts host) {
-        return ControlPlaneComponent.findNodeName(host.containers().stream().filter(container -> host.manifest(container.name()).isPresent()).toList());
+        return ControlPlaneComponent.findNodeName(host.containers().stream()
+                .filter(container -> host.manifest(container.name()).isPresent())
+                .toList());
     }
 
     /** Reads the objects that concern the given hosts, which run an API server. */

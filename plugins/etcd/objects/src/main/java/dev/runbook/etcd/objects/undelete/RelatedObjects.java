@@ -1,6 +1,5 @@
 package dev.runbook.etcd.objects.undelete;
 
-import java.util.EnumSet;
 import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.core.objects.RegistryKey;
 import dev.runbook.etcd.core.objects.RestoreStage;
@@ -13,6 +12,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -107,7 +107,7 @@ public final class RelatedObjects {
     private final Map<RegistryKey, Optional<UnstructuredObject>> decoded = new HashMap<>();
     private final Map<RegistryKey, BackupObject> objects = new LinkedHashMap<>();
     private final Map<RegistryKey, String> unreadable = new LinkedHashMap<>();
-private final Set<DecodingObstacle> obstacles = EnumSet.noneOf(DecodingObstacle.class);
+    private final Set<DecodingObstacle> obstacles = EnumSet.noneOf(DecodingObstacle.class);
     private final Set<RegistryKey> excluded = new HashSet<>();
     private final Deque<BackupObject> unvisited = new ArrayDeque<>();
 
@@ -196,9 +196,11 @@ private final Set<DecodingObstacle> obstacles = EnumSet.noneOf(DecodingObstacle.
     }
 
     /** Returns why the {@link #unreadable} objects cannot be decoded. */
-List<DecodingObstacle> obstacles() { return List.copyOf(obstacles); }
+    List<DecodingObstacle> obstacles() {
+        return List.copyOf(obstacles);
+    }
 
-/** Returns whether an {@code --exclude} pattern matched at least one object. */
+    /** Returns whether an {@code --exclude} pattern matched at least one object. */
     boolean hasExcludedObjectMatching(ObjectPattern exclusion) {
         return excluded.stream().anyMatch(exclusion::matches);
     }
@@ -414,8 +416,8 @@ List<DecodingObstacle> obstacles() { return List.copyOf(obstacles); }
             }
         } else if (!isExcluded) {
             var value = StoredObject.of(source.readValue(entry.key()));
-unreadable.put(key, key + " (" + value.encoding() + ")");
-obstacles.add(DecodingObstacle.of(value));
+            unreadable.put(key, key + " (" + value.encoding() + ")");
+            obstacles.add(DecodingObstacle.of(value));
         }
     }
 

@@ -1,10 +1,10 @@
 package dev.runbook.etcd.objects.undelete;
 
-import java.util.Collections;
-import java.util.TreeMap;
-import java.util.SortedMap;
 import dev.runbook.etcd.core.objects.RegistryKey;
+import java.util.Collections;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;

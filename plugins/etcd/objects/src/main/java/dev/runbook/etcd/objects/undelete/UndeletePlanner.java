@@ -1,7 +1,5 @@
 package dev.runbook.etcd.objects.undelete;
 
-import java.util.stream.Collectors;
-import java.util.TreeMap;
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.objects.lookup.CompletedHistory;
@@ -12,6 +10,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * Chooses a backup and compares it with the cluster. Planning changes nothing, and sends no data from the backup
@@ -111,11 +111,13 @@ public record UndeletePlanner(
             objects.add(origin != null && isRestored ? planned.withNote(origin) : planned);
         }
         var unrecoverable = new TreeMap<String, DecodingObstacle>();
-deleted.listUnrecoverable().forEach(key -> unrecoverable.put(key, DecodingObstacle.MISSING_OR_INVALID));
-return new UndeletePlan(plan.source(),
+        deleted.listUnrecoverable().forEach(key -> unrecoverable.put(key, DecodingObstacle.MISSING_OR_INVALID));
+        return new UndeletePlan(
+                plan.source(),
                 plan.cluster(),
                 List.copyOf(objects),
-                plan.unreadable(), unrecoverable,
+                plan.unreadable(),
+                unrecoverable,
                 List.copyOf(warnings),
                 plan.dropUnknownFields());
     }
@@ -136,7 +138,8 @@ return new UndeletePlan(plan.source(),
                 && (!options.skipUnreadable() || related.objects().isEmpty())) {
             throw new UndeleteException(
                     "cannot decode these objects: " + String.join(", ", related.unreadable()),
-                    related.obstacles().stream().map(DecodingObstacle::advice).collect(Collectors.joining("; ")) + ". Pass --skip-unreadable to restore only the other objects");
+                    related.obstacles().stream().map(DecodingObstacle::advice).collect(Collectors.joining("; "))
+                            + ". Pass --skip-unreadable to restore only the other objects");
         }
         for (var pattern : selection.excludes()) {
             if (!related.hasExcludedObjectMatching(pattern)) {
@@ -148,7 +151,8 @@ return new UndeletePlan(plan.source(),
                 related.source().describe(),
                 client.describeCluster(),
                 objects,
-                related.unreadable(), new TreeMap<>(),
+                related.unreadable(),
+                new TreeMap<>(),
                 warnings,
                 options.dropUnknownFields());
     }

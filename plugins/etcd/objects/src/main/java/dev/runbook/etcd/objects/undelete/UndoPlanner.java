@@ -1,6 +1,5 @@
 package dev.runbook.etcd.objects.undelete;
 
-import java.util.SortedMap;
 import dev.runbook.engine.formats.text.CountFormatter;
 import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.core.bbolt.MappedMemoryReader;
@@ -34,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
@@ -470,7 +470,8 @@ public final class UndoPlanner {
                 .orElse(change.lastValue())));
         if (!key.isCreatedWithNamespace()) {
             var obstacle = DecodingObstacle.of(encoding);
-unrecoverable.put(key.toString(), obstacle); if (obstacle == DecodingObstacle.MISSING_KEY) {
+            unrecoverable.put(key.toString(), obstacle);
+            if (obstacle == DecodingObstacle.MISSING_KEY) {
                 warnings.add(key + " is " + encoding.encoding() + "; pass --encryption-config FILE with that key");
             }
         }

@@ -1,6 +1,5 @@
 package dev.runbook.etcd.operations.newsite;
 
-import dev.runbook.etcd.cluster.kms.KmsPlugin;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.api.model.SensitiveString;
@@ -9,6 +8,7 @@ import dev.runbook.engine.runtime.facts.FileFacts;
 import dev.runbook.etcd.backup.bundle.HostFileTarArchive;
 import dev.runbook.etcd.cluster.facts.EncryptionConfigFile;
 import dev.runbook.etcd.cluster.facts.gather.HostFactCollector;
+import dev.runbook.etcd.cluster.kms.KmsPlugin;
 import dev.runbook.etcd.cluster.model.HostNameMatcher;
 import dev.runbook.etcd.cluster.model.KubeadmFiles;
 import dev.runbook.etcd.cluster.model.StartupRequirement;
@@ -113,10 +113,11 @@ final class ControlPlaneConfigTemplate {
                             .filter(ControlPlaneConfigTemplate::isFileCommonToAllHosts));
         }
         findEncryptionConfig().stream()
-.flatMap(file -> KmsPlugin.list(host, file, Optional.of(getFileText(KubeadmFiles.API_SERVER))).stream())
-.flatMap(plugin -> plugin.socket().stream())
-.filter(socket -> socket.startsWith("/"))
-.forEach(socket -> needs.addPath(API_SERVER, StartupRequirement.RequiredFileType.SOCKET, socket, Optional.empty()));
+                .flatMap(file -> KmsPlugin.list(host, file, Optional.of(getFileText(KubeadmFiles.API_SERVER))).stream())
+                .flatMap(plugin -> plugin.socket().stream())
+                .filter(socket -> socket.startsWith("/"))
+                .forEach(socket -> needs.addPath(
+                        API_SERVER, StartupRequirement.RequiredFileType.SOCKET, socket, Optional.empty()));
     }
 
     static FileSource fromArchive(HostFileTarArchive archive) {

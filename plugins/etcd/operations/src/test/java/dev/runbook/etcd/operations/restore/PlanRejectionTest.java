@@ -225,6 +225,30 @@ class PlanRejectionTest {
     }
 
     @Test
+    void rejectsFaultyKmsPluginOnlyWhileAnApiServerIsServing() throws IOException {
+        var plugin = new StartupRequirement.RequiredKmsPlugin("vault", "v2", "/run/kms", Duration.ofSeconds(3));
+        var serving = editAllHosts(STACKED, withMissingPrerequisite(plugin));
+        var plans = new SamplePlans(directory, serving);
+        assertThat(problemCodes(plans.planBundled("restore.yml", plans.snapshotInput())))
+                .containsOnly("cannot-restart");
+
+        UnaryOperator<HostFacts> stopApiServer = host -> FactEdits.copy(
+                host,
+                Map.of(
+                        "containers",
+                        host.containers().stream()
+                                .filter(it -> !it.name().equals("kube-apiserver"))
+                                .toList()));
+        for (var outage : List.of(stopApiServer, FactEdits.withUnreachableMember())) {
+            var down = new SamplePlans(directory, editAllHosts(serving, outage));
+            assertThat(SamplePlans.requirePlan(down.planBundled("restore.yml", down.snapshotInput()))
+                            .warnings())
+                    .filteredOn(warning -> warning.code().equals("cannot-restart"))
+                    .hasSize(3);
+        }
+    }
+
+    @Test
     void acceptsHealthyCluster() throws IOException {
         for (var facts : List.of(STACKED, EXTERNAL)) {
             var plans = new SamplePlans(directory, facts);

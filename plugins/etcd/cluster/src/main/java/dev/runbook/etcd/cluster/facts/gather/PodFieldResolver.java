@@ -1,12 +1,12 @@
 package dev.runbook.etcd.cluster.facts.gather;
 
-import dev.runbook.etcd.cluster.facts.ControlPlaneComponent;
 import dev.runbook.api.action.HostQuery;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.facts.SystemdUnitFacts;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.engine.runtime.facts.CachingHostQueryClient;
 import dev.runbook.etcd.cluster.containers.RunningContainersQuery;
+import dev.runbook.etcd.cluster.facts.ControlPlaneComponent;
 import dev.runbook.etcd.cluster.facts.MemberStatusResult;
 import dev.runbook.etcd.core.config.DownwardApiFields;
 import dev.runbook.etcd.core.config.EnvironmentFile;
@@ -49,7 +49,8 @@ public final class PodFieldResolver {
 
     /** Derives the node name from a running static pod, whose name ends with the node name. */
     private static Optional<String> findNodeNameInPods(CachingHostQueryClient host) {
-        return host.getResult(new RunningContainersQuery(), HostQueryResult.ContainerList.class).flatMap(running -> ControlPlaneComponent.findNodeName(running.containers()));
+        return host.getResult(new RunningContainersQuery(), HostQueryResult.ContainerList.class)
+                .flatMap(running -> ControlPlaneComponent.findNodeName(running.containers()));
     }
 
     private static String readKubeletFlags(CachingHostQueryClient host, Optional<SystemdUnitFacts> kubelet)

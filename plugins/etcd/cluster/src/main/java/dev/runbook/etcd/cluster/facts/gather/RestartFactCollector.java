@@ -1,6 +1,5 @@
 package dev.runbook.etcd.cluster.facts.gather;
 
-import dev.runbook.etcd.cluster.kms.KmsPlugin;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.Problem;
@@ -18,6 +17,7 @@ import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
 import dev.runbook.etcd.cluster.facts.StartupPrerequisite;
 import dev.runbook.etcd.cluster.handshake.ConnectionCheck;
+import dev.runbook.etcd.cluster.kms.KmsPlugin;
 import dev.runbook.etcd.cluster.model.StartupRequirement;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -59,7 +59,8 @@ final class RestartFactCollector {
             return host;
         }
         var configuration = HostConfiguration.collectForRestart(host, queries -> node.query(queries, DEADLINE));
-        HostFacts checked = host.withMorePrerequisites(checkUnits(node, host, configuration)).withMorePrerequisites(KmsPlugin.checkAll(node, host));
+        HostFacts checked = host.withMorePrerequisites(checkUnits(node, host, configuration))
+                .withMorePrerequisites(KmsPlugin.checkAll(node, host));
         var tls = new ConnectionCheck.HostEndpoints(remote, checked, configuration);
         examined.put(host.host(), new Examined(remote, configuration, tls));
         return checked;
@@ -200,7 +201,8 @@ final class RestartFactCollector {
             StartupRequirement need = unmet.requirement();
             boolean explains = need instanceof StartupRequirement.RequiredTlsFile
                     ? fault.certainty() != ConfigurationFault.Certainty.CERTAIN
-                    : !(need instanceof StartupRequirement.RequiredConnection || need instanceof StartupRequirement.RequiredKmsPlugin);
+                    : !(need instanceof StartupRequirement.RequiredConnection
+                            || need instanceof StartupRequirement.RequiredKmsPlugin);
             if (explains && need.component().equals(fault.component())) {
                 return true;
             }

@@ -110,13 +110,15 @@ public final class StartupFactCollector {
         return new StartupFacts(checkPrerequisites(), encryption, collectApiServerFacts(units));
     }
 
-    private Map<String, String> readEnvironmentFiles(List<SystemdUnitFacts> units) throws NodeUnreachableException { return readTextFiles(units.stream()
+    private Map<String, String> readEnvironmentFiles(List<SystemdUnitFacts> units) throws NodeUnreachableException {
+        return readTextFiles(units.stream()
                 .flatMap(unit -> SystemdUnit.tryParseSystemctlShowOutput(unit.formatProperties()).stream())
                 .flatMap(service -> service.environmentFiles().stream())
                 .map(SystemdUnit.EnvironmentFileReference::path)
-                .toList()); }
+                .toList());
+    }
 
-private Map<String, String> readTextFiles(List<String> paths) throws NodeUnreachableException {
+    private Map<String, String> readTextFiles(List<String> paths) throws NodeUnreachableException {
         var distinctPaths = List.copyOf(new LinkedHashSet<>(paths));
         var texts = new HashMap<String, String>();
         if (distinctPaths.isEmpty()) {
@@ -176,20 +178,21 @@ private Map<String, String> readTextFiles(List<String> paths) throws NodeUnreach
     }
 
     /** Reads the API server's EncryptionConfiguration, so that its keys can be compared with those a snapshot needs. */
-    private Optional<EncryptionConfigFile> readEncryptionConfig(Map<String, SystemdUnitFacts> units) throws NodeUnreachableException {
-var source = needs;
-var unit = units.get(API_SERVER + ".service");
-if (unit != null && needs.getFlags(API_SERVER).isEmpty()) {
-// The prerequisites of a stopped unit are not checked, but a restore starts the unit.
-source = new PrerequisiteCollector();
-new SystemdUnitPrerequisiteFinder(unit).add(source, readEnvironmentFiles(List.of(unit)), Optional.empty());
-}
-var path = source.encryptionConfigurationPaths().stream().findFirst();
+    private Optional<EncryptionConfigFile> readEncryptionConfig(Map<String, SystemdUnitFacts> units)
+            throws NodeUnreachableException {
+        var source = needs;
+        var unit = units.get(API_SERVER + ".service");
+        if (unit != null && needs.getFlags(API_SERVER).isEmpty()) {
+            // The prerequisites of a stopped unit are not checked, but a restore starts the unit.
+            source = new PrerequisiteCollector();
+            new SystemdUnitPrerequisiteFinder(unit).add(source, readEnvironmentFiles(List.of(unit)), Optional.empty());
+        }
+        var path = source.encryptionConfigurationPaths().stream().findFirst();
         if (path.isEmpty()) {
             return Optional.empty();
         }
         var text = Optional.ofNullable(readTextFiles(List.of(path.get())).get(path.get()));
-        
+
         return Optional.of(new EncryptionConfigFile(path.get(), text.map(SensitiveString::new)));
     }
 
