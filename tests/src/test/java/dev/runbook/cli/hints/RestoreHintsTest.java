@@ -81,6 +81,9 @@ class RestoreHintsTest extends ClusterHintsTestBase {
     void restoresAndRevertsAfterRootRoleIsGranted() throws IOException {
         startCluster(DebianSuite.TRIXIE, 1);
         shell.run(BACKUP + "; etcdctl user add root:secret; etcdctl user grant-role root root; etcdctl auth enable");
+        assertThat(shell.runFailing(CREATE_BACKUP + "$PWD/store/prod").toString())
+                .contains("has the root role", "auth disable")
+                .doesNotContain("run the command again");
         var refused = shell.runRejected(PLAN_RESTORE, "auth-enabled");
         var name = Pattern.compile("certificate CN \\((.+?)\\)").matcher(refused.toString());
         assertThat(name.find()).as(refused.toString()).isTrue();

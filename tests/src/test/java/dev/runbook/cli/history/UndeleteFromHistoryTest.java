@@ -22,6 +22,7 @@ import dev.runbook.etcd.objects.search.SnapshotHistory;
 import dev.runbook.etcd.objects.search.SnapshotIndexCache;
 import dev.runbook.etcd.objects.search.TimestampedSnapshot;
 import dev.runbook.etcd.objects.undelete.ApiClient;
+import dev.runbook.etcd.objects.undelete.DecodingObstacle;
 import dev.runbook.etcd.objects.undelete.Kubeconfig;
 import dev.runbook.etcd.objects.undelete.ObjectResult;
 import dev.runbook.etcd.objects.undelete.ObjectSelection;
@@ -250,6 +251,16 @@ class UndeleteFromHistoryTest {
                 .anyMatch(result -> result.reason().equals("not deleted, because other changes were not undone"));
         assertThat(cluster.runShell("kubectl get configmaps -o name").lines())
                 .contains("configmap/" + name + "-created");
+    }
+
+    @Test
+    void namesCborAsTheReasonForAnObjectThatCannotReturn() throws Exception {
+        var key = "/registry/cbor.example.com/things/default/one";
+        cluster.runShell("printf '\\331\\331\\367\\240' | etcdctl put " + key);
+
+        var plan = undo(runAccident("etcdctl del " + key), false, false, false).plan();
+
+        assertThat(plan.unrecoverable().values()).containsExactly(DecodingObstacle.CBOR);
     }
 
     @Test

@@ -96,6 +96,10 @@ public final class ClusterFactProvider implements FactProvider {
             facts = capability.gatherRequested(facts, requests, sources);
         }
         // New hosts have an encryption configuration only now.
-        return KmsKeyCheck.gather(facts, requests, sources);
+        return KmsKeyCheck.gather(
+                facts,
+                requests,
+                sources.fleet(),
+                path -> CachingSnapshotReader.of(sources.files()).readEncryptedObjects(path));
     }
 }

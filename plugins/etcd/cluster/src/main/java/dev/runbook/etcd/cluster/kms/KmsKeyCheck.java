@@ -5,14 +5,13 @@ import dev.runbook.api.facts.Facts;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.FactRequest;
 import dev.runbook.engine.formats.text.CountFormatter;
-import dev.runbook.engine.runtime.facts.FactProvider.FactSources;
 import dev.runbook.engine.runtime.facts.FactProvider.HostFactRequest;
 import dev.runbook.engine.transport.NodeSet;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.StartupPrerequisite;
-import dev.runbook.etcd.cluster.snapshot.CachingSnapshotReader;
 import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
+import dev.runbook.etcd.core.encryption.EncryptedObjects;
 import dev.runbook.etcd.core.encryption.EncryptedObjects.KmsSample;
 import dev.runbook.etcd.core.encryption.KmsException;
 import java.nio.file.Path;
@@ -26,6 +25,12 @@ import java.util.Set;
 public final class KmsKeyCheck {
     /** Requests the check on the step's host. The findings become problems in the facts of that host. */
     public record Request(Path snapshot) implements FactRequest.PluginRequest {}
+
+    /** Reads the encrypted objects of a snapshot. May be called from several threads. */
+    @FunctionalInterface
+    public interface ObjectReader {
+        EncryptedObjects read(Path snapshot) throws InvalidSnapshotException;
+    }
 
     private final HostConnection node;
     private final HostFacts host;
@@ -41,7 +46,7 @@ public final class KmsKeyCheck {
     }
 
     /** Answers the requests for this check. A failure is only a warning if no API server is serving. */
-    public static Facts gather(Facts gathered, List<HostFactRequest> requests, FactSources sources) {
+    public static Facts gather(Facts gathered, List<HostFactRequest> requests, NodeSet fleet, ObjectReader snapshots) {
         ClusterFacts facts = ClusterFacts.from(gathered);
         Set<HostFactRequest> own = new LinkedHashSet<>(requests);
         own.removeIf(each -> !(each.request() instanceof Request)
@@ -50,10 +55,10 @@ public final class KmsKeyCheck {
         if (own.isEmpty()) {
             return gathered;
         }
-        var snapshots = CachingSnapshotReader.of(sources.files());
+
         var results = NodeSet.runInParallel(
                 own,
-                each -> new KmsKeyCheck(sources.fleet().node(each.host()), facts.of(each.host()))
+                each -> new KmsKeyCheck(fleet.node(each.host()), facts.of(each.host()))
                         .check(snapshots, ((Request) each.request()).snapshot()));
         ClusterFacts checked = facts;
         for (var result : results.entrySet()) {
@@ -65,9 +70,9 @@ public final class KmsKeyCheck {
         return gathered.with(checked);
     }
 
-    private List<Problem> check(CachingSnapshotReader snapshots, Path snapshot) {
+    private List<Problem> check(ObjectReader snapshots, Path snapshot) {
         try {
-            return check(snapshots.readEncryptedObjects(snapshot).listKmsSamples());
+            return check(snapshots.read(snapshot).listKmsSamples());
         } catch (InvalidSnapshotException e) {
             warn(String.valueOf(e.getMessage()));
             return problems;
