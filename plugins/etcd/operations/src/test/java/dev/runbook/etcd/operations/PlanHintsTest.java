@@ -72,6 +72,13 @@ class PlanHintsTest {
                         .orElseThrow()
                         .pod())
                 .isEqualTo("etcd-cp1");
+
+        var others = facts.of("cp1").containers().stream()
+                .filter(it -> !it.pod().equals("etcd-cp1"))
+                .toList();
+        assertThat(ControlPlaneComponent.findContainer(
+                        FactEdits.copy(facts.of("cp1"), Map.of("containers", others)), "etcd"))
+                .isEmpty();
     }
 
     @Test

@@ -53,15 +53,27 @@ public final class ControlPlaneComponent {
                         .count()));
     }
 
-    /** Returns the running container of a component. If several pods have such a container, prefers the pod of the manifest. */
+    /** Returns the running container of a component. Another static pod, such as a second etcd, may use the same name. */
     public static Optional<HostQueryResult.ContainerInfo> findContainer(HostFacts facts, String component) {
+        var named = facts.containers().stream()
+                .filter(container -> container.name().equals(component))
+                .toList();
+        Optional<String> node = findNodeName(facts.containers());
+        if (node.isEmpty()
+                || facts.manifests()
+                        .filter(directory -> !directory.otherFiles().isEmpty())
+                        .isEmpty()) {
+            return named.stream().findFirst();
+        }
         String pod = facts.manifest(component)
                         .flatMap(file -> StaticPod.read(file.text()))
                         .map(StaticPod::name)
                         .orElse(component)
-                + "-" + findNodeName(facts.containers()).orElse("");
-        return facts.containers().stream()
-                .filter(container -> container.name().equals(component))
+                + "-" + node.get();
+        // The name of the node is only inferred, so a pod that does not end with it may still be the right one.
+        return named.stream()
+                .filter(container ->
+                        container.pod().equals(pod) || !container.pod().endsWith("-" + node.get()))
                 .max(Comparator.comparing(container -> container.pod().equals(pod)));
     }
 

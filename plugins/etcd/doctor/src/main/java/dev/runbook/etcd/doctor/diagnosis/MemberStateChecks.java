@@ -364,7 +364,7 @@ record MemberStateChecks(ClusterView cluster, ShellCommandBuilder commands, Host
     String formatStopCommand() {
         var stop = ComponentState.findUnit(host, ETCD)
                 .map(unit -> List.of("systemctl", "stop", unit.unit()))
-                .or(() -> host.runsContainer(ETCD) ? Optional.of(buildStopContainerCommand()) : Optional.empty())
+                .or(() -> ControlPlaneComponent.findContainer(host, ETCD).map(_ -> buildStopContainerCommand()))
                 // Fall back to pkill, because the container ID is unknown if the container runtime does not respond.
                 .orElse(List.of("pkill", "-x", ETCD));
         return commands.formatSequence(host.host(), List.of(stop));

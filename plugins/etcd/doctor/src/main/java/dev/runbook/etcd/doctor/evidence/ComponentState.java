@@ -26,7 +26,7 @@ public enum ComponentState {
             return RUNNING;
         }
         if (host.manifest(component).isPresent()) {
-            return host.runsContainer(component) ? RUNNING : FAILED;
+            return ControlPlaneComponent.findContainer(host, component).isPresent() ? RUNNING : FAILED;
         }
         return findUnit(host, component).map(ComponentState::of).orElse(NOT_CONFIGURED);
     }
