@@ -393,7 +393,9 @@ public final class ReadOnlyEtcdClient implements AutoCloseable {
         }
         if (code == Status.Code.UNAUTHENTICATED
                 || code == Status.Code.PERMISSION_DENIED
-                || (code == Status.Code.INVALID_ARGUMENT && detail.contains("user name is empty"))) {
+                || (code == Status.Code.INVALID_ARGUMENT && detail.contains("user name is empty"))
+                // The Maintenance service passes on the errors of the auth package without a status code.
+                || (code == Status.Code.UNKNOWN && detail.startsWith("auth: "))) {
             return new EtcdClientException.PermissionDeniedReason(detail);
         }
         if (code == Status.Code.OUT_OF_RANGE && detail.contains("compacted")) {
