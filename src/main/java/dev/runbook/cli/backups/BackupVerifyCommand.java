@@ -41,9 +41,8 @@ final class BackupVerifyCommand implements Callable<Integer> {
 
     @Option(
             names = "--drill",
-            description =
-                    "Restore the backup into a temporary cluster on one host of the etcd group, verify and remove that"
-                            + " cluster, and record the duration. Requires -i. Does not change the live cluster.")
+            description = "Restore the backup into a temporary cluster on one host, verify and remove that"
+                    + " cluster, and record the duration. Requires -i. Does not change the live cluster.")
     boolean runsDrill;
 
     @Mixin(name = "drill")

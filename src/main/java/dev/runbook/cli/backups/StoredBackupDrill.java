@@ -12,6 +12,7 @@ import dev.runbook.cli.terminal.StateDirectory;
 import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.etcd.backup.BackupCheckResult;
 import dev.runbook.etcd.backup.actions.BackupTarget;
+import dev.runbook.etcd.operations.VerificationSummary;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -81,6 +82,13 @@ final class StoredBackupDrill {
                 return code;
             }
             var elapsed = Duration.between(startTime, clock.instant()).truncatedTo(ChronoUnit.MILLIS);
+            var verification = new VerificationSummary();
+            reporting.events().forEach(verification::processEvent);
+            var remark = switch (verification.trialResult()) {
+                case PASSED -> "";
+                case FOUND_ERRORS -> "; a trial API server could not read all objects";
+                case NOT_TESTED -> "; only etcd was tested";
+            };
             command.recordResult(
                     opened,
                     new BackupCheckResult(
@@ -89,10 +97,11 @@ final class StoredBackupDrill {
                             BackupCheckResult.CheckLevel.DRILLED,
                             clock.instant().truncatedTo(ChronoUnit.MILLIS),
                             true,
-                            "the backup was restored into a temporary cluster and verified",
-                            Optional.of(elapsed)));
-            terminal.println(
-                    backup.name().baseName() + ": downloaded, restored and verified in " + elapsed.toSeconds() + " s");
+                            "the backup was restored into a temporary cluster and verified" + remark,
+                            Optional.of(elapsed),
+                            Optional.of(verification.trialResult())));
+            terminal.println(backup.name().baseName() + ": downloaded, restored and verified in " + elapsed.toSeconds()
+                    + " s" + remark);
             return ExitCode.DONE;
         }
     }

@@ -95,6 +95,11 @@ public final class ReportCollector {
         return List.copyOf(problems);
     }
 
+    /** Returns the events of the runs that have ended so far. */
+    public List<RunEvent> events() {
+        return List.copyOf(events);
+    }
+
     public Terminal terminal() {
         return terminal;
     }

@@ -70,12 +70,12 @@ class SimulatedNodesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"restore.yml, 15", "examples/textbook-restore.yml, 16"})
-    void printsRestoreOnOneScreenWithoutGapsOrWorkingPaths(String runbook, int steps) {
+    @CsvSource({"restore.yml, 15, 0", "examples/textbook-restore.yml, 17, 2"})
+    void printsRestoreOnOneScreenWithoutGapsOrWorkingPaths(String runbook, int steps, int linesOfTrialStep) {
         var applied = restore("apply", runbook, STACKED, "--simulate", "-y").expect(ExitCode.DONE);
 
         assertThat(applied.listSteadyLines())
-                .hasSizeLessThanOrEqualTo(CliResult.MAX_RESTORE_LINES)
+                .hasSizeLessThanOrEqualTo(CliResult.MAX_RESTORE_LINES + linesOfTrialStep)
                 .noneMatch(line -> line.contains("warning"));
         assertThat(applied.stdout())
                 .containsSubsequence(

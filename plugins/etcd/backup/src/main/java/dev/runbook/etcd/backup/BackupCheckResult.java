@@ -10,6 +10,7 @@ import java.util.Optional;
  * @param result a one-sentence description of the outcome
  * @param recovery the duration of a restore drill, from the first byte fetched until the temporary cluster was verified
  *     and removed
+ * @param trial empty for a verification, and for a drill of a version that had no trial API server
  */
 public record BackupCheckResult(
         int format,
@@ -18,8 +19,31 @@ public record BackupCheckResult(
         Instant at,
         boolean passed,
         String result,
-        Optional<Duration> recovery) {
+        Optional<Duration> recovery,
+        Optional<TrialResult> trial) {
     public static final int FORMAT = 1;
+
+    /** Creates the result of a check that has no trial API server. */
+    public BackupCheckResult(
+            int format,
+            String backup,
+            CheckLevel kind,
+            Instant at,
+            boolean passed,
+            String result,
+            Optional<Duration> recovery) {
+        this(format, backup, kind, at, passed, result, recovery, Optional.empty());
+    }
+
+    /** What the trial API server of a successful drill has found. */
+    public enum TrialResult {
+        /** The server became ready, and listed every stored resource. */
+        PASSED,
+        /** The server could not read some objects. */
+        FOUND_ERRORS,
+        /** Only etcd was tested. */
+        NOT_TESTED
+    }
 
     /** The level of a backup check: an integrity check or a full restore drill. */
     public enum CheckLevel {

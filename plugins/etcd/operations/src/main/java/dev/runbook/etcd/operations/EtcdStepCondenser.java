@@ -27,7 +27,7 @@ final class EtcdStepCondenser implements StepCondenser {
     private static final Set<String> SELF_EXPLANATORY =
             Set.of(("stop-apiserver stop-etcd start-apiserver start-etcd restart-etcd restart-apiserver restart-kubelet"
                             + " restart-static-pods release-leader-leases patch-manifest restore switch-data upgrade-etcd drill"
-                            + " salvage replay update-etcd-servers update-kubeadm-config")
+                            + " try-apiserver salvage replay update-etcd-servers update-kubeadm-config")
                     .split(" "));
 
     /** Returns whether the etcd plugin provides this step type. The automatic update of kubeadm-config does not count. */

@@ -7,6 +7,7 @@ import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.Problem;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.text.MultiHostOutputLine;
+import dev.runbook.etcd.backup.BackupCheckResult.TrialResult;
 import dev.runbook.etcd.backup.actions.BackupAction;
 import dev.runbook.etcd.backup.actions.SaveSnapshot;
 import dev.runbook.etcd.backup.actions.StreamSnapshot;
@@ -21,6 +22,7 @@ import dev.runbook.etcd.cluster.probes.MemberWritableProbe;
 import dev.runbook.etcd.cluster.probes.PeerPortClosedProbe;
 import dev.runbook.etcd.cluster.probes.PeerPortOpenProbe;
 import dev.runbook.etcd.operations.restore.RestoreDrillTimer;
+import dev.runbook.etcd.operations.restore.VerifyTrialApiServer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -52,6 +54,7 @@ public final class VerificationSummary {
 
     private final List<String> retained = new ArrayList<>();
     private Optional<String> remainingAlarm = Optional.empty();
+    private TrialResult trialResult = TrialResult.NOT_TESTED;
     private final RestoreDrillTimer drillTimer = new RestoreDrillTimer();
 
     public void processEvent(RunEvent event) {
@@ -75,7 +78,17 @@ public final class VerificationSummary {
                     verified.values().forEach(checks -> checks.remove(TOLERATED_ALARMS));
                 }
             }
-            drillTimer.accept(ended, findAction(ended)).ifPresent(text -> recordPassedCheck(ended.host(), text, text));
+            if (findAction(ended) instanceof VerifyTrialApiServer) {
+                recordTrial(ended);
+            }
+            drillTimer
+                    .accept(ended, findAction(ended))
+                    .map(text -> trialResult == TrialResult.NOT_TESTED ? text + "; only etcd was tested" : text)
+                    .ifPresent(text -> {
+                        recordPassedCheck(ended.host(), text, text);
+                        // The trial is a detail of a restore, but the main result of a drill.
+                        details.remove(VerifyTrialApiServer.PASSED);
+                    });
         }
     }
 
@@ -83,6 +96,11 @@ public final class VerificationSummary {
      * Returns a warning if a health check passed with a caveat, or if an action took long enough to affect clients.
      */
     public Optional<Problem> findWarning(RunEvent event) {
+        if (event instanceof RunEvent.ActionEnded ended
+                && ended.result().succeeded()
+                && findAction(ended) instanceof VerifyTrialApiServer) {
+            return VerifyTrialApiServer.findWarning(ended.host(), ended.result());
+        }
         if (event instanceof RunEvent.ActionEnded ended
                 && ended.result() instanceof ActionResult.SuccessResult(var took, var _, var _)) {
             for (var capability : EtcdPlugin.CAPABILITIES) {
@@ -100,9 +118,24 @@ public final class VerificationSummary {
                 : Optional.empty();
     }
 
+    /** Returns what the last trial API server has found. */
+    public TrialResult trialResult() {
+        return trialResult;
+    }
+
     /** Returns advice about a tolerated etcd alarm that was still active during the last test write, if any. */
     public Optional<String> activeAlarmHint() {
         return remainingAlarm;
+    }
+
+    private void recordTrial(RunEvent.ActionEnded ended) {
+        boolean passed =
+                VerifyTrialApiServer.findWarning(ended.host(), ended.result()).isEmpty();
+        trialResult = passed ? TrialResult.PASSED : TrialResult.FOUND_ERRORS;
+        if (passed) {
+            recordPassedCheck(ended.host(), VerifyTrialApiServer.PASSED, VerifyTrialApiServer.PASSED);
+            details.add(VerifyTrialApiServer.PASSED);
+        }
     }
 
     private static boolean isEtcdWriteCheck(Action action) {

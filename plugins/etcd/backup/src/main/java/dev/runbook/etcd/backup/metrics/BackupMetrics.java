@@ -2,6 +2,7 @@ package dev.runbook.etcd.backup.metrics;
 
 import dev.runbook.etcd.backup.BackupCheckResult;
 import dev.runbook.etcd.backup.BackupCheckResult.CheckLevel;
+import dev.runbook.etcd.backup.BackupCheckResult.TrialResult;
 import dev.runbook.etcd.backup.metrics.ClusterBackupStatus.LatestBackup;
 import java.time.Duration;
 import java.time.Instant;
@@ -73,7 +74,23 @@ public final class BackupMetrics {
                 cluster -> cluster.findLastPassedCheck(CheckLevel.DRILLED)
                         .flatMap(BackupCheckResult::recovery)
                         .map(BackupMetrics::toSeconds));
+        addGauge(
+                "drill_api_server_tested",
+                "Whether a trial API server read the data in the last successful restore drill. With 0, only etcd was"
+                        + " tested.",
+                cluster -> findTrialResult(cluster).map(result -> result == TrialResult.NOT_TESTED ? 0 : 1));
+        addGauge(
+                "drill_api_server_passed",
+                "Whether the trial API server of the last successful restore drill could read all objects.",
+                cluster -> findTrialResult(cluster)
+                        .filter(result -> result != TrialResult.NOT_TESTED)
+                        .map(result -> result == TrialResult.PASSED ? 1 : 0));
         return text.toString();
+    }
+
+    private static Optional<TrialResult> findTrialResult(ClusterBackupStatus cluster) {
+        return cluster.findLastPassedCheck(CheckLevel.DRILLED)
+                .map(check -> check.trial().orElse(TrialResult.NOT_TESTED));
     }
 
     private void addGauge(String name, String help, Function<ClusterBackupStatus, Optional<?>> value) {

@@ -34,6 +34,17 @@ public record SnapshotRestoreBinary(EtcdTool.EtcdBinary tool, EtcdVersion versio
                                 new EtcdTool.DockerImageBinary(binary, name, client.get()), server)));
     }
 
+    /** Returns any binary in one of the kubelet's images, or empty if the host has no client that can run an image. */
+    public static Optional<EtcdTool.EtcdBinary> findInImage(HostFacts facts, String binary, String image) {
+        var client = findDockerOrPodman(facts);
+        if (client.isPresent()) {
+            return Optional.of(new EtcdTool.DockerImageBinary(binary, image, client.get()));
+        }
+        return facts.tools().containsKey("ctr")
+                ? Optional.of(new EtcdTool.ContainerdImageBinary(binary, image))
+                : Optional.empty();
+    }
+
     /**
      * Returns the CLI that can run the kubelet's images on a host without containerd. This is docker for cri-dockerd
      * and podman for CRI-O.

@@ -49,6 +49,9 @@ import java.util.TreeSet;
 
 /** Checks every host before any change is made, and rejects a run that would fail partway through. */
 public final class PreflightStep extends ControlPlaneStep<PreflightStep.Parameters> {
+    /** The problem code of data that keeps a trial API server from becoming ready. A later step runs that server. */
+    public static final String TRIAL_FAILED = "trial-failed";
+
     private static final String SNAPSHOT_PLACEHOLDER = "SNAPSHOT";
 
     private static final List<String> REQUIRED_TOOLS = List.of("sha256sum", "flock", "setsid", "timeout", "dd", "mv");
@@ -104,6 +107,9 @@ public final class PreflightStep extends ControlPlaneStep<PreflightStep.Paramete
         if (parameters.field("allow").items().stream()
                 .anyMatch(code -> code.hasValue(UnreachableMemberCheck.RUNNING_CODE))) {
             flags.add(ControlPlaneFlag.EXCLUDED_MEMBERS_ACCEPTED);
+        }
+        if (parameters.field("allow").items().stream().anyMatch(code -> code.hasValue(TRIAL_FAILED))) {
+            flags.add(ControlPlaneFlag.TRIAL_FAILURE_ACCEPTED);
         }
         return StepConditions.of(StepCategory.OBSERVES).withStateFlagsToSet(flags.toArray(ControlPlaneFlag[]::new));
     }

@@ -20,8 +20,16 @@ public record ApiServerFacts(String starter, Map<String, String> flags, List<Str
     public static final Set<String> FLAGS =
             Set.of(("advertise-address bind-address secure-port client-ca-file etcd-compaction-interval etcd-servers"
                             + " etcd-cafile etcd-certfile etcd-keyfile etcd-prefix etcd-servers-overrides"
-                            + " kubelet-client-certificate kubelet-client-key")
+                            + " kubelet-client-certificate kubelet-client-key authorization-config authorization-mode"
+                            + " disable-admission-plugins emulated-version emulation-forward-compatible"
+                            + " encryption-provider-config feature-gates runtime-config"
+                            + " runtime-config-emulation-forward-compatible service-cluster-ip-range"
+                            + " service-node-port-range storage-media-type")
                     .split(" "));
+
+    /** The flags whose values add up if they are repeated. For the other flags, the last value counts. */
+    public static final Set<String> LIST_FLAGS = Set.of(
+            "authorization-mode", "disable-admission-plugins", "emulated-version", "feature-gates", "runtime-config");
 
     /**
      * The systemd units through which Kubernetes distributions such as K3s run an embedded API server or manage the API

@@ -24,6 +24,8 @@ public enum ControlPlaneFlag implements HostStateFlag {
     RESTART_FAULTS_ACCEPTED(HostScope.CLUSTER),
     /** The user has accepted that the members which the run excludes may be running. */
     EXCLUDED_MEMBERS_ACCEPTED(HostScope.CLUSTER),
+    /** The user has accepted that the snapshot may keep a trial API server from becoming ready. */
+    TRIAL_FAILURE_ACCEPTED(HostScope.CLUSTER),
     /** The cluster has been verified to have no alarms and to accept writes. */
     WRITES_VERIFIED(HostScope.CLUSTER),
     /** Every API server can decrypt with the run's new encryption key. */

@@ -85,6 +85,13 @@ public final class EtcdToolScriptRenderer {
         };
     }
 
+    /** Returns the options of {@code run} that mount a host path read-only in the container of a tool. */
+    public static List<String> buildReadOnlyMount(EtcdTool.EtcdBinary tool, String source, String target) {
+        return tool instanceof EtcdTool.ContainerdImageBinary
+                ? List.of("--mount", "type=bind,src=" + source + ",dst=" + target + ",options=rbind:ro")
+                : List.of("--volume", source + ":" + target + ":ro");
+    }
+
     private static List<String> buildCtrRunCommand(
             EtcdTool.ContainerdImageBinary tool,
             String container,

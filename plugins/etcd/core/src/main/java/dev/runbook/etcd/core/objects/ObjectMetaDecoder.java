@@ -16,6 +16,12 @@ import java.util.Map;
 public final class ObjectMetaDecoder {
     private ObjectMetaDecoder() {}
 
+    /** Returns the name and the namespace of an object. Each is an empty string if it is absent. */
+    public static List<String> decodeNameAndNamespace(ByteString object) throws IOException {
+        var metadata = ProtobufMessage.parse(ProtobufMessage.parse(object).getBytes(1));
+        return List.of(metadata.getString(1), metadata.getString(3));
+    }
+
     public static Map<String, Object> decodeMetadata(ByteString object) throws IOException {
         var meta = ProtobufMessage.parse(ProtobufMessage.parse(object).getBytes(1));
         var metadata = new LinkedHashMap<String, Object>();

@@ -138,6 +138,11 @@ public record RegistryKey(String resource, String namespace, String name) {
         return resource.isEmpty() ? name : resource + (namespace.isEmpty() ? "" : "/" + namespace) + "/" + name;
     }
 
+    /** Returns whether the key belongs to one of the built-in resources that current versions of Kubernetes store. */
+    public boolean isWellKnown() {
+        return WELL_KNOWN_RESOURCES.contains(resource);
+    }
+
     /** Returns the plural resource name without its API group. */
     public String plural() {
         return resource.substring(resource.indexOf('/') + 1);

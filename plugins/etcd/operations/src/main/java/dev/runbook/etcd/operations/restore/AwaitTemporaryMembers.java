@@ -20,7 +20,7 @@ import java.util.List;
  */
 @StoredName("temporary.await-members")
 public record AwaitTemporaryMembers(RemoteTemporaryDirectory scratch, List<String> names, Duration deadline)
-        implements TemporaryClusterAction, TimedAction {
+        implements TemporaryClusterAction, TimedAction, AttemptForTrial.Preparation {
     public AwaitTemporaryMembers {
         names = List.copyOf(names);
     }

@@ -18,7 +18,7 @@ import dev.runbook.etcd.cluster.simulation.SimulatedControlPlane;
  */
 @StoredName("temporary.disable-authentication")
 public record DisableAuthentication(RemoteTemporaryDirectory scratch, String path, long offset)
-        implements TemporaryClusterAction {
+        implements TemporaryClusterAction, AttemptForTrial.Preparation {
     @Override
     public String describe() {
         return "disable etcd authentication in the temporary copy " + path;

@@ -16,6 +16,7 @@ public final class RestoreCapability implements Capability {
     public List<StepType<?>> steps() {
         return List.of(
                 new RestoreStep(),
+                new TryApiServerStep(),
                 new SwitchDataDirectoryStep(),
                 new RestoreDrillStep(),
                 new RecoverMemberDataStep(),

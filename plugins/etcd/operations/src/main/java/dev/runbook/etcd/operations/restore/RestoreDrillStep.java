@@ -10,6 +10,7 @@ import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.ControllerFileAccess;
 import dev.runbook.api.step.Default;
 import dev.runbook.api.step.Doc;
+import dev.runbook.api.step.FactRequest;
 import dev.runbook.api.step.RawStepParameter;
 import dev.runbook.api.step.StepConditions;
 import dev.runbook.api.step.StepConditions.StepCategory;
@@ -20,6 +21,7 @@ import dev.runbook.api.step.ValueType;
 import dev.runbook.etcd.cluster.binaries.EtcdServerBinary;
 import dev.runbook.etcd.cluster.binaries.EtcdctlLocator;
 import dev.runbook.etcd.cluster.binaries.SnapshotRestoreBinary;
+import dev.runbook.etcd.cluster.checks.PreflightStep;
 import dev.runbook.etcd.cluster.checks.RestorePreflightErrors;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
@@ -76,7 +78,11 @@ public final class RestoreDrillStep extends ControlPlaneStep<RestoreDrillStep.Pa
             List<String> present,
 
             @Doc("Accept a copy of member/snap/db, which has no SHA-256 checksum.") @Default("false")
-            boolean skipHashCheck) {
+            boolean skipHashCheck,
+
+            @Doc("Problem codes to accept. With trial-failed, a trial API server that the data keeps from"
+                    + " becoming ready causes only a warning.")
+            List<String> allow) {
         public Parameters {
             if (members < 0 || members > MAX_MEMBERS) {
                 throw new IllegalArgumentException(
@@ -92,7 +98,7 @@ public final class RestoreDrillStep extends ControlPlaneStep<RestoreDrillStep.Pa
                 Parameters.class,
                 "Runs a restore drill. Restores the snapshot into a temporary cluster on one host, alongside any"
                         + " running services. The cluster is verified in the same way as a real restore, timed, and"
-                        + " then removed.",
+                        + " then removed. A Kubernetes snapshot is also tested with a trial API server.",
                 StepExecutionRole.MUST_RUN);
     }
 
@@ -116,6 +122,11 @@ public final class RestoreDrillStep extends ControlPlaneStep<RestoreDrillStep.Pa
     }
 
     @Override
+    public List<FactRequest> listFactRequests(Parameters parameters, HostFacts host) {
+        return TrialPlanner.listFactRequests(host, parameters.workDir());
+    }
+
+    @Override
     public List<Problem> checkLocalFiles(Parameters parameters, SnapshotReader snapshots, ControllerFileAccess files) {
         return SnapshotFileChecks.checkSnapshot(snapshots, parameters.snapshot());
     }
@@ -136,6 +147,7 @@ public final class RestoreDrillStep extends ControlPlaneStep<RestoreDrillStep.Pa
         private final Parameters parameters;
         private final ControlPlaneContext context;
         private final SnapshotFacts snapshot;
+        private final TrialPlanner trial;
         private final List<Action> actions = new ArrayList<>();
         private final List<String> notes = new ArrayList<>();
 
@@ -143,10 +155,17 @@ public final class RestoreDrillStep extends ControlPlaneStep<RestoreDrillStep.Pa
             this.parameters = parameters;
             this.context = context;
             this.snapshot = snapshot;
+            this.trial = new TrialPlanner(
+                    context, snapshot, parameters.workDir(), parameters.allow().contains(PreflightStep.TRIAL_FAILED));
         }
 
         StepPlan plan() {
-            var chosen = DrillHost.chooseDrillHost(context);
+            var obstacles = trial.findObstacles(computeDiskBytes(), countMembers() * computeMemberMemory());
+            var trialHosts = context.stepHosts().stream()
+                    .filter(host -> trial.isKubernetesSnapshot() && !obstacles.containsKey(host))
+                    .toList();
+            var chosen = DrillHost.chooseDrillHost(context, trialHosts)
+                    .or(() -> DrillHost.chooseDrillHost(context, context.stepHosts()));
             if (chosen.isEmpty()) {
                 return StepPlan.PlanningFailure.createFailure(Problem.onCommandLine(
                         "no-drill-host",
@@ -167,8 +186,13 @@ public final class RestoreDrillStep extends ControlPlaneStep<RestoreDrillStep.Pa
                     : OptionalLong.empty();
             var prediction = context.snapshots().predictRevisionAndHash(snapshot.path(), bump);
             Optional<String> routineNote = Optional.empty();
+            var warnings = new ArrayList<Problem>();
             if (host.facts().host().equals(context.host())) {
-                addDrillActions(host, bump, prediction);
+                boolean hasTrial = trialHosts.contains(context.host());
+                addDrillActions(host, bump, prediction, hasTrial);
+                if (!hasTrial && trial.isKubernetesSnapshot()) {
+                    warnings.add(TrialPlanner.warnAboutSkippedTrial(obstacles));
+                }
             } else {
                 routineNote =
                         Optional.of("the restore drill runs on " + host.facts().host());
@@ -178,6 +202,7 @@ public final class RestoreDrillStep extends ControlPlaneStep<RestoreDrillStep.Pa
                     .outputs(Map.of(
                             "host", host.facts().host(), "revision", prediction.revision(), "keys", snapshot.keys()))
                     .notes(notes)
+                    .warnings(warnings)
                     .routineNote(routineNote)
                     .build();
         }
@@ -205,22 +230,37 @@ public final class RestoreDrillStep extends ControlPlaneStep<RestoreDrillStep.Pa
             return problems;
         }
 
-        private void addDrillActions(
-                DrillHost host, OptionalLong bump, SnapshotReader.ExpectedRevisionAndHash prediction) {
+        private int countMembers() {
             // A snapshot can list a peer URL twice (findings/etcd-3.4-restore-keeps-members.sh).
-            int count = parameters.members() > 0
+            return parameters.members() > 0
                     ? parameters.members()
                     : Math.clamp(Set.copyOf(snapshot.peerUrls()).size(), 1, MAX_MEMBERS);
+        }
+
+        private long computeMemberMemory() {
+            return snapshot.size() + TemporaryMemberResources.MEMORY;
+        }
+
+        private long computeDiskBytes() {
+            return snapshot.size()
+                    + countMembers() * (2 * snapshot.size() + TemporaryMemberResources.WAL)
+                    + TemporaryMemberResources.DISK_MARGIN;
+        }
+
+        private void addDrillActions(
+                DrillHost host,
+                OptionalLong bump,
+                SnapshotReader.ExpectedRevisionAndHash prediction,
+                boolean hasTrial) {
+            int count = countMembers();
             var scratch = new RemoteTemporaryDirectory(
                     parameters.workDir(), context.run().id());
             int first = TemporaryMemberResources.FIRST_PORT;
-            long memory = snapshot.size() + TemporaryMemberResources.MEMORY;
+            long memory = computeMemberMemory();
             var time = context.timeoutOrDefault(Duration.ofMinutes(10), snapshot.size());
             actions.add(new CreateTemporaryDirectory(
                     scratch,
-                    snapshot.size()
-                            + count * (2 * snapshot.size() + TemporaryMemberResources.WAL)
-                            + TemporaryMemberResources.DISK_MARGIN,
+                    computeDiskBytes(),
                     count * memory,
                     context.snapshots().findNewestObjectTime(snapshot.path())));
             var uploaded = scratch.path() + "/snapshot.db";
@@ -281,6 +321,11 @@ public final class RestoreDrillStep extends ControlPlaneStep<RestoreDrillStep.Pa
             actions.add(new AwaitTemporaryMembers(
                     scratch, members.stream().map(StartTemporaryMember::name).toList(), time));
             addVerificationActions(members, membership, prediction);
+            if (hasTrial) {
+                actions.add(trial.checkHost(0, 0, List.of()));
+                actions.addAll(trial.startAndVerifyApiServer());
+                notes.add(TrialPlanner.NOTE);
+            }
             actions.add(new RemoveTemporaryDirectory(scratch));
             notes.add("temporary " + count + "-member cluster at revision " + prediction.revision()
                     + ", without network access; services running on this host are not affected");
@@ -339,9 +384,9 @@ public final class RestoreDrillStep extends ControlPlaneStep<RestoreDrillStep.Pa
             /**
              * Chooses the host for a restore drill. Prefers a host without an etcd member, and then a healthy follower.
              */
-            static Optional<DrillHost> chooseDrillHost(ControlPlaneContext context) {
+            static Optional<DrillHost> chooseDrillHost(ControlPlaneContext context, List<String> hosts) {
                 return LeastDisruptiveHostSelector.choosePreferredHost(
-                                context.stepHosts(),
+                                hosts,
                                 host -> computeHostScore(context.cluster().of(host)))
                         .flatMap(host -> findDrillHost(context.cluster().of(host)));
             }

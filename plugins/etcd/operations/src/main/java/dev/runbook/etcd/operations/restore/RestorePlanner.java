@@ -263,6 +263,14 @@ final class RestorePlanner {
             // Free the disk space and the page cache before the member has to read its new database.
             actions.add(new FileAction.RemoveUploadedFile(layout.uploadedSnapshotPath()));
         }
+        // With another version of etcd, the manifests of another Kubernetes version may be waiting too.
+        if (parameters.version().isEmpty()) {
+            var staged = target.map(DataDirectoryFacts::path).orElse(layout.newDataDirectory());
+            var trial = RestoreTrial.plan(context, snapshot, Optional.of(staged));
+            trial.actions().forEach(actions::add);
+            notes.addAll(trial.notes());
+            warnings.addAll(trial.warnings());
+        }
         if (member.source() instanceof MemberConfigSource.SystemdUnitSource unit
                 && context.isStateFlagSetByLaterStep(ControlPlaneFlag.MEMBER_STOPPED)) {
             // Prepare the systemd unit now, so that the systemd reload does not add to the Kubernetes API downtime.

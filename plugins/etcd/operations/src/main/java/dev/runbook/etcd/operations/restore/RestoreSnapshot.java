@@ -57,7 +57,7 @@ public record RestoreSnapshot(
         Duration deadline,
         Optional<MemberDataLocation> replaces,
         Optional<String> origin)
-        implements ControlPlaneAction, TimedAction, MemberDataRestore {
+        implements ControlPlaneAction, TimedAction, MemberDataRestore, AttemptForTrial.Preparation {
     /** The suffix of the file next to the data directory that records a completed restore. */
     static final String RESTORE_MARKER_SUFFIX = ".restored";
 

@@ -82,7 +82,8 @@ public final class RestoreStep extends ControlPlaneStep<RestoreStep.Parameters> 
                 Parameters.class,
                 "Sends the snapshot to every member and restores it next to the live data, with a new cluster token."
                         + " For a member that runs under systemd, also installs a drop-in file that a later `stop-etcd`"
-                        + " step needs to keep the member from restarting.",
+                        + " step needs to keep the member from restarting. While an API server answers a read, one"
+                        + " host then tests the data with a trial API server, unless `version` is set.",
                 StepExecutionRole.MUST_RUN,
                 StepExecutionRole.PREPARATION_ONLY,
                 ControlPlaneRoles.RESTORES_DATA);
@@ -121,6 +122,7 @@ public final class RestoreStep extends ControlPlaneStep<RestoreStep.Parameters> 
             requests.add(new RestoreTargets.ConfigurationRequest(parameters.snapshot()));
         }
         requests.add(new ClusterFactRequest.OmittedMembersRequest());
+        requests.addAll(TrialPlanner.listFactRequests(host, RestoreTrial.WORK_DIRECTORY));
         return requests;
     }
 

@@ -51,7 +51,7 @@ public record StartTemporaryMember(
         long memory,
         Duration lifetime,
         boolean forceNewCluster)
-        implements TemporaryClusterAction {
+        implements TemporaryClusterAction, AttemptForTrial.Preparation {
     /** Returns the settings with which the controller queries the member. */
     public EtcdConnectionConfig access() {
         return new EtcdConnectionConfig(directory(), clientPort, Optional.empty());
@@ -125,10 +125,10 @@ public record StartTemporaryMember(
     }
 
     /**
-     * Returns the command line that starts an etcd tool for a temporary cluster. A container gets no network, and has
+     * Returns the command line that starts a binary for a temporary cluster. A container gets no network, and has
      * the directory as its only mount and as its working directory.
      */
-    private static List<String> buildIsolatedCommandPrefix(EtcdTool tool, String container, String directory) {
+    static List<String> buildIsolatedCommandPrefix(EtcdTool tool, String container, String directory) {
         var command = new ArrayList<>(EtcdToolScriptRenderer.buildCommandPrefix(
                 tool, container, new LinkedHashSet<>(List.of(directory)), false));
         if (EtcdToolScriptRenderer.runsInContainer(tool)) {

@@ -24,6 +24,10 @@ public sealed interface TemporaryClusterAction extends ControlPlaneAction
                 StartTemporaryMember,
                 AwaitTemporaryMembers,
                 SaveTemporaryMemberData,
+                AttemptForTrial,
+                CheckTrialHost,
+                StartTrialApiServer,
+                VerifyTrialApiServer,
                 RemoveTemporaryDirectory {
     ShellScript SCRIPT =
             ShellScript.of(TemporaryClusterAction.class, "temporary-cluster.sh").requiring(EtcdToolScript.SCRIPT);

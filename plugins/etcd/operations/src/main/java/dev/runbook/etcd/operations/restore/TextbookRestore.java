@@ -80,6 +80,7 @@ final class TextbookRestore {
             return;
         }
         addPreflightChecks();
+        addTrial();
         addStopOfMembers();
         addStartOfMembers();
         // Without start-apiserver, the linter reports the missing steps.
@@ -137,6 +138,21 @@ final class TextbookRestore {
                                         "snapshot", new AddedStep.OriginParameter("snapshot"),
                                         "allow", new AddedStep.Input("allow")))
                         .onHosts("etcd:kube_control_plane"));
+    }
+
+    /** The {@code restore} step has no trial if the API is already unavailable. */
+    private void addTrial() {
+        int stop = findStep(steps, 0, "stop-apiserver", "stop-etcd");
+        if (stop < restore && findStep(steps, 0, TryApiServerStep.NAME) > stop) {
+            editor.addBefore(
+                    steps.get(stop),
+                    new AddedStep(
+                                    steps.get(restore),
+                                    "Test the snapshot with a trial API server",
+                                    TryApiServerStep.NAME,
+                                    Map.of("snapshot", new AddedStep.OriginParameter("snapshot")))
+                            .onHosts("etcd:kube_control_plane"));
+        }
     }
 
     /** The members stop before their manifests change, so that not even a reboot starts a restored member too early. */

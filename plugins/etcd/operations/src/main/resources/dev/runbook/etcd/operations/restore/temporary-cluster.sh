@@ -15,38 +15,38 @@ rb_owns_temporary_directory() { # directory
     [ "$rb_recorded_directory" = "$1" ] && [ -d "$1" ] && rb_is_private "$1"
 }
 
+rb_require_free_resources() { # directory disk-bytes memory-bytes advice
+    local directory="$1" disk=$(($2 / 1048576)) memory=$(($3 / 1048576)) advice="$4" free key
+    free=$(($(stat -f -c '%a * %S / 1048576' -- "$directory")))
+    [ "$free" -ge "$disk" ] ||
+        rb_refuse "$directory has $free MiB free, but $disk MiB are required${advice:+. Free up space, or specify a directory on another file system$advice}"
+    while read -r key free _; do [ "$key" != MemAvailable: ] || break; done </proc/meminfo
+    free=$((free / 1024))
+    [ "$free" -ge "$memory" ] ||
+        rb_refuse "$free MiB of memory are available, but $memory MiB are required${advice:+. Use another host, or free memory on this host$advice}"
+}
+
 rb_create_temporary_directory() { # directory disk-bytes memory-bytes
     rb_require_temporary_directory "$1"
     rb_temporary_directory=$1
-    rb_disk=$(($2 / 1048576))
-    rb_memory=$(($3 / 1048576))
     # Never report "already" for a directory that this run created, because this run must also delete the directory.
     if rb_owns_temporary_directory "$rb_temporary_directory"; then return 0; fi
     if rb_exists "$rb_temporary_directory"; then rb_refuse "$rb_temporary_directory already exists and was not created by run $rb_run_id"; fi
     rb_require_parent "$rb_temporary_directory"
     # Root runs programs from this directory.
     ! rb_is_replaceable "$rb_path" || rb_refuse "another user can replace a directory in $rb_parent. Specify a directory of root"
-    rb_directory=$rb_parent
-    rb_free=$(($(stat -f -c '%a * %S / 1048576' -- "$rb_directory")))
-    [ "$rb_free" -ge "$rb_disk" ] ||
-        rb_refuse "$rb_directory has $rb_free MiB free, but $rb_disk MiB are required. Free up space, or specify a directory on" \
-            "another file system; a restore drill with fewer members needs less"
-    while read -r rb_key rb_free _; do [ "$rb_key" != MemAvailable: ] || break; done </proc/meminfo
-    rb_free=$((rb_free / 1024))
-    [ "$rb_free" -ge "$rb_memory" ] ||
-        rb_refuse "$rb_free MiB of memory are available, but $rb_memory MiB are required. Use another host, or free" \
-            "memory on this host; a restore drill with fewer members needs less"
+    rb_require_free_resources "$rb_parent" "$2" "$3" "; a restore drill with fewer members needs less"
     printf '%s\n' "$rb_temporary_directory" >"$rb_run/scratch"
     sync "$rb_run/scratch"
     mkdir -m 0700 -- "$rb_leaf"
     sync .
 }
 
-# Sets rb_pids to the processes whose data directory starts with the given prefix. The pattern is passed on standard
-# input, because grep would otherwise match its own arguments.
+# Sets rb_pids to the members whose data directory, and the API server whose certificate directory, starts with the
+# given prefix. The patterns are passed on standard input, because grep would otherwise match its own arguments.
 rb_find_temporary_processes() { # data-directory
     # shellcheck disable=SC2062 # the patterns are file names
-    rb_pids=$(printf '%s\n' "--data-dir=$1" | grep -slF -f - /proc/[0-9]*/cmdline | tr -dc '0-9\n' | tr '\n' ' ') || :
+    rb_pids=$(printf '%s\n' "--data-dir=$1" "--cert-dir=$1" | grep -slF -f - /proc/[0-9]*/cmdline | tr -dc '0-9\n' | tr '\n' ' ') || :
     rb_pids=${rb_pids% }
 }
 
@@ -122,6 +122,17 @@ rb_disable_temporary_authentication() { # directory path offset
     rb_output=$(dd if=/dev/zero of="$2" bs=1 count=1 seek="$3" conv=notrunc 2>&1) || rb_fail "$rb_output"
 }
 
+# Runs a command in a transient unit, which has its own resource limits and disappears when its process exits.
+rb_start_temporary_unit() { # directory name memory-bytes seconds command...
+    local directory="$1" name="$2" memory="$3" lifetime="$4"
+    shift 4
+    [ -d /run/systemd/system ] && rb_has_command systemd-run || return 1
+    # shellcheck disable=SC2016 # the inner shell expands its own parameters
+    timeout 20 systemd-run --quiet --collect --unit="${directory##*/}-$name" -p CPUWeight=5 -p IOWeight=1 \
+        -p "MemoryMax=$memory" -p "RuntimeMaxSec=$lifetime" \
+        sh -c 'cd -- "$1" && exec >>"$2.log" 2>&1 && shift 2 && exec "$@"' sh "$directory" "$name" "$@" </dev/null 3<&- 4>&- 9>&-
+}
+
 # Starts a member in a network namespace of its own. The isolation is "container" if the command creates the namespace.
 # It is "preferred" if the member knows no real peer, so that it may also run where namespaces are not permitted.
 rb_start_temporary_member() { # directory name memory-bytes seconds isolation etcdctl command...
@@ -150,16 +161,11 @@ rb_start_temporary_member() { # directory name memory-bytes seconds isolation et
             rb_refuse "temporary member $rb_name was not started, because it could reach the real members: $rb_output"
         fi
     fi
-    # shellcheck disable=SC2016 # the inner shell expands its own parameters
-    set -- sh -c 'cd -- "$1" && exec >>"$2.log" 2>&1 && shift 2 && exec "$@"' sh "$rb_temporary_directory" "$rb_name" "$@"
-    # A transient unit has its own resource limits, and disappears when its process exits. If systemd is missing or too
-    # old for one of the properties, only the process's own nice value limits its resource use.
-    if [ ! -d /run/systemd/system ] || ! rb_has_command systemd-run ||
-        ! timeout 20 systemd-run --quiet --collect --unit="${rb_temporary_directory##*/}-$rb_name" -p CPUWeight=5 -p IOWeight=1 \
-            -p "MemoryMax=$rb_memory" -p "RuntimeMaxSec=$rb_limit" "$@" </dev/null 3<&- 4>&- 9>&-; then
+    # If systemd is missing or too old for one of the properties, only the process's own nice value limits its resource use.
+    if ! rb_start_temporary_unit "$rb_temporary_directory" "$rb_name" "$rb_memory" "$rb_limit" "$@"; then
         (
             trap '' HUP PIPE
-            cd /
+            cd -- "$rb_temporary_directory" || exit
             setsid timeout -k 5 "$rb_limit" "$@" </dev/null >>"$rb_temporary_directory/$rb_name.log" 2>&1 3<&- 4>&- 9>&- &
         )
     fi
@@ -265,6 +271,8 @@ rb_remove_temporary_directory() { # directory
         rb_read_uptime
         [ -z "$rb_pids" ] || [ "$rb_uptime" -lt "$rb_deadline" ] || rb_fail "process $rb_pids in $1 is still running after SIGKILL"
     done
+    # A killed API server loses its arguments before it has released its memory. The unit may already be gone.
+    [ ! -d "$1/apiserver" ] || timeout 20 systemctl stop -- "${1##*/}-apiserver" 2>/dev/null || :
     if [ -e "$1/containers" ]; then
         for rb_id in $(timeout 15 ctr -n k8s.io containers ls -q 2>/dev/null); do
             case $rb_id in "${1##*/}"-*) rb_remove_container "$rb_id" ;; esac

@@ -55,7 +55,7 @@ class TextbookRestoreCompleterTest {
     void marksOnlyAddedSteps() throws IOException {
         assertThat(planSteps(FLAT))
                 .map(PlannedStep::name)
-                .hasSize(16)
+                .hasSize(17)
                 .filteredOn(name -> !name.endsWith(" [added]"))
                 .containsExactly(
                         "stop-apiserver",
@@ -91,7 +91,7 @@ class TextbookRestoreCompleterTest {
     @Test
     void skipsAddedStepsWithTheirBlock() throws IOException {
         assertThat(planSteps("{when: false, block: [" + FLAT + "]}"))
-                .hasSize(16)
+                .hasSize(17)
                 .allMatch(step -> step.findSkipReason().isPresent());
     }
 
@@ -102,14 +102,14 @@ class TextbookRestoreCompleterTest {
 
         assertThat(runbook.steps())
                 .filteredOn(step -> isAdded(step) && !step.ifPresent())
-                .hasSize(8)
+                .hasSize(9)
                 .allSatisfy(step -> {
                     assertThat(step.tags()).containsExactly("data");
                     assertThat(step.when()).isEmpty();
                     assertThat(step.runOnce()).isFalse();
                     assertThat(step.onFailure()).isEqualTo(Step.FailurePolicy.STOP);
                     assertThat(step.hosts().toString())
-                            .isEqualTo(step.index() == 0 ? "etcd:kube_control_plane" : "all");
+                            .isEqualTo(step.index() <= 1 ? "etcd:kube_control_plane" : "all");
                 });
     }
 

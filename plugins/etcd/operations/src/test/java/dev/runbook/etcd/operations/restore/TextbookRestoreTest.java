@@ -45,14 +45,21 @@ class TextbookRestoreTest {
         var textbook = SamplePlans.requirePlan(createStackedPlans().plan(readExample()));
 
         assertThat(textbook.warnings()).isEqualTo(shipped.warnings());
-        assertThat(textbook.steps().subList(0, 6))
+        assertThat(textbook.steps().subList(0, 7))
                 .map(PlannedStep::type)
-                .containsExactly("preflight", "stop-apiserver", "snapshot", "restore", "stop-etcd", "patch-manifest");
-        assertThat(textbook.steps().stream().skip(6).map(PlannedStep::type))
+                .containsExactly(
+                        "preflight",
+                        "try-apiserver",
+                        "stop-apiserver",
+                        "snapshot",
+                        "restore",
+                        "stop-etcd",
+                        "patch-manifest");
+        assertThat(textbook.steps().stream().skip(7).map(PlannedStep::type))
                 .containsExactlyElementsOf(
                         shipped.steps().stream().skip(5).map(PlannedStep::type).toList());
         // The verification expects the same IDs, revision and hash.
-        assertThat(textbook.steps().get(9).hosts())
+        assertThat(textbook.steps().get(10).hosts())
                 .isEqualTo(shipped.steps().get(8).hosts());
     }
 
@@ -65,7 +72,7 @@ class TextbookRestoreTest {
 
         assertThat(new PlanSummaryFormatter(OutputStyle.PLAIN, ReportExtension.listInstalledCondensers())
                         .renderSteps(plan))
-                .contains(" 5. Greet (nothing to do)");
+                .contains(" 6. Greet (nothing to do)");
     }
 
     @Test
@@ -78,7 +85,7 @@ class TextbookRestoreTest {
                         .renderSteps(plan))
                 .map(String::strip)
                 .containsSequence(
-                        "6. patch-manifest",
+                        "7. patch-manifest",
                         "edit etcd.yaml:",
                         "+     - --max-wals=9",
                         "change the data directory from /var/lib/etcd to " + DATA_DIR);

@@ -161,7 +161,10 @@ public final class StartupFactCollector {
         var flags = new HashMap<String, String>();
         needs.getFlags(API_SERVER).stream()
                 .filter(flag -> ApiServerFacts.FLAGS.contains(flag.name()))
-                .forEach(flag -> flags.put(flag.name(), flag.value()));
+                .forEach(flag -> flags.merge(
+                        flag.name(),
+                        flag.value(),
+                        (first, next) -> ApiServerFacts.LIST_FLAGS.contains(flag.name()) ? first + "," + next : next));
         var starter = needs.getFlags(API_SERVER).isEmpty()
                 ? ApiServerFacts.OTHER_STARTERS.stream()
                         .filter(units::containsKey)

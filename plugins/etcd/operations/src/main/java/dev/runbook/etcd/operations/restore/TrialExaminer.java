@@ -1,0 +1,434 @@
+package dev.runbook.etcd.operations.restore;
+
+import com.google.common.collect.Lists;
+import com.google.common.net.UrlEscapers;
+import dev.runbook.api.action.Execution;
+import dev.runbook.api.action.NodeUnreachableException;
+import dev.runbook.engine.formats.text.CountFormatter;
+import dev.runbook.engine.transport.shell.wire.Deadline;
+import dev.runbook.etcd.cluster.client.TunnelledMemberConnector;
+import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
+import dev.runbook.etcd.core.snapshot.SnapshotFile;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Queries a trial API server through the shell of its host, and decides what the answers say about the data. */
+final class TrialExaminer {
+    static final String DEFINITIONS = "apiextensions.k8s.io/customresourcedefinitions";
+
+    private static final String DISCOVERY = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList,"
+            + "application/json;g=apidiscovery.k8s.io;v=v2beta1;as=APIGroupDiscoveryList";
+
+    /** The built-in resources whose directory in etcd has another name. */
+    private static final Map<String, String> DIRECTORIES =
+            Map.of("ingresses", "ingress", "replicationcontrollers", "controllers");
+
+    /** No API server becomes ready without these resources, and discovery depends on them. */
+    private static final List<Resource> ESSENTIAL = List.of(
+            new Resource("/apis/apiextensions.k8s.io/v1", "customresourcedefinitions", "", false, DEFINITIONS),
+            new Resource(
+                    "/apis/apiregistration.k8s.io/v1", "apiservices", "", false, "apiregistration.k8s.io/apiservices"));
+
+    private static final Pattern FAILED_DEPENDENCY = Pattern.compile("\\[-](etcd|kms-provider)");
+    private static final Pattern NAME = Pattern.compile("[a-z0-9.-]+");
+    private static final Duration DIAGNOSIS_INTERVAL = Duration.ofSeconds(4);
+    private static final long PAGE_BYTES = 16L << 20;
+    private static final int MAX_NAMED_KEYS = 200;
+
+    sealed interface Verdict {}
+
+    record Passed() implements Verdict {}
+
+    record Unreadable(String details) implements Verdict {}
+
+    record NotReady(String details) implements Verdict {}
+
+    record Inconclusive(String reason) implements Verdict {}
+
+    /**
+     * One version of a resource.
+     *
+     * @param base the path of the group and version
+     * @param directory the name of the resource in {@link StoredResources}
+     */
+    private record Resource(String base, String plural, String kind, boolean namespaced, String directory) {}
+
+    /** @param status the HTTP status, "000" without a response, or an empty string if the server has exited */
+    private record Response(String body, String status) {}
+
+    /** Ends a trial that cannot go on for a reason other than the data. */
+    private static final class InconclusiveException extends Exception {
+        private static final long serialVersionUID = 1;
+
+        InconclusiveException(String reason) {
+            super(reason);
+        }
+    }
+
+    private final VerifyTrialApiServer trial;
+    private final Execution.Context context;
+    private final List<String> findings = new ArrayList<>();
+    private final Optional<StoredResources> stored;
+    private Deadline deadline;
+    private String goal = "become ready";
+
+    private TrialExaminer(VerifyTrialApiServer trial, Execution.Context context, Optional<StoredResources> stored) {
+        this.stored = stored;
+        this.trial = trial;
+        this.context = context;
+        this.deadline = Deadline.after(trial.timeout());
+    }
+
+    static Verdict examine(VerifyTrialApiServer trial, Execution.Context context) throws NodeUnreachableException {
+        try (var file = SnapshotFile.open(trial.snapshot())) {
+            return new TrialExaminer(trial, context, Optional.of(StoredResources.read(file, trial.prefix()))).examine();
+        } catch (InvalidSnapshotException notOnController) {
+            return new TrialExaminer(trial, context, Optional.empty()).examine();
+        }
+    }
+
+    private Verdict examine() throws NodeUnreachableException {
+        try {
+            var skipReason = call("rb_print_trial_skip_reason", List.of()).strip();
+            if (!skipReason.isEmpty()) {
+                return new Inconclusive(TrialLog.toPrintable(skipReason));
+            }
+            var failure = awaitReadiness();
+            if (failure.isPresent()) {
+                return new NotReady(failure.get());
+            }
+            // Some hooks give up and let the server become ready, such as the repair of the allocated node ports.
+            var startupError = TrialLog.findDataError(readErrors());
+            deadline = Deadline.after(trial.timeout());
+            goal = "list all objects";
+            listEveryResource();
+            if (findings.isEmpty()) {
+                startupError.ifPresent(error -> findings.add("an error has delayed the start: " + error));
+            }
+        } catch (InconclusiveException e) {
+            if (findings.isEmpty()) {
+                return new Inconclusive(String.valueOf(e.getMessage()));
+            }
+            findings.add("The trial is incomplete: " + e.getMessage());
+        }
+        return findings.isEmpty() ? new Passed() : new Unreadable(String.join("\n", findings));
+    }
+
+    /** Returns empty once the server is ready, and otherwise the errors in the data that prevent readiness. */
+    private Optional<String> awaitReadiness() throws NodeUnreachableException, InconclusiveException {
+        var nextDiagnosis = Deadline.after(DIAGNOSIS_INTERVAL);
+        var lastChecks = "";
+        while (true) {
+            var readiness = get("/readyz", "*/*");
+            if (readiness.status().equals("200")) {
+                return Optional.empty();
+            }
+            boolean answers = readiness.status().equals("500");
+            lastChecks = answers ? readiness.body() : lastChecks;
+            if (readiness.status().isEmpty() || deadline.isExpired()) {
+                requireDependencies(lastChecks);
+                var error = TrialLog.findDataError(readErrors());
+                if (error.isPresent()) {
+                    return error;
+                }
+                throw readiness.status().isEmpty() ? explainExit() : explainTimeout();
+            }
+            if (answers
+                    && nextDiagnosis.isExpired()
+                    && !FAILED_DEPENDENCY.matcher(lastChecks).find()) {
+                var errors = findErrorsInAwaitedResources();
+                if (!errors.isEmpty()) {
+                    return Optional.of(String.join("\n", errors));
+                }
+                nextDiagnosis = Deadline.after(DIAGNOSIS_INTERVAL);
+            }
+            pause();
+        }
+    }
+
+    /** Lists the resources that the server is still waiting for. The check names them as in {@code [*v1.Secret]}. */
+    private List<String> findErrorsInAwaitedResources() throws NodeUnreachableException, InconclusiveException {
+        var informers = get("/readyz/informer-sync", "*/*").body();
+        var errors = new ArrayList<String>();
+        Predicate<Resource> isAwaited = resource -> ESSENTIAL.contains(resource)
+                || (!resource.directory().contains("/")
+                        && informers.matches("(?s).*\\." + Pattern.quote(resource.kind()) + "\\b.*"));
+        for (var versions : discover().values()) {
+            var resource = versions.getFirst();
+            if (isAwaited.test(resource)) {
+                var error = list(resource);
+                if (error.isPresent()
+                        && error.get().status().equals("500")
+                        && !TrialLog.isCausedByEnvironment(error.get().body())) {
+                    errors.add(describeError(resource, error.get()));
+                }
+            }
+        }
+        return errors;
+    }
+
+    private void listEveryResource() throws NodeUnreachableException, InconclusiveException {
+        var required = stored.map(StoredResources::listResourcesThatMustBeServed);
+        var served = discover();
+        if (served.size() == ESSENTIAL.size()) {
+            throw new InconclusiveException("the API server has no aggregated discovery, which needs Kubernetes 1.27");
+        }
+        // Custom resources can appear in discovery a moment after the server is ready.
+        var patience = Deadline.after(DIAGNOSIS_INTERVAL);
+        while (required.isPresent() && !served.keySet().containsAll(required.get()) && !patience.isExpired()) {
+            pause();
+            served = discover();
+        }
+        for (var directory : required.orElse(Set.of())) {
+            if (!served.containsKey(directory)) {
+                findings.add(
+                        directory + ": the API server does not serve this resource" + nameKeys(findKeys(directory)));
+            }
+        }
+        for (var versions : served.entrySet()) {
+            if (stored.isEmpty() || isStored(versions.getKey())) {
+                listWithoutWebhook(versions.getValue());
+            }
+        }
+    }
+
+    /** Tries each version, because only the version in which the objects are stored needs no conversion. */
+    private void listWithoutWebhook(List<Resource> versions) throws NodeUnreachableException, InconclusiveException {
+        for (var resource : versions) {
+            context.reportStatus("listing " + resource.plural());
+            var error = list(resource);
+            if (error.isEmpty()) {
+                var nameless = stored.map(keys -> keys.find(resource.directory()).nameless)
+                        .orElse(List.of());
+                if (!nameless.isEmpty()) {
+                    findings.add(resource.plural()
+                            + ": an object without a name or a namespace keeps the watch cache of a real API server from starting"
+                            + nameKeys(nameless));
+                }
+                return;
+            }
+            if (!error.get().body().contains("conversion webhook for")) {
+                requireDependencies(get("/readyz", "*/*").body());
+                if (error.get().status().isEmpty()) {
+                    throw explainExit();
+                }
+                findings.add(describeError(resource, error.get()));
+                return;
+            }
+        }
+    }
+
+    /** Returns the listable versions of each resource by its directory, with the preferred version first. */
+    private Map<String, List<Resource>> discover() throws NodeUnreachableException, InconclusiveException {
+        var found = new LinkedHashMap<String, List<Resource>>();
+        ESSENTIAL.forEach(resource -> found.put(resource.directory(), new ArrayList<>(List.of(resource))));
+        for (var root : List.of("/api", "/apis")) {
+            var response = get(root, DISCOVERY);
+            try {
+                for (var group : JsonMapper.shared()
+                        .readTree(response.status().equals("200") ? response.body() : "{}")
+                        .path("items")) {
+                    var name = group.at("/metadata/name").asString("");
+                    for (var version : group.path("versions")) {
+                        var base = root + (name.isEmpty() ? "" : "/" + name) + "/"
+                                + version.path("version").asString("");
+                        for (var item : version.path("resources")) {
+                            var plural = item.path("resource").asString("");
+                            // Only a stored resource can be watched.
+                            if (item.path("verbs").toString().contains("\"watch\"")
+                                    && NAME.matcher((base + plural).replace("/", ""))
+                                            .matches()) {
+                                var directory = findDirectory(name, plural);
+                                found.computeIfAbsent(directory, _ -> new ArrayList<>())
+                                        .add(new Resource(
+                                                base,
+                                                plural,
+                                                item.at("/responseKind/kind").asString(""),
+                                                item.path("scope").asString("").equals("Namespaced"),
+                                                directory));
+                            }
+                        }
+                    }
+                }
+            } catch (JacksonException e) {
+                throw new InconclusiveException("the API server's discovery document is not valid JSON");
+            }
+        }
+        return found;
+    }
+
+    /** The keys of a custom resource include its group. A definition may also use a group that ends with k8s.io. */
+    private String findDirectory(String group, String plural) {
+        var custom = group + "/" + plural;
+        var builtIn = DIRECTORIES.getOrDefault(plural, plural);
+        boolean mayBeBuiltIn = !group.contains(".") || group.endsWith(".k8s.io");
+        boolean isEssential =
+                ESSENTIAL.stream().anyMatch(resource -> resource.directory().equals(custom));
+        return mayBeBuiltIn && !isEssential && !isStored(custom) ? builtIn : custom;
+    }
+
+    /** Lists all pages of a resource, and returns the first error. */
+    private Optional<Response> list(Resource resource) throws NodeUnreachableException, InconclusiveException {
+        long largest =
+                stored.map(keys -> keys.find(resource.directory()).largestBytes).orElse(PAGE_BYTES / 100);
+        var url = StartTrialApiServer.URL + resource.base() + "/" + resource.plural() + "?limit="
+                + Math.clamp(PAGE_BYTES / largest, 10, 2000);
+        var page = url;
+        while (true) {
+            var response = parse(call("rb_list_from_trial", List.of(page)));
+            if (response.body().startsWith("error ")) {
+                var message = response.body()
+                        .substring("error ".length())
+                        .replaceFirst("\",\"(reason|code|details)\":.*", "");
+                return Optional.of(new Response(message, response.status().equals("200") ? "500" : response.status()));
+            }
+            if (!response.status().equals("200")) {
+                return Optional.of(new Response("", response.status()));
+            }
+            if (response.body().equals("end")) {
+                return Optional.empty();
+            }
+            if (!response.body().startsWith("next ")) {
+                return Optional.of(new Response("the response is incomplete", response.status()));
+            }
+            if (deadline.isExpired()) {
+                throw explainTimeout();
+            }
+            page = url + "&continue=" + escape(response.body().substring("next ".length()));
+        }
+    }
+
+    /** Reads the objects one by one, because the error of a list does not name the object. */
+    private String describeError(Resource resource, Response error)
+            throws NodeUnreachableException, InconclusiveException {
+        var unreadable = new ArrayList<String>();
+        var unnamed = new ArrayList<String>();
+        var urls = new LinkedHashMap<String, String>();
+        for (var key : findKeys(resource.directory())) {
+            var object = StoredResources.parse(key, trial.prefix());
+            if (object.name().isEmpty()
+                    || object.name().contains("/")
+                    || object.namespace().isEmpty() == resource.namespaced()) {
+                unnamed.add(key);
+            } else {
+                urls.put(
+                        key,
+                        StartTrialApiServer.URL + resource.base()
+                                + (resource.namespaced() ? "/namespaces/" + escape(object.namespace()) : "")
+                                + "/" + resource.plural() + "/" + escape(object.name()));
+            }
+        }
+        var remark = "";
+        for (var keys : Lists.partition(List.copyOf(urls.keySet()), 500)) {
+            var statuses = call("rb_get_each_from_trial", Lists.transform(keys, urls::get))
+                    .lines()
+                    .toList();
+            if (statuses.size() != keys.size() || deadline.isExpired()) {
+                remark = "\n  The trial ended before every object was read.";
+                break;
+            }
+            for (int index = 0; index < keys.size(); index++) {
+                // An object whose lease has expired is no longer found.
+                if (!statuses.get(index).matches("200|404")) {
+                    unreadable.add(keys.get(index));
+                }
+            }
+        }
+        var message =
+                error.body().isEmpty() ? "HTTP status " + error.status() : TrialLog.removeQuotedData(error.body());
+        // A list also includes the keys that no URL leads to.
+        return resource.plural() + ": " + message + nameKeys(unreadable.isEmpty() ? unnamed : unreadable) + remark;
+    }
+
+    private boolean isStored(String directory) {
+        return stored.isPresent() && stored.get().byResource().containsKey(directory);
+    }
+
+    private List<String> findKeys(String directory) {
+        return stored.map(keys -> keys.listKeys(directory)).orElse(List.of());
+    }
+
+    private static String nameKeys(List<String> keys) {
+        var text = new StringBuilder();
+        keys.stream().sorted().limit(MAX_NAMED_KEYS).forEach(key -> text.append("\n  " + TrialLog.toPrintable(key)));
+        if (keys.size() > MAX_NAMED_KEYS) {
+            text.append("\n  and " + CountFormatter.format(keys.size() - MAX_NAMED_KEYS, "other key"));
+        }
+        return text.toString();
+    }
+
+    private static void requireDependencies(String checks) throws InconclusiveException {
+        var failed = FAILED_DEPENDENCY.matcher(checks);
+        if (failed.find()) {
+            throw new InconclusiveException(
+                    failed.group(1).equals("etcd")
+                            ? "the API server cannot read from the temporary member"
+                            : "the KMS plugin does not answer the trial API server");
+        }
+    }
+
+    private InconclusiveException explainExit() throws NodeUnreachableException, InconclusiveException {
+        var log = readErrors();
+        return new InconclusiveException(
+                "the API server has exited, or has exceeded its memory limit. Its last log line: "
+                        + (log.isEmpty() ? "none" : TrialLog.removeQuotedData(log.getLast())));
+    }
+
+    private List<String> readErrors() throws NodeUnreachableException, InconclusiveException {
+        return call("rb_print_trial_errors", List.of()).lines().toList();
+    }
+
+    private InconclusiveException explainTimeout() {
+        return new InconclusiveException(
+                "the API server did not " + goal + " within " + trial.timeout().toSeconds() + " s");
+    }
+
+    private Response get(String path, String accept) throws NodeUnreachableException, InconclusiveException {
+        return parse(call("rb_get_from_trial", List.of(StartTrialApiServer.URL + path, accept)));
+    }
+
+    private static Response parse(String output) {
+        var text = output.stripTrailing();
+        int end = text.lastIndexOf('\n');
+        var status = text.substring(end + 1);
+        return new Response(text.substring(0, Math.max(end, 0)).strip(), status.matches("(\\d{3})?") ? status : "000");
+    }
+
+    private static String escape(String segment) {
+        return UrlEscapers.urlPathSegmentEscaper().escape(segment);
+    }
+
+    private String call(String function, List<String> arguments)
+            throws NodeUnreachableException, InconclusiveException {
+        if (context.isCancelled()) {
+            throw new InconclusiveException("the run was cancelled");
+        }
+        var all = new ArrayList<>(List.of(trial.directory()));
+        all.addAll(arguments);
+        var result = TunnelledMemberConnector.of(context.host())
+                .node()
+                .pollWithShellCall(AttemptForTrial.TRIAL_SCRIPT.call(function, all), Duration.ofMinutes(2));
+        if (result.status() != 0) {
+            throw new InconclusiveException(TrialLog.toPrintable(result.describeFailure()));
+        }
+        return result.decodeOutput();
+    }
+
+    private void pause() throws InconclusiveException {
+        try {
+            Thread.sleep(Duration.ofMillis(250));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InconclusiveException("the run was cancelled");
+        }
+    }
+}

@@ -1,0 +1,130 @@
+package dev.runbook.etcd.operations.restore;
+
+import static dev.runbook.engine.runtime.simulator.SimulatedActionResults.createSuccessResult;
+
+import dev.runbook.api.action.ActionId;
+import dev.runbook.api.action.Execution;
+import dev.runbook.api.action.NodeUnreachableException;
+import dev.runbook.api.model.ActionResult;
+import dev.runbook.api.model.OperationFailure;
+import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.StoredName;
+import dev.runbook.etcd.cluster.checks.PreflightStep;
+import dev.runbook.etcd.cluster.simulation.SimulatedControlPlane;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/**
+ * Waits until the trial API server is ready, and lists every stored resource. The type of the result is the verdict:
+ *
+ * <ul>
+ *   <li>A success without a note: every list has succeeded.
+ *   <li>A success with a note: the data has errors.
+ *   <li>A skipped action: the trial says nothing about the data.
+ *   <li>A failure: the data keeps the server from becoming ready.
+ * </ul>
+ *
+ * @param snapshot the file on the controller that has the keys. Without that file, only resources can be named.
+ * @param prefix the value of {@code --etcd-prefix}, with a leading and a final slash
+ * @param timeout the time for becoming ready, and again for the lists
+ */
+@StoredName("temporary.verify-api-server")
+public record VerifyTrialApiServer(
+        RemoteTemporaryDirectory scratch, Path snapshot, String prefix, Duration timeout, boolean acceptsFailure)
+        implements TemporaryClusterAction {
+    /** The line of the run's summary for a trial that has passed. */
+    public static final String PASSED =
+            "a trial API server became ready, and listed every stored resource that needs no webhook";
+
+    private static final String NOT_READY = "the data in the snapshot keeps a trial API server from becoming ready";
+
+    @Override
+    public String describe() {
+        return "read the data through the trial API server";
+    }
+
+    @Override
+    public String describeProgress() {
+        return "waiting for the trial API server";
+    }
+
+    @Override
+    public Duration deadline() {
+        return timeout.multipliedBy(2).plusMinutes(3);
+    }
+
+    @Override
+    public boolean changesHostState() {
+        return false;
+    }
+
+    @Override
+    public boolean requiresFreeDiskSpace() {
+        return false;
+    }
+
+    @Override
+    public Execution.ControllerTask execution(ActionId id) {
+        return this::verify;
+    }
+
+    private ActionResult verify(Execution.Context context) throws NodeUnreachableException {
+        var verdict = TrialExaminer.examine(this, context);
+        if (context.isCancelled()) {
+            // A resumed run must repeat the trial.
+            return new ActionResult.FailedResult(OperationFailure.of("cancelled"), Duration.ZERO);
+        }
+        return switch (verdict) {
+            case TrialExaminer.Passed _ -> new ActionResult.SuccessResult(Duration.ZERO);
+            case TrialExaminer.Inconclusive(var reason) ->
+                new ActionResult.UnchangedResult(Duration.ZERO, Optional.of(reason));
+            case TrialExaminer.Unreadable(var details) ->
+                succeedWithNote("a trial API server became ready, but cannot read all of the data\n" + details);
+            case TrialExaminer.NotReady(var details) when acceptsFailure -> succeedWithNote(NOT_READY + "\n" + details);
+            case TrialExaminer.NotReady(var details) -> {
+                var summary = NOT_READY + ". Add a missing encryption key, or choose another snapshot. To accept that"
+                        + " no API server may become ready on this data, pass -e allow=" + PreflightStep.TRIAL_FAILED;
+                yield new ActionResult.FailedResult(
+                        new OperationFailure(summary, Optional.empty(), OptionalInt.empty(), details), Duration.ZERO);
+            }
+        };
+    }
+
+    private static ActionResult succeedWithNote(String note) {
+        return new ActionResult.SuccessResult(Duration.ZERO, Optional.of(note));
+    }
+
+    /** Returns the warning for a result of this action that has neither passed nor failed. */
+    public static Optional<Problem> findWarning(String host, ActionResult result) {
+        if (result instanceof ActionResult.UnchangedResult(var _, var skipReason)) {
+            return skipReason.map(
+                    reason -> warnAboutSkippedTrial("the trial on " + host + " has no result: " + reason));
+        }
+        if (result instanceof ActionResult.SuccessResult success) {
+            return success.note()
+                    .map(note -> Problem.onHost(
+                                    host,
+                                    "trial-found-errors",
+                                    note.lines().findFirst().orElse(note),
+                                    "the output of the step names the keys. In a cluster with this data, every list that includes such an object fails. Add"
+                                            + " a missing encryption key, or delete the object there with `etcdctl del KEY`")
+                            .asWarning());
+        }
+        return Optional.empty();
+    }
+
+    static Problem warnAboutSkippedTrial(String reason) {
+        return Problem.onCommandLine(
+                        "trial-skipped",
+                        "only etcd is tested, because " + reason,
+                        "to learn whether Kubernetes can read the snapshot, remove the cause and run the runbook `drill`")
+                .asWarning();
+    }
+
+    @Override
+    public ActionResult simulateInDirectory(SimulatedControlPlane host) {
+        return createSuccessResult();
+    }
+}
