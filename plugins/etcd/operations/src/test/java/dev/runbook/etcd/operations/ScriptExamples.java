@@ -62,7 +62,9 @@ import dev.runbook.etcd.operations.members.AddLearner;
 import dev.runbook.etcd.operations.members.PromoteLearner;
 import dev.runbook.etcd.operations.members.RemoveAddedMember;
 import dev.runbook.etcd.operations.members.RemoveMember;
+import dev.runbook.etcd.operations.restore.AttemptForTrial;
 import dev.runbook.etcd.operations.restore.AwaitTemporaryMembers;
+import dev.runbook.etcd.operations.restore.CheckTrialHost;
 import dev.runbook.etcd.operations.restore.CopyDatabase;
 import dev.runbook.etcd.operations.restore.CopyMemberData;
 import dev.runbook.etcd.operations.restore.CreateTemporaryDirectory;
@@ -74,7 +76,9 @@ import dev.runbook.etcd.operations.restore.ReplaceLog;
 import dev.runbook.etcd.operations.restore.RestoreSnapshot;
 import dev.runbook.etcd.operations.restore.SaveTemporaryMemberData;
 import dev.runbook.etcd.operations.restore.StartTemporaryMember;
+import dev.runbook.etcd.operations.restore.StartTrialApiServer;
 import dev.runbook.etcd.operations.restore.VerifyReplayAction;
+import dev.runbook.etcd.operations.restore.VerifyTrialApiServer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -194,6 +198,16 @@ public final class ScriptExamples {
                         Optional.of(new EtcdTool.ContainerdImageBinary("etcdctl", "registry.k8s.io/etcd:3.5.16-0")),
                         false),
                 new AwaitTemporaryMembers(SCRATCH, List.of("drill1", "drill2"), MINUTE),
+                new AttemptForTrial(SCRATCH, new AwaitTemporaryMembers(SCRATCH, List.of("trial"), MINUTE)),
+                new CheckTrialHost(SCRATCH, 1L << 30, 1L << 30, List.of("https://10.0.0.1:6443"), Optional.empty()),
+                new StartTrialApiServer(
+                        SCRATCH,
+                        new EtcdTool.ContainerdImageBinary("kube-apiserver", "registry.k8s.io/kube-apiserver:v1.34.3"),
+                        List.of("--encryption-provider-config=/etc/kms/config.yaml"),
+                        Map.of("/etc/kms", "/opt/kms"),
+                        1L << 30,
+                        MINUTE),
+                new VerifyTrialApiServer(SCRATCH, Path.of("/snapshot.db"), "/registry/", MINUTE, false),
                 new SaveTemporaryMemberData(
                         SCRATCH,
                         "salvage",

@@ -191,7 +191,7 @@ final class TrialExaminer {
         for (var directory : required.orElse(Set.of())) {
             if (!served.containsKey(directory)) {
                 findings.add(
-                        directory + ": the API server does not serve this resource" + nameKeys(findKeys(directory)));
+                        "the API server does not serve " + directory + nameKeys(findKeys(directory)));
             }
         }
         for (var versions : served.entrySet()) {
@@ -210,8 +210,7 @@ final class TrialExaminer {
                 var nameless = stored.map(keys -> keys.find(resource.directory()).nameless)
                         .orElse(List.of());
                 if (!nameless.isEmpty()) {
-                    findings.add(resource.plural()
-                            + ": an object without a name or a namespace keeps the watch cache of a real API server from starting"
+                    findings.add("an object without a name or a namespace keeps a real API server from watching " + resource.plural()
                             + nameKeys(nameless));
                 }
                 return;
@@ -346,7 +345,9 @@ final class TrialExaminer {
         var message =
                 error.body().isEmpty() ? "HTTP status " + error.status() : TrialLog.removeQuotedData(error.body());
         // A list also includes the keys that no URL leads to.
-        return resource.plural() + ": " + message + nameKeys(unreadable.isEmpty() ? unnamed : unreadable) + remark;
+        // Reports would mask the text after "secrets:".
+        return "cannot list " + resource.plural() + " (" + message + ")"
+                + nameKeys(unreadable.isEmpty() ? unnamed : unreadable) + remark;
     }
 
     private boolean isStored(String directory) {
