@@ -34,7 +34,15 @@ class BackupMetricsTest {
     private static BackupCheckResult check(CheckLevel kind, String at, boolean passed) {
         Optional<Duration> recovery =
                 kind == CheckLevel.DRILLED ? Optional.of(Duration.ofSeconds(61)) : Optional.empty();
-        return new BackupCheckResult(1, "prod-20261201T020005Z-r1", kind, Instant.parse(at), passed, "", recovery);
+        return new BackupCheckResult(
+                1,
+                "prod-20261201T020005Z-r1",
+                kind,
+                Instant.parse(at),
+                passed,
+                "",
+                recovery,
+                recovery.map(_ -> BackupCheckResult.TrialResult.PASSED));
     }
 
     @Test

@@ -190,8 +190,7 @@ final class TrialExaminer {
         }
         for (var directory : required.orElse(Set.of())) {
             if (!served.containsKey(directory)) {
-                findings.add(
-                        "the API server does not serve " + directory + nameKeys(findKeys(directory)));
+                findings.add("the API server does not serve " + directory + nameKeys(findKeys(directory)));
             }
         }
         for (var versions : served.entrySet()) {
@@ -210,8 +209,8 @@ final class TrialExaminer {
                 var nameless = stored.map(keys -> keys.find(resource.directory()).nameless)
                         .orElse(List.of());
                 if (!nameless.isEmpty()) {
-                    findings.add("an object without a name or a namespace keeps a real API server from watching " + resource.plural()
-                            + nameKeys(nameless));
+                    findings.add("an object without a name or a namespace keeps a real API server from watching "
+                            + resource.plural() + nameKeys(nameless));
                 }
                 return;
             }

@@ -40,18 +40,11 @@ final class TrialPlanner {
     private static final String API_SERVER = ControlPlaneComponent.API_SERVER;
 
     /** The flags that decide how the stored data is read. No flag that names another server or a log may be added. */
-    private static final List<String> COPIED_FLAGS = List.of(
-            "disable-admission-plugins",
-            "emulated-version",
-            "emulation-forward-compatible",
-            "encryption-provider-config",
-            "etcd-prefix",
-            "feature-gates",
-            "runtime-config",
-            "runtime-config-emulation-forward-compatible",
-            "service-cluster-ip-range",
-            "service-node-port-range",
-            "storage-media-type");
+    private static final List<String> COPIED_FLAGS = List.of("""
+        disable-admission-plugins emulated-version emulation-forward-compatible encryption-provider-config etcd-prefix
+        feature-gates runtime-config runtime-config-emulation-forward-compatible service-cluster-ip-range
+        service-node-port-range storage-media-type
+        """.split("\\s+"));
 
     /** Kubernetes 1.34 needs 240 MiB for an empty cluster, and 480 MiB for 160 MB of Secrets and ConfigMaps. */
     private static final long BASE_MEMORY = 640L << 20;
