@@ -15,6 +15,7 @@ rb_owns_temporary_directory() { # directory
     [ "$rb_recorded_directory" = "$1" ] && [ -d "$1" ] && rb_is_private "$1"
 }
 
+# shellcheck disable=SC3043 # local is in dash, bash and busybox
 rb_require_free_resources() { # directory disk-bytes memory-bytes advice
     local directory="$1" disk=$(($2 / 1048576)) memory=$(($3 / 1048576)) advice="$4" free key
     free=$(($(stat -f -c '%a * %S / 1048576' -- "$directory")))
@@ -123,6 +124,7 @@ rb_disable_temporary_authentication() { # directory path offset
 }
 
 # Runs a command in a transient unit, which has its own resource limits and disappears when its process exits.
+# shellcheck disable=SC3043 # local is in dash, bash and busybox
 rb_start_temporary_unit() { # directory name memory-bytes seconds command...
     local directory="$1" name="$2" memory="$3" lifetime="$4"
     shift 4

@@ -2,6 +2,7 @@
 # include decrypted Secrets. Only statuses and error messages are printed.
 
 # Prints the free disk space and the available memory in MiB, followed by the tools that a trial lacks.
+# shellcheck disable=SC3043 # local is in dash, bash and busybox
 rb_print_trial_resources() { # parent-directory
     local key available tool
     while read -r key available _; do [ "$key" != MemAvailable: ] || break; done </proc/meminfo
@@ -10,6 +11,7 @@ rb_print_trial_resources() { # parent-directory
 }
 
 # Runs the function of another action. A failure is recorded instead of reported, and skips the rest of the trial.
+# shellcheck disable=SC3043 # local is in dash, bash and busybox
 rb_attempt_for_trial() { # directory description function argument...
     local directory="$1" description="$2" output status line previous='' reason=''
     shift 2
@@ -45,6 +47,7 @@ rb_attempt_for_trial() { # directory description function argument...
 }
 
 # Fails if the host lacks the resources for a trial. Given URLs, also fails unless one of those API servers answers a read.
+# shellcheck disable=SC3043 # local is in dash, bash and busybox
 rb_check_trial_host() { # directory disk-bytes memory-bytes certificate key url...
     local directory="$1" certificate="$4" key="$5" url
     rb_require_free_resources "$directory" "$2" "$3" ''
@@ -58,6 +61,7 @@ rb_check_trial_host() { # directory disk-bytes memory-bytes certificate key url.
 }
 
 # Sets rb_trial_pid to a process in the network namespace of the trial API server. Fails if there is none.
+# shellcheck disable=SC3043 # local is in dash, bash and busybox
 rb_find_trial_process() { # directory
     local own other
     own=$(readlink /proc/self/ns/net)
@@ -68,6 +72,7 @@ rb_find_trial_process() { # directory
     return 1
 }
 
+# shellcheck disable=SC3043 # local is in dash, bash and busybox
 rb_start_trial_api_server() { # directory memory-bytes seconds isolation command...
     local directory="$1" memory="$2" lifetime="$3" isolation="$4" token deadline pid
     shift 4
@@ -111,6 +116,7 @@ rb_print_trial_errors() { # directory
 
 # Runs curl in the namespace of rb_trial_pid. The certificate is self-signed, and nothing else listens there.
 # With curl's own user agent, the API server would indent its responses.
+# shellcheck disable=SC3043 # local is in dash, bash and busybox
 rb_run_trial_curl() { # directory argument...
     local directory="$1"
     shift
@@ -124,6 +130,7 @@ rb_get_from_trial() { # directory url accept
 }
 
 # Lists one page of objects. Prints "error MESSAGE", "next TOKEN" or "end", and then the status.
+# shellcheck disable=SC3043 # local is in dash, bash and busybox
 rb_list_from_trial() { # directory url
     local ends
     rb_find_trial_process "$1" || return 0
@@ -140,6 +147,7 @@ rb_list_from_trial() { # directory url
 }
 
 # Reads objects through one connection, and prints the status of each.
+# shellcheck disable=SC3043 # local is in dash, bash and busybox
 rb_get_each_from_trial() { # directory url...
     local directory="$1"
     shift
