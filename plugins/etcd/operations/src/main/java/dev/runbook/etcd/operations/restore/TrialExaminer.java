@@ -326,18 +326,18 @@ final class TrialExaminer {
             }
         }
         var remark = "";
-        for (var keys : Lists.partition(List.copyOf(urls.keySet()), 500)) {
-            var statuses = call("rb_get_each_from_trial", Lists.transform(keys, urls::get))
+        for (var batch : Lists.partition(List.copyOf(urls.entrySet()), 500)) {
+            var statuses = call("rb_get_each_from_trial", Lists.transform(batch, Map.Entry::getValue))
                     .lines()
                     .toList();
-            if (statuses.size() != keys.size() || deadline.isExpired()) {
+            if (statuses.size() != batch.size() || deadline.isExpired()) {
                 remark = "\n  The trial ended before every object was read.";
                 break;
             }
-            for (int index = 0; index < keys.size(); index++) {
+            for (int index = 0; index < batch.size(); index++) {
                 // An object whose lease has expired is no longer found.
                 if (!statuses.get(index).matches("200|404")) {
-                    unreadable.add(keys.get(index));
+                    unreadable.add(batch.get(index).getKey());
                 }
             }
         }
