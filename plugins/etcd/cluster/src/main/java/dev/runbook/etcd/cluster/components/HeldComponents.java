@@ -46,7 +46,7 @@ public final class HeldComponents {
     public static Optional<StepPlan> refuseRestart(ControlPlaneContext context, Optional<String> heldUnit) {
         return heldUnit.filter(unit -> !context.predictedHostState().isUnitRunning(unit))
                 .map(unit -> context.createPlanningFailure(
-                        "component-held",
+                        "member-must-rejoin",
                         "an earlier run keeps " + unit + " stopped until the host has rejoined the cluster",
                         "run " + SuggestedCommand.of("doctor").withInventory().inBackticks()
                                 + ", which prints the command for that, or exclude the host with --limit"));

@@ -34,7 +34,8 @@ final class PrerequisiteScriptRenderer {
             case StartupRequirement.RequiredUnitReload unit -> List.of("loaded-unit", unit.unit(), "");
             case StartupRequirement.RequiredSetting _,
                     StartupRequirement.RequiredKubeletSettings _,
-                    StartupRequirement.RequiredTlsFile _, StartupRequirement.RequiredKmsPlugin _,
+                    StartupRequirement.RequiredTlsFile _,
+                    StartupRequirement.RequiredKmsPlugin _,
                     StartupRequirement.RequiredConnection _ ->
                 throw new IllegalArgumentException("a host cannot check " + need.describe());
         };

@@ -23,7 +23,11 @@ public sealed interface StartupRequirement {
     default boolean isCheckedOnHost() {
         return switch (this) {
             case RequiredPath _, RequiredImage _, RequiredUnit _, RequiredUnitReload _ -> true;
-            case RequiredSetting _, RequiredKubeletSettings _, RequiredTlsFile _, RequiredKmsPlugin _, RequiredConnection _ -> false;
+            case RequiredSetting _,
+                    RequiredKubeletSettings _,
+                    RequiredTlsFile _,
+                    RequiredKmsPlugin _,
+                    RequiredConnection _ -> false;
         };
     }
 

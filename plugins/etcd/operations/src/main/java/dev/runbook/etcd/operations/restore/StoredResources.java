@@ -84,7 +84,8 @@ record StoredResources(KeyspaceView view, String prefix, Map<String, Keys> byRes
                             tree.at("/metadata/name").asString(""),
                             tree.at("/metadata/namespace").asString(""));
                 case StoredObject.ProtobufValue object -> ObjectMetaDecoder.decodeNameAndNamespace(object.raw());
-                case StoredObject.EncryptedValue _, StoredObject.UnrecognizedValue _ -> List.<String>of();
+                case StoredObject.EncryptedValue _, StoredObject.CborValue _, StoredObject.UnrecognizedValue _ ->
+                    List.<String>of();
             };
             return !metadata.isEmpty()
                     && (metadata.getFirst().isEmpty()
