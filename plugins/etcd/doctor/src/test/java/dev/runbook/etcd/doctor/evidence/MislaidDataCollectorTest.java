@@ -16,7 +16,7 @@ class MislaidDataCollectorTest {
                 .filter(at -> history.charAt(at) != '.')
                 .mapToObj(at -> new SampledWrite(at + 2, 1, at, history.charAt(at)))
                 .toList();
-        long revision = history.length() + 1;
+        long revision = history.length() + 1L;
         return new DataFingerprint(
                 "c1",
                 revision,
