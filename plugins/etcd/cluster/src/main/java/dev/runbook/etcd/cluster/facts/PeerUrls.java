@@ -72,6 +72,11 @@ public final class PeerUrls {
         return valid;
     }
 
+    /** Returns the ports of the valid URLs. */
+    public static List<Integer> listPorts(Collection<String> urls) {
+        return listValid(urls).stream().map(url -> new PeerUrl(url).port()).toList();
+    }
+
     private static String normalize(String url) {
         return url.endsWith("/") ? url.substring(0, url.length() - 1) : url;
     }

@@ -19,7 +19,6 @@ import dev.runbook.etcd.cluster.facts.gather.RunningClusterReader;
 import dev.runbook.etcd.core.bbolt.CorruptPageException;
 import dev.runbook.etcd.core.copies.DataFingerprint;
 import dev.runbook.etcd.core.copies.DataRelation;
-import dev.runbook.etcd.core.identity.PeerUrl;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -122,15 +121,11 @@ record MislaidDataCollector(NodeSet nodes, ClusterFacts cluster, HostFacts host,
             var theirs = PeerUrls.listValid(entry.peerUrls());
             if (!Collections.disjoint(urls, theirs)
                     || (entry.name().equals(member.name())
-                            && !Collections.disjoint(listPorts(urls), listPorts(theirs)))) {
+                            && !Collections.disjoint(PeerUrls.listPorts(urls), PeerUrls.listPorts(theirs)))) {
                 return true;
             }
         }
         return false;
-    }
-
-    private static List<Integer> listPorts(List<String> urls) {
-        return urls.stream().map(url -> new PeerUrl(url).port()).toList();
     }
 
     /** Returns where a copy has its WAL if the member uses --wal-dir. Empty means the default location. */

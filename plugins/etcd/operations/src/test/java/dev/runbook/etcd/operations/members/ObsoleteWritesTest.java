@@ -11,6 +11,7 @@ import dev.runbook.engine.transport.shell.RemoteShellNode;
 import dev.runbook.engine.transport.shell.script.ShellSettings;
 import dev.runbook.etcd.cluster.client.EtcdMemberClient;
 import dev.runbook.etcd.cluster.client.JetcdMemberDialer;
+import dev.runbook.etcd.cluster.datadir.RecoverySource;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.HistoryFacts;
 import dev.runbook.etcd.cluster.facts.HostFacts;
@@ -39,6 +40,7 @@ import java.util.SequencedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -69,15 +71,7 @@ class ObsoleteWritesTest {
         binary = isTrixie ? LocalBinaries.fromDebian("etcd", "trixie").resolve("etcd") : binary;
         for (var name : List.of("a", "b", "c")) {
             peers.put(name, LocalEtcd.newPeerUrl());
-            nodes.put(
-                    name,
-                    new RemoteShellNode(
-                            name,
-                            "root",
-                            new PrivilegeEscalation.NoPrivilegeEscalation(),
-                            LocalTransport::new,
-                            ShellSettings.forDirectory(directory + "/state"),
-                            new JetcdMemberDialer()));
+            nodes.put(name, connect(name));
         }
         start("a", "b", "c");
         put("a", "changed", "deleted", "shared", "changed-by-current", "deleted-by-current");
@@ -159,6 +153,44 @@ class ObsoleteWritesTest {
         kill("b");
         Files.writeString(directory.resolve("c/member/snap/db"), "");
         assertThat(read()).isInstanceOf(ObsoleteWrites.NotCompared.class);
+    }
+
+    @Test
+    void doesNotTakeSecondEtcdForCopyOfMember() throws Exception {
+        peers.put("a", LocalEtcd.newPeerUrl());
+        nodes.put("a", connect("a"));
+        start("a");
+        put("a", "key");
+        kill("a");
+        Files.move(directory.resolve("a"), directory.resolve("a.bak"));
+        running.put(
+                "a-events",
+                LocalEtcd.start(
+                                binary,
+                                directory,
+                                "a-events",
+                                "a-events",
+                                Map.of("a-events", LocalEtcd.newPeerUrl()),
+                                "token")
+                        .awaitReady());
+        put("a-events", "first", "second");
+        kill("a-events");
+
+        var host = ClusterFactCollector.addMemberDataOnDisk(new NodeSet(nodes), describe("a"));
+
+        assertThat(RecoverySource.listDirectories(new ClusterFacts(new LinkedHashMap<>(Map.of("a", host)), Map.of())))
+                .extracting(found -> found.data().folder())
+                .containsExactly(directory + "/a.bak");
+    }
+
+    private Node connect(String name) {
+        return new RemoteShellNode(
+                name,
+                "root",
+                new PrivilegeEscalation.NoPrivilegeEscalation(),
+                LocalTransport::new,
+                ShellSettings.forDirectory(directory + "/state"),
+                new JetcdMemberDialer());
     }
 
     private void start(String... names) throws Exception {

@@ -9,9 +9,14 @@ import dev.runbook.engine.runtime.journal.RunPlan;
 import dev.runbook.etcd.cluster.facts.DataDirectoryFacts;
 import dev.runbook.etcd.cluster.facts.MemberDataOnDisk;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
+import dev.runbook.etcd.cluster.facts.PeerUrls;
+import dev.runbook.etcd.core.bbolt.CorruptPageException;
+import dev.runbook.etcd.core.identity.Member;
+import dev.runbook.etcd.core.identity.MemberId;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -44,6 +49,7 @@ public record DataCopyFinder(CachingHostQueryClient host, MemberFacts member) {
         var copies = new ArrayList<MemberDataOnDisk.DataCopy>();
         for (var candidate : newestFirst) {
             if (copies.size() < MAX_COPIES
+                    && (candidate.run().isPresent() || !isOfSecondEtcd(candidate))
                     && new MemberDataFactCollector(host, candidate.directory(), findWalDirectory(candidate)).collect()
                             instanceof MemberDataOnDisk.RecoverableData data) {
                 copies.add(new MemberDataOnDisk.DataCopy(
@@ -75,6 +81,25 @@ public record DataCopyFinder(CachingHostQueryClient host, MemberFacts member) {
                 .sorted(Comparator.comparing(
                         candidate -> findModificationTime(candidate).orElse(Instant.MIN), Comparator.reverseOrder()))
                 .toList();
+    }
+
+    /** A second etcd on the host, such as one for events in /var/lib/etcd-events, needs other peer ports. */
+    private boolean isOfSecondEtcd(Candidate candidate) throws NodeUnreachableException {
+        var theirs = new ArrayList<Integer>();
+        var file = new RemoteDatabase(host.node(), candidate.directory() + "/member/snap/db");
+        try {
+            if (file.isReadable()) {
+                file.open()
+                        .readBucketEntries("members")
+                        .forEach((id, json) -> theirs.addAll(PeerUrls.listPorts(
+                                Member.parseJson(MemberId.parse(id), json).peerUrls())));
+            }
+        } catch (CorruptPageException | IllegalArgumentException _) {
+            // The log of a damaged copy may still have the last writes.
+            return false;
+        }
+        var own = PeerUrls.listPorts(member.peerUrls());
+        return !theirs.isEmpty() && !own.isEmpty() && Collections.disjoint(own, theirs);
     }
 
     private boolean isAbandoned(String run) throws NodeUnreachableException {
