@@ -34,7 +34,7 @@ steps:
       max_mb: '{{ inputs.safety_snapshot_max_mb }}'
       allow: '{{ inputs.allow }}'
   # The API is still available during this step. The restored data gets a new cluster token, so that members of the old cluster
-  # cannot join the new cluster. On one host, an isolated API server then tests a copy of that data.
+  # cannot join the new cluster.
   - name: Restore the snapshot to a new directory on every member
     id: restored
     restore:

@@ -5,6 +5,7 @@ name: Restore etcd with notifications
 hosts: etcd
 inputs:
   snapshot: path
+  allow: {type: list, default: [], description: Codes of problems to accept}
   webhook: {type: secret, description: URL of a Slack-compatible webhook}
   context: {type: string, default: management, description: kubectl context of the cluster that runs Argo CD}
 
@@ -20,7 +21,7 @@ steps:
     hosts: localhost
     command: {argv: [sh, -c, '{{ scale }}=0'], undo: [sh, -c, '{{ scale }}=1']}
   - include: restore
-    with: {snapshot: '{{ inputs.snapshot }}'}
+    with: {snapshot: '{{ inputs.snapshot }}', allow: '{{ inputs.allow }}'}
   - name: Resume GitOps
     hosts: localhost
     command: {argv: [sh, -c, '{{ scale }}=1'], undo: [sh, -c, '{{ scale }}=0']}

@@ -1,4 +1,5 @@
 package dev.runbook.etcd.operations;
+import dev.runbook.etcd.cluster.kms.KmsPluginProbe;
 
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.ActionExecutionPhase;
@@ -207,7 +208,7 @@ public final class ScriptExamples {
                         Map.of("/etc/kms", "/opt/kms"),
                         1L << 30,
                         MINUTE),
-                new VerifyTrialApiServer(SCRATCH, Path.of("/snapshot.db"), "/registry/", MINUTE, false),
+                new VerifyTrialApiServer(SCRATCH, "/snapshot.db", "0".repeat(64), "/registry/", MINUTE, false),
                 new SaveTemporaryMemberData(
                         SCRATCH,
                         "salvage",
@@ -364,6 +365,7 @@ public final class ScriptExamples {
                 new ContainerRunningProbe("etcd"),
                 new ContainerStoppedProbe("etcd"),
                 new StartupRequirementsProbe(prerequisites()),
+                new KmsPluginProbe(new StartupRequirement.RequiredKmsPlugin("kms", "v2", "/run/kms.sock", MINUTE)),
                 new Probe.SystemdUnitActiveProbe("etcd.service"),
                 new Probe.SystemdUnitInactiveProbe("etcd.service"),
                 new Probe.SystemdUnitPropertyProbe("etcd.service", "ExecStart", "argv[]=/usr/bin/etcd --name=it's ;"),

@@ -80,6 +80,7 @@ final class TrialExaminer {
     private final Optional<StoredResources> stored;
     private Deadline deadline;
     private String goal = "become ready";
+    private boolean hasUnreadableWebhook;
 
     private TrialExaminer(VerifyTrialApiServer trial, Execution.Context context, Optional<StoredResources> stored) {
         this.stored = stored;
@@ -89,9 +90,13 @@ final class TrialExaminer {
     }
 
     static Verdict examine(VerifyTrialApiServer trial, Execution.Context context) throws NodeUnreachableException {
-        try (var file = SnapshotFile.open(trial.snapshot())) {
+        var snapshot = trial.findSnapshot();
+if (snapshot.isEmpty()) {
+return new TrialExaminer(trial, context, Optional.empty()).examine();
+}
+try (var file = SnapshotFile.open(snapshot.get())) {
             return new TrialExaminer(trial, context, Optional.of(StoredResources.read(file, trial.prefix()))).examine();
-        } catch (InvalidSnapshotException notOnController) {
+        } catch (InvalidSnapshotException notDownloaded) {
             return new TrialExaminer(trial, context, Optional.empty()).examine();
         }
     }
@@ -119,6 +124,9 @@ final class TrialExaminer {
                 return new Inconclusive(String.valueOf(e.getMessage()));
             }
             findings.add("The trial is incomplete: " + e.getMessage());
+        }
+        if (hasUnreadableWebhook) {
+            return new NotReady(String.join("\n", findings));
         }
         return findings.isEmpty() ? new Passed() : new Unreadable(String.join("\n", findings));
     }
@@ -219,6 +227,12 @@ final class TrialExaminer {
                 if (error.get().status().isEmpty()) {
                     throw explainExit();
                 }
+                if (error.get().status().matches("000|504")) {
+                    throw new InconclusiveException("the list of " + resource.plural() + " has timed out");
+                }
+                // A real API server waits for these objects, but the trial runs without the webhook plugins.
+                hasUnreadableWebhook |= resource.directory().matches("(mutating|validating)webhookconfigurations")
+                        && !TrialLog.isCausedByEnvironment(error.get().body());
                 findings.add(describeError(resource, error.get()));
                 return;
             }

@@ -11,9 +11,9 @@ import java.util.regex.Pattern;
 final class TrialLog {
     /** The errors that the isolation or a slow host explains. */
     private static final Pattern ENVIRONMENT =
-            Pattern.compile("(?i)timed out|timeout|deadline ?exceeded|context canceled"
-                    + "|connection (refused|reset|error)|unreachable|unavailable|dial (tcp|udp|unix)|too many requests"
-                    + "|conversion webhook for|user name is empty");
+            Pattern.compile("(?i)timed out|\\btimeout\\b|deadline ?exceeded|context canceled"
+                    + "|connection (refused|reset|error)|unreachable|\\bunavailable|dial (tcp|udp|unix)|too many requests"
+                    + "|conversion webhook for|user name is empty|not yet ready to handle request");
 
     /** The parts of the API server that call aggregated servers, and so fail in every trial. */
     private static final Pattern AGGREGATOR =
@@ -31,7 +31,10 @@ final class TrialLog {
     private TrialLog() {}
 
     static boolean isCausedByEnvironment(String message) {
-        return ENVIRONMENT.matcher(message).find();
+        // The value that a decoder quotes may contain any word.
+        return ENVIRONMENT
+                .matcher(message.replaceFirst("(?s)( in '|\\|).*", ""))
+                .find();
     }
 
     /**
@@ -41,6 +44,7 @@ final class TrialLog {
     static Optional<String> findDataError(List<String> lines) {
         var firstSeen = new HashMap<String, LocalTime>();
         Optional<String> found = Optional.empty();
+        Optional<String> repairError = Optional.empty();
         for (var line : lines) {
             if (isCausedByEnvironment(line) || AGGREGATOR.matcher(line).find()) {
                 continue;
@@ -53,9 +57,16 @@ final class TrialLog {
                 var time = LocalTime.parse(entry.group("time"));
                 var first = firstSeen.computeIfAbsent(entry.group("source"), _ -> time);
                 var message = entry.group("message");
-                if (Duration.between(first, time).abs().compareTo(MIN_PERSISTENCE) >= 0
-                        || (found.isEmpty() && message.startsWith("PostStartHook"))) {
+                if (entry.group("source").startsWith("repair")) {
+                    repairError = Optional.of(removeQuotedData(message));
+                }
+                if (Duration.between(first, time).abs().compareTo(MIN_PERSISTENCE) >= 0) {
                     found = Optional.of(removeQuotedData(message));
+                } else if (found.isEmpty() && message.startsWith("PostStartHook")) {
+                    // The hook that repairs allocations reports its timeout in these words, whatever the cause.
+                    found = message.contains("unable to perform initial")
+                            ? repairError
+                            : Optional.of(removeQuotedData(message));
                 }
             }
         }

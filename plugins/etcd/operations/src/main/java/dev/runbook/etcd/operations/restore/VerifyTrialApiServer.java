@@ -1,4 +1,8 @@
 package dev.runbook.etcd.operations.restore;
+import java.io.IOException;
+import java.nio.file.Files;
+import com.google.common.hash.Hashing;
+import com.google.common.io.MoreFiles;
 
 import static dev.runbook.engine.runtime.simulator.SimulatedActionResults.createSuccessResult;
 
@@ -26,13 +30,15 @@ import java.util.OptionalInt;
  *   <li>A failure: the data keeps the server from becoming ready.
  * </ul>
  *
- * @param snapshot the file on the controller that has the keys. Without that file, only resources can be named.
+ * @param snapshot the file on the controller that has the keys. Without that file, only resources can be named. It is not
+ * a {@code Path}, which would make another controller distrust the plan, because {@code sha256} limits the access.
+ * @param sha256 the checksum without which the file is not used, so that a plan from a host can read only what that host knows
  * @param prefix the value of {@code --etcd-prefix}, with a leading and a final slash
  * @param timeout the time for becoming ready, and again for the lists
  */
 @StoredName("temporary.verify-api-server")
 public record VerifyTrialApiServer(
-        RemoteTemporaryDirectory scratch, Path snapshot, String prefix, Duration timeout, boolean acceptsFailure)
+        RemoteTemporaryDirectory scratch, String snapshot, String sha256, String prefix, Duration timeout, boolean acceptsFailure)
         implements TemporaryClusterAction {
     /** The line of the run's summary for a trial that has passed. */
     public static final String PASSED =
@@ -70,7 +76,21 @@ public record VerifyTrialApiServer(
         return this::verify;
     }
 
-    private ActionResult verify(Execution.Context context) throws NodeUnreachableException {
+    /** Returns the snapshot if this controller has it. */
+Optional<Path> findSnapshot() {
+var file = Path.of(snapshot);
+if (!Files.isRegularFile(file)) {
+return Optional.empty();
+}
+try {
+boolean matches = MoreFiles.asByteSource(file).hash(Hashing.sha256()).toString().equals(sha256);
+return matches ? Optional.of(file) : Optional.empty();
+} catch (IOException unreadable) {
+return Optional.empty();
+}
+}
+
+private ActionResult verify(Execution.Context context) throws NodeUnreachableException {
         var verdict = TrialExaminer.examine(this, context);
         if (context.isCancelled()) {
             // A resumed run must repeat the trial.
@@ -85,7 +105,8 @@ public record VerifyTrialApiServer(
             case TrialExaminer.NotReady(var details) when acceptsFailure -> succeedWithNote(NOT_READY + "\n" + details);
             case TrialExaminer.NotReady(var details) -> {
                 var summary = NOT_READY + ". Add a missing encryption key, or choose another snapshot. To accept that"
-                        + " no API server may become ready on this data, pass -e allow=" + PreflightStep.TRIAL_FAILED;
+                        + " no API server may become ready on this data, pass -e allow=" + PreflightStep.TRIAL_FAILED
+                        + " (or allow: on the preflight step)";
                 yield new ActionResult.FailedResult(
                         new OperationFailure(summary, Optional.empty(), OptionalInt.empty(), details), Duration.ZERO);
             }

@@ -120,7 +120,9 @@ rb_print_trial_errors() { # directory
 rb_run_trial_curl() { # directory argument...
     local directory="$1"
     shift
-    nsenter -t "$rb_trial_pid" -n curl -q -sk -g -A runbook-trial --noproxy '*' -m 70 -K "$directory/apiserver/curlrc" "$@" 3<&- 4>&- 9>&- || :
+    # The limit of curl applies to each URL, but the caller waits only two minutes for all of them.
+    timeout 90 nsenter -t "$rb_trial_pid" -n curl -q -sk -g -A runbook-trial --noproxy '*' -m 70 \
+        -K "$directory/apiserver/curlrc" "$@" 3<&- 4>&- 9>&- || :
 }
 
 # Prints a response that has no objects, and then its status on a line of its own. Prints nothing if the server has exited.

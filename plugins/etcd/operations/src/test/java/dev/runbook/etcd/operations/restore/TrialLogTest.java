@@ -39,6 +39,25 @@ class TrialLogTest {
     }
 
     @Test
+    void blamesTheDataForAnUnfinishedRepairOnlyAfterAnErrorOfTheRepair() {
+        var hook =
+                "F0104 18:01:10.1 7 hooks.go:204] PostStartHook \"start-service-ip-repair-controllers\" failed: unable to perform initial IP and Port allocation check";
+        assertThat(TrialLog.findDataError(List.of(hook))).isEmpty();
+        assertThat(TrialLog.findDataError(List.of("E0104 18:00:10.1 7 repair.go:127] cannot decode", hook)))
+                .contains("cannot decode");
+    }
+
+    @Test
+    void ignoresWordsInStoredData() {
+        assertThat(TrialLog.isCausedByEnvironment("Object 'Kind' is missing in '{\"timeout\": 1}'"))
+                .isFalse();
+        assertThat(TrialLog.isCausedByEnvironment("invalid maxUnavailable and timeoutSeconds"))
+                .isFalse();
+        assertThat(TrialLog.isCausedByEnvironment("&errors.errorString{s:\"context canceled\"}"))
+                .isTrue();
+    }
+
+    @Test
     void removesStoredDataAndControlCharactersFromMessages() {
         assertThat(TrialLog.removeQuotedData("Object 'Kind' is missing in '{\"password\": \"x\"}'"))
                 .isEqualTo("Object 'Kind' is missing ...");
