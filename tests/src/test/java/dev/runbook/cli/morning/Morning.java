@@ -244,10 +244,15 @@ final class Morning {
         backUpDuringSplit(Side.RECOVERED);
         if (scenario.returnsPartitioned()) {
             absentees.forEach(TestClusterNode::healPartition);
+            // A wiped host may have founded a cluster that never contacts the survivor.
+            var removed = returning.stream()
+                    .filter(absentee -> absentee.loss() == Loss.NOTHING)
+                    .map(absentee -> hosts.nodes().get(absentee.host()))
+                    .toList();
             Poller.pollUntil(
                     "the removed members to exit",
                     Duration.ofMinutes(1),
-                    () -> absentees.stream()
+                    () -> removed.stream()
                                     .map(ledger::findSide)
                                     .flatMap(Optional::stream)
                                     .allMatch(Side.RECOVERED::equals)

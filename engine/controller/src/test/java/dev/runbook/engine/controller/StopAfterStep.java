@@ -24,7 +24,8 @@ public final class StopAfterStep implements RunListener {
 
     @Override
     public void accept(RunEvent event) {
-        if (event instanceof RunEvent.StepEnded ended && ended.step() == index) {
+        if ((event instanceof RunEvent.StepEnded ended && ended.step() == index)
+                || (event instanceof RunEvent.RunCommitted committed && committed.step() == index)) {
             interrupt.orElseThrow().requestStop(RunCancellationSignal.CancellationMode.STOP_NOW);
         }
     }

@@ -195,7 +195,8 @@ class EtcdRecoveryTest implements RecoveryListener {
     void namesAlternativesAndLocksNothingIfOnlyUnreachableHostCanConfirmCommit() throws Exception {
         useClusterWithoutKubernetes();
         var plan = planRestore();
-        var run = apply(plan).runId();
+        // The record of the new cluster, which follows the commit, would confirm it.
+        var run = applyUntil("commit", plan);
 
         assertThat(takeOverWithoutCp3(plan)).isEqualTo(new TakeoverResult.RefusedTakeover());
         assertThat(output).contains("runbook revert " + run + " --unreachable cp3", "--unreachable cp3 -e snapshot=");

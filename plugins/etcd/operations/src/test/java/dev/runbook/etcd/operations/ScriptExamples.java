@@ -1,5 +1,4 @@
 package dev.runbook.etcd.operations;
-import dev.runbook.etcd.cluster.kms.KmsPluginProbe;
 
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.ActionExecutionPhase;
@@ -49,6 +48,7 @@ import dev.runbook.etcd.cluster.etcdctl.DisarmNoSpaceAlarm;
 import dev.runbook.etcd.cluster.etcdctl.EtcdctlConnection;
 import dev.runbook.etcd.cluster.etcdctl.MoveLeader;
 import dev.runbook.etcd.cluster.etcdctl.PutAndDeleteKeys;
+import dev.runbook.etcd.cluster.kms.KmsPluginProbe;
 import dev.runbook.etcd.cluster.kubeadm.KubeadmConfigQuery;
 import dev.runbook.etcd.cluster.kubeadm.ReplaceKubeadmConfigAction;
 import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;

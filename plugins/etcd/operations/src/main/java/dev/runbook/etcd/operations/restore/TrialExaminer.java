@@ -91,10 +91,10 @@ final class TrialExaminer {
 
     static Verdict examine(VerifyTrialApiServer trial, Execution.Context context) throws NodeUnreachableException {
         var snapshot = trial.findSnapshot();
-if (snapshot.isEmpty()) {
-return new TrialExaminer(trial, context, Optional.empty()).examine();
-}
-try (var file = SnapshotFile.open(snapshot.get())) {
+        if (snapshot.isEmpty()) {
+            return new TrialExaminer(trial, context, Optional.empty()).examine();
+        }
+        try (var file = SnapshotFile.open(snapshot.get())) {
             return new TrialExaminer(trial, context, Optional.of(StoredResources.read(file, trial.prefix()))).examine();
         } catch (InvalidSnapshotException notDownloaded) {
             return new TrialExaminer(trial, context, Optional.empty()).examine();

@@ -199,7 +199,13 @@ final class TrialPlanner {
                 time.multipliedBy(3).plusMinutes(2));
         return List.of(
                 new AttemptForTrial(scratch, start),
-                new VerifyTrialApiServer(scratch, snapshot.path().toString(), snapshot.sha256(), server.keyPrefix(), time, acceptsFailure));
+                new VerifyTrialApiServer(
+                        scratch,
+                        snapshot.path().toString(),
+                        snapshot.sha256(),
+                        server.keyPrefix(),
+                        time,
+                        acceptsFailure));
     }
 
     private static List<String> copyFlags(ApiServerFacts server) {

@@ -1,11 +1,9 @@
 package dev.runbook.etcd.operations.restore;
-import java.io.IOException;
-import java.nio.file.Files;
-import com.google.common.hash.Hashing;
-import com.google.common.io.MoreFiles;
 
 import static dev.runbook.engine.runtime.simulator.SimulatedActionResults.createSuccessResult;
 
+import com.google.common.hash.Hashing;
+import com.google.common.io.MoreFiles;
 import dev.runbook.api.action.ActionId;
 import dev.runbook.api.action.Execution;
 import dev.runbook.api.action.NodeUnreachableException;
@@ -15,6 +13,8 @@ import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.StoredName;
 import dev.runbook.etcd.cluster.checks.PreflightStep;
 import dev.runbook.etcd.cluster.simulation.SimulatedControlPlane;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -38,7 +38,12 @@ import java.util.OptionalInt;
  */
 @StoredName("temporary.verify-api-server")
 public record VerifyTrialApiServer(
-        RemoteTemporaryDirectory scratch, String snapshot, String sha256, String prefix, Duration timeout, boolean acceptsFailure)
+        RemoteTemporaryDirectory scratch,
+        String snapshot,
+        String sha256,
+        String prefix,
+        Duration timeout,
+        boolean acceptsFailure)
         implements TemporaryClusterAction {
     /** The line of the run's summary for a trial that has passed. */
     public static final String PASSED =
@@ -77,20 +82,23 @@ public record VerifyTrialApiServer(
     }
 
     /** Returns the snapshot if this controller has it. */
-Optional<Path> findSnapshot() {
-var file = Path.of(snapshot);
-if (!Files.isRegularFile(file)) {
-return Optional.empty();
-}
-try {
-boolean matches = MoreFiles.asByteSource(file).hash(Hashing.sha256()).toString().equals(sha256);
-return matches ? Optional.of(file) : Optional.empty();
-} catch (IOException unreadable) {
-return Optional.empty();
-}
-}
+    Optional<Path> findSnapshot() {
+        var file = Path.of(snapshot);
+        if (!Files.isRegularFile(file)) {
+            return Optional.empty();
+        }
+        try {
+            boolean matches = MoreFiles.asByteSource(file)
+                    .hash(Hashing.sha256())
+                    .toString()
+                    .equals(sha256);
+            return matches ? Optional.of(file) : Optional.empty();
+        } catch (IOException unreadable) {
+            return Optional.empty();
+        }
+    }
 
-private ActionResult verify(Execution.Context context) throws NodeUnreachableException {
+    private ActionResult verify(Execution.Context context) throws NodeUnreachableException {
         var verdict = TrialExaminer.examine(this, context);
         if (context.isCancelled()) {
             // A resumed run must repeat the trial.
