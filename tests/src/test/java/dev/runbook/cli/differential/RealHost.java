@@ -67,7 +67,7 @@ final class RealHost implements AutoCloseable {
         for (var client : List.of("ctr", "crictl", "docker")) {
             Files.createSymbolicLink(tools.resolve(client), Path.of("/bin/false"));
         }
-        Files.writeString(resolve("sudo"), """
+        Files.writeString(resolve("sudo.txt"), """
             #!/bin/sh
             while [ "$1" != -- ]; do shift; done
             shift
@@ -76,7 +76,14 @@ final class RealHost implements AutoCloseable {
             export SITE='%s' PATH='%s':"$PATH"
             exec unshare --mount sh -ec 'mount --rbind "$SITE/lib" /var/lib; mount --bind "$0" %s; exec "$@"' '%s' "$@"
             """.formatted(site.directory(), tools, Scenario.MEMORY, site.memory()));
-        Files.setAttribute(resolve("sudo"), "unix:mode", 0755);
+        // A process that another test is starting would inherit this JVM's open file, and the script could not be
+        // executed.
+        Site.run(
+                "install",
+                "-m",
+                "755",
+                resolve("sudo.txt").toString(),
+                resolve("sudo").toString());
         Files.writeString(resolve("inventory.yml"), """
             all:
               hosts:

@@ -7,8 +7,10 @@ import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.engine.formats.text.CountFormatter;
 import dev.runbook.engine.transport.shell.wire.Deadline;
 import dev.runbook.etcd.cluster.client.TunnelledMemberConnector;
+import dev.runbook.etcd.core.bbolt.BboltFile;
 import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.core.snapshot.SnapshotFile;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -90,13 +92,13 @@ final class TrialExaminer {
     }
 
     static Verdict examine(VerifyTrialApiServer trial, Execution.Context context) throws NodeUnreachableException {
-        var snapshot = trial.findSnapshot();
-        if (snapshot.isEmpty()) {
-            return new TrialExaminer(trial, context, Optional.empty()).examine();
-        }
-        try (var file = SnapshotFile.open(snapshot.get())) {
+        try (var database = BboltFile.open(Path.of(trial.snapshot()))) {
+            if (!database.computeHash().sha256().equals(Optional.of(trial.sha256()))) {
+                return new TrialExaminer(trial, context, Optional.empty()).examine();
+            }
+            var file = SnapshotFile.of(database);
             return new TrialExaminer(trial, context, Optional.of(StoredResources.read(file, trial.prefix()))).examine();
-        } catch (InvalidSnapshotException notDownloaded) {
+        } catch (InvalidSnapshotException notOnController) {
             return new TrialExaminer(trial, context, Optional.empty()).examine();
         }
     }

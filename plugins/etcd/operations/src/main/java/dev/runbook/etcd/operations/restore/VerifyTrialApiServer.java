@@ -2,8 +2,6 @@ package dev.runbook.etcd.operations.restore;
 
 import static dev.runbook.engine.runtime.simulator.SimulatedActionResults.createSuccessResult;
 
-import com.google.common.hash.Hashing;
-import com.google.common.io.MoreFiles;
 import dev.runbook.api.action.ActionId;
 import dev.runbook.api.action.Execution;
 import dev.runbook.api.action.NodeUnreachableException;
@@ -13,9 +11,6 @@ import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.StoredName;
 import dev.runbook.etcd.cluster.checks.PreflightStep;
 import dev.runbook.etcd.cluster.simulation.SimulatedControlPlane;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -79,23 +74,6 @@ public record VerifyTrialApiServer(
     @Override
     public Execution.ControllerTask execution(ActionId id) {
         return this::verify;
-    }
-
-    /** Returns the snapshot if this controller has it. */
-    Optional<Path> findSnapshot() {
-        var file = Path.of(snapshot);
-        if (!Files.isRegularFile(file)) {
-            return Optional.empty();
-        }
-        try {
-            boolean matches = MoreFiles.asByteSource(file)
-                    .hash(Hashing.sha256())
-                    .toString()
-                    .equals(sha256);
-            return matches ? Optional.of(file) : Optional.empty();
-        } catch (IOException unreadable) {
-            return Optional.empty();
-        }
     }
 
     private ActionResult verify(Execution.Context context) throws NodeUnreachableException {
