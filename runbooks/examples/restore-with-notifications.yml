@@ -8,7 +8,6 @@ inputs:
   allow: {type: list, default: [], description: Codes of problems to accept}
   webhook: {type: secret, description: URL of a Slack-compatible webhook}
   context: {type: string, default: management, description: kubectl context of the cluster that runs Argo CD}
-
 vars:
   scale: kubectl --context={{ inputs.context }} --namespace=argocd scale statefulset/argocd-application-controller --replicas
 
