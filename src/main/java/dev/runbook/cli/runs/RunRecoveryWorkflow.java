@@ -74,7 +74,7 @@ record RunRecoveryWorkflow(
                 RunProgressPrinter::printRunResult);
     }
 
-    /** Starts the components that a reverted run still keeps stopped. The confirmation of the revert covers this. */
+    /** Starts the components that a reverted run keeps stopped. The user has confirmed this with the revert. */
     ExitCode closeRevertedRun(String id) throws UsageException, IOException {
         var run = engine.findRun(id);
         return new RunRecoveryWorkflow(terminal, engine, connections, inventory, true, hasYesOption)

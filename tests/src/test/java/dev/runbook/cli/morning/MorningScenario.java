@@ -80,7 +80,7 @@ record MorningScenario(
         }
     }
 
-    /** When the operator acts, and on which advice. */
+    /** Whether the operator starts the rejoin before the hosts return, or runs doctor afterwards. */
     enum Response {
         /** Starts the command that the recovery has printed before any host returns. */
         WAITS,

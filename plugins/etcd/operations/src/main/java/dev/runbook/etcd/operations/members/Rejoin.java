@@ -101,7 +101,7 @@ public record Rejoin(
                 reached.add(host.name());
             }
         });
-        // The ordinary run reports why each host is unreachable.
+        // Plan rejoin.yml as a single run instead, because its errors say why each host is unreachable.
         if (members.containsAll(reached) || (!patience.isPositive() && Collections.disjoint(members, reached))) {
             return Optional.empty();
         }

@@ -124,7 +124,7 @@ sealed interface RevisionBump {
                         highest = Math.max(highest, directory.highestRevision());
                     }
                 }
-                // The records outlive data that has been lost since.
+                // A record still has the revision of an earlier restore, even if that data no longer exists.
                 for (var record : cluster.findCurrent().lineage().records()) {
                     highest = Math.max(
                             highest,
