@@ -14,6 +14,7 @@ import dev.runbook.engine.runtime.planfile.HostFingerprint;
 import dev.runbook.engine.transport.NodeSet;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
@@ -95,6 +96,25 @@ public sealed interface PlanResult {
                     driver,
                     savedTasks,
                     ExcludedHosts.NONE);
+        }
+
+        /**
+         * Returns a plan that starts without a second collection of facts. Use only for a plan that has just been built, and
+         * whose actions are right in every state that its hosts can reach in the meantime.
+         */
+        public PreparedPlan withoutComparingFacts() {
+            return new PreparedPlan(
+                    fleet,
+                    plan,
+                    call,
+                    new LinkedHashMap<>(),
+                    inventory,
+                    files,
+                    saved,
+                    secrets,
+                    driver,
+                    savedTasks,
+                    excluded);
         }
 
         /** Returns the tasks of the first stage of a playbook. Returns empty for a runbook. */

@@ -86,7 +86,7 @@ public record PreApplyDriftCheck(Catalog catalog, PlanResult.PreparedPlan ready,
             return changedPaths;
         }
         var edited = runDriftDetectors();
-        return edited.isEmpty() ? compareFacts(plan) : edited;
+        return edited.isEmpty() && !ready.fingerprints().isEmpty() ? compareFacts(plan) : edited;
     }
 
     /** Returns whether the wait for the excluded hosts is left to {@link #createOutageGuard}. A playbook could rescue that failure. */

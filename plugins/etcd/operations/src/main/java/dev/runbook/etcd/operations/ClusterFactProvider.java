@@ -14,11 +14,13 @@ import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.gather.ClusterFactCollector;
 import dev.runbook.etcd.cluster.kms.KmsKeyCheck;
 import dev.runbook.etcd.cluster.snapshot.CachingSnapshotReader;
+import dev.runbook.etcd.operations.members.StopObsoleteStep;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Supplies the {@link ClusterFacts}, and lets each capability answer the requests of its steps. */
@@ -73,7 +75,8 @@ public final class ClusterFactProvider implements FactProvider {
                 host -> isReadByStep
                         || Stream.of("etcd", "kube_control_plane")
                                 .anyMatch(group ->
-                                        groups.getOrDefault(group, List.of()).contains(host)));
+                                        groups.getOrDefault(group, List.of()).contains(host)),
+                StopObsoleteStep.listAwaitedHosts(loaded));
     }
 
     @Override
@@ -84,7 +87,8 @@ public final class ClusterFactProvider implements FactProvider {
                 earlier.groups(),
                 host -> Optional.ofNullable(hosts.get(host))
                         .filter(HostFacts::hasNoControlPlane)
-                        .isEmpty());
+                        .isEmpty(),
+                Set.of());
     }
 
     /** If a host cannot be queried, the problem is recorded in its facts. */

@@ -19,6 +19,7 @@ import dev.runbook.engine.transport.shell.script.BatchScriptRenderer;
 import dev.runbook.engine.transport.shell.script.ProbeScriptRenderer;
 import dev.runbook.engine.transport.shell.script.QueryScriptRenderer;
 import dev.runbook.etcd.cluster.action.SshTunnelProbe;
+import dev.runbook.etcd.cluster.kms.KmsPluginProbe;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -83,7 +84,7 @@ public abstract class ScriptContract {
                 .isEqualTo(storedTypes().stream()
                         .flatMap(listed -> StoredNames.listImplementations(listed).stream())
                         .filter(type -> type.isRecord() && family.isAssignableFrom(type))
-                        .filter(type -> type != ControllerEvaluatedAction.LogIn.class)
+                        .filter(type -> type != ControllerEvaluatedAction.LogIn.class && type != KmsPluginProbe.class)
                         .filter(type ->
                                 type != Probe.HttpsHealthProbe.class && !SshTunnelProbe.class.isAssignableFrom(type))
                         .collect(Collectors.toSet()));

@@ -48,7 +48,6 @@ import dev.runbook.etcd.cluster.etcdctl.DisarmNoSpaceAlarm;
 import dev.runbook.etcd.cluster.etcdctl.EtcdctlConnection;
 import dev.runbook.etcd.cluster.etcdctl.MoveLeader;
 import dev.runbook.etcd.cluster.etcdctl.PutAndDeleteKeys;
-import dev.runbook.etcd.cluster.kms.KmsPluginProbe;
 import dev.runbook.etcd.cluster.kubeadm.KubeadmConfigQuery;
 import dev.runbook.etcd.cluster.kubeadm.ReplaceKubeadmConfigAction;
 import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
@@ -365,7 +364,6 @@ public final class ScriptExamples {
                 new ContainerRunningProbe("etcd"),
                 new ContainerStoppedProbe("etcd"),
                 new StartupRequirementsProbe(prerequisites()),
-                new KmsPluginProbe(new StartupRequirement.RequiredKmsPlugin("kms", "v2", "/run/kms.sock", MINUTE)),
                 new Probe.SystemdUnitActiveProbe("etcd.service"),
                 new Probe.SystemdUnitInactiveProbe("etcd.service"),
                 new Probe.SystemdUnitPropertyProbe("etcd.service", "ExecStart", "argv[]=/usr/bin/etcd --name=it's ;"),

@@ -5,6 +5,7 @@ import dev.runbook.engine.transport.Node;
 import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
 import dev.runbook.etcd.core.client.KeyEntry;
 import dev.runbook.etcd.core.copies.SampledWrite;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -13,6 +14,11 @@ import java.util.function.Consumer;
 /** Queries one etcd member without changing any key. Each call has its own timeout. */
 public interface EtcdMemberClient extends AutoCloseable {
     MemberStatusReport readStatus() throws MemberUnreachableException;
+
+    /** Like {@link #readStatus()}, with the given timeout. Temporary and simulated members ignore the timeout. */
+    default MemberStatusReport readStatus(Duration timeout) throws MemberUnreachableException {
+        return readStatus();
+    }
 
     /** Returns the member list as this member sees it. The read is not linearizable, so it works without quorum. */
     List<MemberListEntry> listMembers() throws MemberUnreachableException;

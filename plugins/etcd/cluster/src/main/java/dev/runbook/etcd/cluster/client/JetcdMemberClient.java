@@ -8,6 +8,7 @@ import dev.runbook.etcd.core.client.ReadOnlyEtcdClient;
 import dev.runbook.etcd.core.client.ReadOnlyEtcdClient.ReadConsistency;
 import dev.runbook.etcd.core.copies.SampledWrite;
 import dev.runbook.etcd.core.objects.RegistryKey;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -35,7 +36,12 @@ record JetcdMemberClient(ReadOnlyEtcdClient reader, MetricsClient metrics, Optio
 
     @Override
     public MemberStatusReport readStatus() throws MemberUnreachableException {
-        var status = executeRequest(reader::getStatus);
+        return readStatus(JetcdMemberDialer.DEADLINE);
+    }
+
+    @Override
+    public MemberStatusReport readStatus(Duration timeout) throws MemberUnreachableException {
+        var status = executeRequest(() -> reader.getStatus(timeout));
         return new MemberStatusReport(
                 status.member().toString(),
                 status.cluster().toString(),

@@ -128,8 +128,14 @@ public final class ReadOnlyEtcdClient implements AutoCloseable {
 
     /** Returns the member's status. Does not require a quorum. */
     public MemberStatus getStatus() throws EtcdClientException {
-        StatusResponse status = executeRpc(() ->
-                withDeadline(MaintenanceGrpc.newBlockingStub(channel)).status(StatusRequest.getDefaultInstance()));
+        return getStatus(deadline);
+    }
+
+    /** Like {@link #getStatus()}, with another timeout than that of the client. */
+    public MemberStatus getStatus(Duration timeout) throws EtcdClientException {
+        StatusResponse status = executeRpc(() -> MaintenanceGrpc.newBlockingStub(channel)
+                .withDeadlineAfter(timeout)
+                .status(StatusRequest.getDefaultInstance()));
         return new MemberStatus(
                 new MemberId(status.getHeader().getMemberId()),
                 new ClusterId(status.getHeader().getClusterId()),

@@ -106,7 +106,9 @@ public record Rejoin(
             return Optional.empty();
         }
         var deferred = new DeferredProblems(listener);
-        var planned = engine.plan(createStopRequest(request, reached), run, /* strict= */ false, deferred);
+        // The hosts that are up now are not awaited, so the plan that the operator reads has all facts about them.
+        var first = createStopRequest(request, reached).with(new RunbookLoadRequest.InputArgument("wait=0s", "-e"));
+        var planned = engine.plan(first, run, /* strict= */ false, deferred);
         if (!(planned instanceof PlanResult.PreparedPlan stop)) {
             deferred.report();
             var none = new ClusterFacts(new LinkedHashMap<>(), Map.of());

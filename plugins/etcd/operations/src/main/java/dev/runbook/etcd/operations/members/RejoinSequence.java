@@ -242,7 +242,8 @@ public final class RejoinSequence {
             return new NothingToStop(plan);
         }
         shownRun = Optional.empty();
-        if (operator.applyConfirmed(plan)) {
+        // The facts of a booting host change all the time, and the plan stops its services whatever their state.
+        if (operator.applyConfirmed(plan.withoutComparingFacts())) {
 
             return new Stopped();
         }

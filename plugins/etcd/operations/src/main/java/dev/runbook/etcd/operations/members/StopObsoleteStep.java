@@ -14,6 +14,7 @@ import dev.runbook.api.step.RawStepParameter;
 import dev.runbook.api.step.StepConditions;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.api.step.StepPlan;
+import dev.runbook.engine.language.RunbookLoadResult;
 import dev.runbook.etcd.cluster.components.ApiServerAddress;
 import dev.runbook.etcd.cluster.components.ClusterRecords;
 import dev.runbook.etcd.cluster.components.EtcdServersFlag;
@@ -41,6 +42,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Stops the members of every cluster other than the current one, and keeps them stopped after the run. */
 public final class StopObsoleteStep extends ControlPlaneStep<StopObsoleteStep.Parameters> {
@@ -78,6 +80,20 @@ public final class StopObsoleteStep extends ControlPlaneStep<StopObsoleteStep.Pa
                         + " only those members. They stay stopped after a reboot, until they rejoin. Static pods are stopped"
                         + " together with the kubelet. ",
                 StepExecutionRole.DECLARES_OUTAGE);
+    }
+
+    /** Returns the hosts whose return a runbook awaits, if stopping their members is all that the runbook does. */
+    public static Set<String> listAwaitedHosts(RunbookLoadResult.LoadedRunbook loaded) {
+        var steps = loaded.selectedSteps();
+        if (steps.size() != 1 || !(steps.getFirst().call().type() instanceof StopObsoleteStep)) {
+            return Set.of();
+        }
+        var parameters = steps.getFirst().call().resolveStaticParameters(loaded.inputs());
+        var hosts = new HashSet<String>();
+        if (!parameters.field("wait_for").hasValue(Duration.ZERO)) {
+            parameters.field("joining").items().forEach(host -> host.text().ifPresent(hosts::add));
+        }
+        return hosts;
     }
 
     @Override

@@ -10,6 +10,7 @@ import dev.runbook.engine.runtime.facts.FactGatherer;
 import dev.runbook.engine.transport.Node;
 import dev.runbook.engine.transport.NodeSet;
 import dev.runbook.etcd.cluster.client.EtcdMemberClient;
+import dev.runbook.etcd.cluster.client.JetcdMemberDialer;
 import dev.runbook.etcd.cluster.client.MemberUnreachableException;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.DataDirectoryFacts;
@@ -18,6 +19,7 @@ import dev.runbook.etcd.cluster.facts.MemberDataOnDisk;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
 import dev.runbook.etcd.cluster.facts.MemberStatusResult;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,18 +35,35 @@ public final class ClusterFactCollector implements FactGatherer {
     private static final String HANGING_HOST_ADVICE =
             "check the host for a hung container runtime (`crictl ps`), disk or network file system, then plan again";
 
+    /**
+     * A member that has started without a quorum accepts connections, but answers no request until it has a leader
+     * (observed with etcd 3.5.16). Its data on disk shows to which cluster it belongs.
+     */
+    private static final Duration RETURNING_MEMBER_TIMEOUT = Duration.ofSeconds(1);
+
     private final NodeSet fleet;
     private final Map<String, List<String>> groups;
     private final Map<String, HostFacts> gathered = new ConcurrentHashMap<>();
     private final Predicate<String> needsAllFacts;
+    private final Set<String> returningHosts;
     private final RestartFactCollector restarts = new RestartFactCollector();
 
     public ClusterFactCollector(NodeSet fleet, Map<String, List<String>> groups) {
-        this(fleet, groups, _ -> true);
+        this(fleet, groups, _ -> true, Set.of());
     }
 
-    /** Creates a collector that examines the hosts outside {@code needsAllFacts} only if they may run a control plane. */
-    public ClusterFactCollector(NodeSet fleet, Map<String, List<String>> groups, Predicate<String> needsAllFacts) {
+    /**
+     * Creates a collector that examines the hosts outside {@code needsAllFacts} only if they may run a control plane.
+     *
+     * @param returningHosts the hosts that may be booting with obsolete data. They may accept writes while the facts are
+     *     gathered, so their members get little time to answer, and no host is checked for a restart.
+     */
+    public ClusterFactCollector(
+            NodeSet fleet,
+            Map<String, List<String>> groups,
+            Predicate<String> needsAllFacts,
+            Set<String> returningHosts) {
+        this.returningHosts = returningHosts;
         this.needsAllFacts = needsAllFacts;
         this.fleet = fleet;
         this.groups = groups;
@@ -116,10 +135,11 @@ public final class ClusterFactCollector implements FactGatherer {
     public void gatherFromHost(Node node, LoginFacts login) throws NodeUnreachableException {
         boolean member = groups.getOrDefault("etcd", List.of(login.host())).contains(login.host());
         var collector = new HostFactCollector(node, member);
+        var timeout = returningHosts.contains(login.host()) ? RETURNING_MEMBER_TIMEOUT : JetcdMemberDialer.DEADLINE;
         var facts = needsAllFacts.test(login.host()) || collector.mayRunControlPlane()
-                ? collector.collectFacts(login)
+                ? collector.collectFacts(login, timeout)
                 : HostFacts.outsideControlPlane(login.host(), login.identity(), login.clockSkew());
-        gathered.put(login.host(), restarts.examineHost(node, facts));
+        gathered.put(login.host(), returningHosts.isEmpty() ? restarts.examineHost(node, facts) : facts);
     }
 
     @Override

@@ -10,6 +10,7 @@ import dev.runbook.engine.formats.text.PathGlob;
 import dev.runbook.engine.runtime.facts.CachingHostQueryClient;
 import dev.runbook.engine.runtime.facts.FileFacts;
 import dev.runbook.engine.transport.Node;
+import dev.runbook.etcd.cluster.client.JetcdMemberDialer;
 import dev.runbook.etcd.cluster.containers.RunningContainersQuery;
 import dev.runbook.etcd.cluster.facts.ApiServerFacts;
 import dev.runbook.etcd.cluster.facts.HostFacts;
@@ -21,6 +22,7 @@ import dev.runbook.etcd.cluster.lineage.Lineage;
 import dev.runbook.etcd.cluster.model.KubeadmFiles;
 import dev.runbook.etcd.cluster.model.StartupRequirement;
 import dev.runbook.etcd.core.config.StaticPod;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -102,6 +104,10 @@ public final class HostFactCollector {
     }
 
     public HostFacts collectFacts(LoginFacts login) throws NodeUnreachableException {
+        return collectFacts(login, JetcdMemberDialer.DEADLINE);
+    }
+
+    HostFacts collectFacts(LoginFacts login, Duration statusTimeout) throws NodeUnreachableException {
         host.addResult(new HostQuery.HostIdentityQuery(), login.identity());
         host.query(buildInitialQueries());
         var configured = findManifestDirectory();
@@ -110,7 +116,8 @@ public final class HostFactCollector {
         var problems = new ArrayList<Problem>();
         var manifests = new ManifestFactCollector(host, directory, problems).collectFacts();
         var units = collectUnits();
-        var pendingMember = new MemberFactCollector(host, problems).collect(manifests, units, memberExpected);
+        var pendingMember =
+                new MemberFactCollector(host, statusTimeout, problems).collect(manifests, units, memberExpected);
         if (pendingMember.isEmpty() && !runsApiServer(manifests, units)) {
             KubernetesDistribution.detectUnsupportedDistribution(host).ifPresent(problems::add);
         }

@@ -26,6 +26,7 @@ import dev.runbook.etcd.core.config.MemberConfigException;
 import dev.runbook.etcd.core.config.StaticPodManifest;
 import dev.runbook.etcd.core.config.SystemdUnit;
 import dev.runbook.etcd.core.config.startup.EtcdVersion;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -35,7 +36,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Finds the member that a host is configured to run. A static pod manifest takes precedence over a systemd unit. */
-record MemberFactCollector(CachingHostQueryClient host, List<Problem> problems) {
+record MemberFactCollector(CachingHostQueryClient host, Duration statusTimeout, List<Problem> problems) {
     private static final HostQuery.BinaryLookupQuery ETCD_TOOL =
             new HostQuery.BinaryLookupQuery("etcd", List.of("--version"));
     /**
@@ -295,7 +296,7 @@ record MemberFactCollector(CachingHostQueryClient host, List<Problem> problems) 
                 "rename the unit that runs the etcd member of the Kubernetes cluster to etcd.service, then plan again");
     }
 
-    private static MemberStatusResult queryMember(Node node, EtcdConnectionConfig access) {
+    private MemberStatusResult queryMember(Node node, EtcdConnectionConfig access) {
         return readStatus(() -> EtcdMemberClient.open(node, access));
     }
 
@@ -304,9 +305,9 @@ record MemberFactCollector(CachingHostQueryClient host, List<Problem> problems) 
         EtcdMemberClient open() throws NodeUnreachableException, MemberUnreachableException;
     }
 
-    private static MemberStatusResult readStatus(MemberClientFactory member) {
+    private MemberStatusResult readStatus(MemberClientFactory member) {
         try (var reader = member.open()) {
-            var status = reader.readStatus();
+            var status = reader.readStatus(statusTimeout);
             if (status.learner()) {
                 // A learner rejects the requests for members and alarms (etcd: v3rpc/util.go,
                 // isRPCSupportedForLearner).
@@ -356,7 +357,7 @@ record MemberFactCollector(CachingHostQueryClient host, List<Problem> problems) 
      *
      * @param candidates at least one candidate, with the most likely first
      */
-    private static MemberStatusResponse queryMember(Node node, List<EtcdConnectionConfig> candidates) {
+    private MemberStatusResponse queryMember(Node node, List<EtcdConnectionConfig> candidates) {
         return queryMember(node, candidates, queryMember(node, candidates.getFirst()));
     }
 
@@ -364,7 +365,7 @@ record MemberFactCollector(CachingHostQueryClient host, List<Problem> problems) 
      * Queries the member's status on a separate thread. The TLS files are requested first, on the calling thread, so
      * that the request is not queued behind other commands on the host.
      */
-    private static Supplier<MemberStatusResponse> queryMemberAsync(Node node, List<EtcdConnectionConfig> candidates) {
+    private Supplier<MemberStatusResponse> queryMemberAsync(Node node, List<EtcdConnectionConfig> candidates) {
         var first = openMemberClientEagerly(node, candidates.getFirst());
         return NodeSet.startAsync(() -> queryMember(node, candidates, readStatus(first)));
     }
@@ -380,7 +381,7 @@ record MemberFactCollector(CachingHostQueryClient host, List<Problem> problems) 
         }
     }
 
-    private static MemberStatusResponse queryMember(
+    private MemberStatusResponse queryMember(
             Node node, List<EtcdConnectionConfig> candidates, MemberStatusResult first) {
         var reasons = new LinkedHashSet<String>();
         for (var candidate : candidates) {

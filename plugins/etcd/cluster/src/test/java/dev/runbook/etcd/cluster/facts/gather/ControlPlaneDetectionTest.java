@@ -20,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -77,7 +78,7 @@ class ControlPlaneDetectionTest {
                 "/var/lib/runbook", List.of(directory.toString()), Duration.ofSeconds(30), Duration.ofSeconds(15));
         var node = new RemoteShellNode("a", "root", become, LocalTransport::new, settings);
         try (var fleet = new NodeSet(new LinkedHashMap<>(Map.of("a", node)))) {
-            var collector = new ClusterFactCollector(fleet, Map.of(), _ -> false);
+            var collector = new ClusterFactCollector(fleet, Map.of(), _ -> false, Set.of());
             return ClusterFacts.from(
                             FactCollector.collectFacts(fleet, Map.of(), Clock.systemUTC(), List.of(collector), _ -> {})
                                     .facts())
