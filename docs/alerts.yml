@@ -39,6 +39,13 @@ groups:
             This backup may not restore the cluster. Read the check result that is stored next to the backup,
             then take a new backup and check it.
 
+      - alert: RunbookBackupUnreadableByKubernetes
+        expr: runbook_backup_drill_api_server_passed == 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.cluster }}: the trial API server of the last drill could not read every object"
+          description: The output of the drill names the keys. Repair them in the cluster, then take a new backup and repeat the drill.
+
       - alert: RunbookBackupVerificationTooOld
         expr: time() - runbook_backup_check_passed_timestamp_seconds{kind="verified"} > 8 * 86400
         labels: {severity: warning}

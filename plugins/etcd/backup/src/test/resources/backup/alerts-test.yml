@@ -35,6 +35,8 @@ tests:
         values: 0+86400x60
       - series: runbook_backup_check_passed{cluster="prod",kind="drilled"}
         values: 1x9 0x50
+      - series: runbook_backup_drill_api_server_passed{cluster="prod"}
+        values: 1x20 0x39
       - series: runbook_backup_check_passed_timestamp_seconds{cluster="prod",kind="verified"}
         values: 0x60
       - series: runbook_backup_check_passed_timestamp_seconds{cluster="prod",kind="drilled"}
@@ -51,6 +53,7 @@ tests:
         exp_samples:
           - {labels: '{alertname="RunbookBackupCheckFailed"}', value: 1}
           - {labels: '{alertname="RunbookBackupDrillTooOld"}', value: 1}
+          - {labels: '{alertname="RunbookBackupUnreadableByKubernetes"}', value: 1}
           - {labels: '{alertname="RunbookBackupVerificationTooOld"}', value: 1}
 
   - name: A backup of half the size is reported for two days

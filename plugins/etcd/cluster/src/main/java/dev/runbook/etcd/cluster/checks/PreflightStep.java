@@ -498,7 +498,7 @@ public final class PreflightStep extends ControlPlaneStep<PreflightStep.Paramete
                                         .orElse("the API server runs without --encryption-provider-config, but the"
                                                 + " objects require the keys ")
                                 + String.join(", ", missing),
-                        "add the missing keys after the current keys in the encryption configuration of every"
+                        "add the missing keys, or `identity: {}`, after the current keys in the encryption configuration of every"
                                 + " API server, or restore a snapshot that was saved with the current keys. A"
                                 + " backup of the host files from the time of the snapshot contains the missing"
                                 + " keys, and so does the file CONFIG.retired-RUN that a key rotation leaves"));

@@ -68,6 +68,11 @@ public final class StartApiServerStep extends ControlPlaneStep<StartApiServerSte
             actions.add(new SystemdUnitAction.RestartUnit(KUBELET_UNIT));
         }
         started.forEach(probe -> actions.addWaitForProbe(probe, deadline));
+        if (started.contains(new Probe.SystemdUnitActiveProbe(ControlPlaneComponent.unitName(API_SERVER)))) {
+            // A run that only ends its outage, as after a revert, executes no later step that would verify the server.
+            var timeout = context.computeTimeoutForDatabaseSize(READY_TIMEOUT);
+            ApiServerAddress.of(facts).ifPresent(api -> actions.addWaitForProbe(api.createReadinessProbe(), timeout));
+        }
         if (!actions.isEmpty()) {
             return StepPlan.PlannedActions.of(actions.toList());
         }

@@ -10,9 +10,15 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** The encrypted objects in a snapshot, grouped by encryption key, with one sample value for each key. */
 public final class EncryptedObjects {
+    /** No API server becomes ready unless it can list these resources. Their keys have the names that a configuration uses. */
+    private static final List<String> ESSENTIAL_RESOURCES = List.of("secrets", "configmaps");
+
     /** One of the values that need the same key of a KMS plugin. All values of a KMS v1 provider count as one group. */
     public record KmsSample(String etcdKey, KmsEnvelope envelope, long count) {
         public boolean isDecryptedBy(byte[] dataKey) {
@@ -28,6 +34,7 @@ public final class EncryptedObjects {
     private static final class EncryptedValueSample {
         private final byte[] path;
         private final byte[] value;
+        private final Set<String> resources = new TreeSet<>();
         private long count;
 
         EncryptedValueSample(MvccKeyValue key) {
@@ -41,10 +48,14 @@ public final class EncryptedObjects {
     private final Map<EncryptionPrefix, EncryptedValueSample> samples = new LinkedHashMap<>();
     private final Map<KmsKeyName, KmsSample> kmsSamples = new LinkedHashMap<>();
 
-    private EncryptedObjects() {}
+    private final KeyspaceView snapshot;
+
+    private EncryptedObjects(KeyspaceView snapshot) {
+        this.snapshot = snapshot;
+    }
 
     public static EncryptedObjects collectFromSnapshot(KeyspaceView snapshot) throws InvalidSnapshotException {
-        var found = new EncryptedObjects();
+        var found = new EncryptedObjects(snapshot);
         snapshot.forEachEncryptedKey(found::recordEncryptedObject);
         return found;
     }
@@ -53,11 +64,20 @@ public final class EncryptedObjects {
         var start = key.value().asSlice(0, Math.min(key.value().byteSize(), EncryptionPrefix.MAX_LENGTH));
         EncryptionPrefix.parseFromValue(MappedMemoryReader.copyToByteArray(start))
                 .ifPresent(prefix -> {
-                    samples.computeIfAbsent(prefix, _ -> new EncryptedValueSample(key)).count++;
+                    var sample = samples.computeIfAbsent(prefix, _ -> new EncryptedValueSample(key));
+                    sample.count++;
+                    var name = key.keyAsString();
+                    ESSENTIAL_RESOURCES.stream()
+                            .filter(resource -> name.startsWith(getKeyPrefix(resource)))
+                            .forEach(sample.resources::add);
                     if (prefix.isKms()) {
                         KmsEnvelope.parse(key.valueBytes()).ifPresent(envelope -> recordKmsObject(key, envelope));
                     }
                 });
+    }
+
+    private static String getKeyPrefix(String resource) {
+        return "/registry/" + resource + "/";
     }
 
     private void recordKmsObject(MvccKeyValue key, KmsEnvelope envelope) {
@@ -75,11 +95,12 @@ public final class EncryptedObjects {
     /**
      * Describes each encryption key that the snapshot needs but the EncryptionConfiguration lacks, including the number
      * of affected objects. Descriptions contain no secrets. A KMS provider counts as present if the configuration names
-     * it.
+     * it. Unencrypted objects need the provider {@code identity}. The snapshot must still be open.
      *
      * @param configuration the API server's EncryptionConfiguration, or empty if the API server has none
      */
-    public List<String> findMissingKeys(Optional<EncryptionConfiguration> configuration) {
+    public List<String> findMissingKeys(Optional<EncryptionConfiguration> configuration)
+            throws InvalidSnapshotException {
         var missing = new ArrayList<String>();
         samples.forEach((name, sample) -> {
             var description = name.keyName() + " (" + name.provider() + (name.isKms() ? " " + name.version() : "")
@@ -88,8 +109,24 @@ public final class EncryptedObjects {
                 missing.add(description + ")");
             } else if (!configuration.get().canRead(sample.path, sample.value)) {
                 missing.add(description + "; the configuration has a different key with the same name)");
+            } else {
+                sample.resources.stream()
+                        .filter(resource -> !configuration.get().appliesTo(resource, Optional.of(name)))
+                        .forEach(resource -> missing.add(
+                                description + "; the configuration does not list this key for " + resource + ")"));
             }
         });
+        for (var resource : ESSENTIAL_RESOURCES) {
+            if (configuration.isPresent() && !configuration.get().appliesTo(resource, Optional.empty())) {
+                var count = new AtomicLong();
+                snapshot.forEachUnencryptedKeyIn(
+                        directory -> directory.startsWith(getKeyPrefix(resource)), _ -> count.incrementAndGet());
+                if (count.get() > 0) {
+                    missing.add("identity (the provider for unencrypted " + resource + ", " + count
+                            + (count.get() == 1 ? " object)" : " objects)"));
+                }
+            }
+        }
         return missing;
     }
 }

@@ -7,8 +7,11 @@ import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import javax.crypto.AEADBadTagException;
@@ -30,7 +33,8 @@ import tools.jackson.databind.JsonNode;
 public final class EncryptionConfiguration {
     private static final int NONCE_BYTES = 24;
     private static final int TAG_BYTES = 16;
-    private static final List<String> PROVIDERS = List.of("aescbc", "aesgcm", "secretbox", "kms", "identity");
+    private static final String IDENTITY = "identity";
+    private static final List<String> PROVIDERS = List.of("aescbc", "aesgcm", "secretbox", "kms", IDENTITY);
 
     /** An encryption key. {@code toString} omits the secret. */
     private record EncryptionKey(String provider, String name, ByteString secret) {
@@ -51,15 +55,23 @@ public final class EncryptionConfiguration {
     private final List<KmsProvider> plugins;
     private final KmsDecryptor kms;
 
-    private EncryptionConfiguration(List<EncryptionKey> keys, List<KmsProvider> plugins, KmsDecryptor kms) {
+    /** The names of the keys and KMS providers, and {@link #IDENTITY}, by the resource or wildcard that they apply to. */
+    private final Map<String, Set<String>> providersByResource;
+
+    private EncryptionConfiguration(
+            List<EncryptionKey> keys,
+            List<KmsProvider> plugins,
+            KmsDecryptor kms,
+            Map<String, Set<String>> providersByResource) {
         this.keys = List.copyOf(keys);
         this.plugins = List.copyOf(plugins);
         this.kms = kms;
+        this.providersByResource = providersByResource;
     }
 
     /** Returns a copy that can also decrypt the values of {@code kms} providers. */
     public EncryptionConfiguration withKms(KmsDecryptor decryptor) {
-        return new EncryptionConfiguration(keys, plugins, decryptor);
+        return new EncryptionConfiguration(keys, plugins, decryptor, providersByResource);
     }
 
     /** Lists the distinct {@code kms} providers of a configuration, or none if the text is not valid YAML. */
@@ -107,18 +119,31 @@ public final class EncryptionConfiguration {
                     "the file is not an EncryptionConfiguration because it has no `resources` list");
         }
         var keys = new ArrayList<EncryptionKey>();
-
+        var providersByResource = new HashMap<String, Set<String>>();
         for (var resource : tree.path("resources")) {
+            var names = new HashSet<String>();
             for (var provider : resource.path("providers")) {
-
                 for (var algorithm : List.of("aescbc", "aesgcm", "secretbox")) {
                     for (var key : provider.path(algorithm).path("keys")) {
                         keys.add(parseKey(algorithm, key));
+                        names.add(algorithm + ":" + keys.getLast().name());
                     }
                 }
+                if (provider.hasNonNull("kms")) {
+                    names.add("kms:" + provider.at("/kms/name").asString(""));
+                }
+                if (provider.hasNonNull(IDENTITY)) {
+                    names.add(IDENTITY);
+                }
+            }
+            for (var name : resource.path("resources")) {
+                providersByResource
+                        .computeIfAbsent(name.asString("").replaceFirst("\\.$", ""), _ -> new HashSet<>())
+                        .addAll(names);
             }
         }
-        return new EncryptionConfiguration(keys, listKmsProviders(tree), (_, _) -> Optional.empty());
+        return new EncryptionConfiguration(
+                keys, listKmsProviders(tree), (_, _) -> Optional.empty(), providersByResource);
     }
 
     /** Returns why an API server rejects a configuration when it starts. The reason never contains a secret. */
@@ -165,6 +190,23 @@ public final class EncryptionConfiguration {
         } catch (IllegalArgumentException notBase64) {
             throw new IllegalArgumentException("the secret of encryption key " + name + " is not valid base64");
         }
+    }
+
+    /**
+     * Returns whether the API server tries a provider for a resource of the core group. An entry for the resource takes
+     * precedence over the wildcards (Kubernetes: encryptionconfig, {@code transformerFromOverrides}).
+     *
+     * @param prefix the provider and its key, or empty for unencrypted values
+     */
+    boolean appliesTo(String resource, Optional<EncryptionPrefix> prefix) {
+        var name = prefix.map(found -> found.provider() + ":" + found.keyName()).orElse(IDENTITY);
+        for (var entry : List.of(resource, "*", "*.*")) {
+            var providers = providersByResource.get(entry);
+            if (providers != null) {
+                return providers.contains(name);
+            }
+        }
+        return prefix.isEmpty();
     }
 
     /** Returns whether the EncryptionConfiguration has a key or a KMS provider for the given prefix. */

@@ -125,6 +125,12 @@ public final class KeyspaceView {
         visit(slot -> scan.leased.get(index.getPositionInBucket(slot)), _ -> true, false, visitor);
     }
 
+    /** Like {@link #forEachKeyIn}, but in file order, and without the keys whose values an API server has encrypted. */
+    public void forEachUnencryptedKeyIn(Predicate<String> directories, KeyVisitor visitor)
+            throws InvalidSnapshotException {
+        visitDirectories(directories, entry -> !scan.encrypted.get(entry), false, visitor);
+    }
+
     /** Visits, in byte order, the keys whose values an API server has encrypted. */
     public void forEachEncryptedKey(KeyVisitor visitor) throws InvalidSnapshotException {
         visit(slot -> scan.encrypted.get(index.getPositionInBucket(slot)), _ -> true, true, visitor);

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.runbook.LocalBinaries;
+import dev.runbook.etcd.core.client.LocalEtcd;
 import dev.runbook.etcd.core.encryption.EncryptionConfiguration.DecryptionException;
 import dev.runbook.etcd.core.snapshot.KeyspaceView;
 import dev.runbook.etcd.core.snapshot.SnapshotFile;
@@ -108,6 +110,34 @@ class EncryptionConfigurationTest {
                     .containsExactlyInAnyOrder("key1 (aescbc, 1 object)", "key1 (secretbox, 1 object)");
             assertThat(objects.findMissingKeys(Optional.of(configurationWithKey("aesgcm", "key1", other))))
                     .contains("key1 (aesgcm, 1 object; the configuration has a different key with the same name)");
+            assertThat(objects.findMissingKeys(Optional.of(EncryptionConfiguration.parse("""
+                resources:
+                - {resources: [pods], providers: [aesgcm: {keys: [{name: key1, secret: %s}]}]}
+                - {resources: ['*.'], providers: [kms: {name: vault}]}
+                """.formatted(SECRET)))))
+                    .contains("key1 (aesgcm, 1 object; the configuration does not list this key for secrets)");
+        }
+    }
+
+    @Test
+    void requiresIdentityForSecretsFromBeforeTheEncryption(@TempDir Path directory) throws Exception {
+        LocalBinaries.require("etcd", "etcdctl");
+        try (var etcd = LocalEtcd.start(directory, "data", LocalEtcd.newPeerUrl(), "plain")
+                .awaitReady()) {
+            etcd.etcdctl("put", "/registry/secrets/shop/old", "{}");
+            etcd.etcdctl("put", "/registry/secrets/shop/new", "k8s:enc:kms:v2:vault:x");
+            etcd.etcdctl("put", "/registry/configmaps/shop/plain", "{}");
+            etcd.etcdctl("snapshot", "save", "plain.db");
+        }
+        var configuration = "resources: [{resources: [secrets], providers: [kms: {name: vault, apiVersion: v2}%s]}]";
+        try (var opened = SnapshotFile.open(directory.resolve("plain.db"))) {
+            var objects = EncryptedObjects.collectFromSnapshot(KeyspaceView.openAtLatestRevision(opened));
+
+            assertThat(objects.findMissingKeys(Optional.of(EncryptionConfiguration.parse(configuration.formatted("")))))
+                    .containsExactly("identity (the provider for unencrypted secrets, 1 object)");
+            assertThat(objects.findMissingKeys(
+                            Optional.of(EncryptionConfiguration.parse(configuration.formatted(", identity: {}")))))
+                    .isEmpty();
         }
     }
 

@@ -19,12 +19,12 @@ public enum RestoreSideEffect {
             "save any data that exists only in the listed pods, and the manifests of the workloads that must keep running"),
     DUPLICATED_PODS(
             "pods that can run twice",
-            "these pods were recreated or scheduled after the snapshot, so the restored pod can start while the current pod is still terminating",
-            "stop these pods and wait until they are gone, because two copies can corrupt their data (kubectl -n NAMESPACE scale statefulset NAME --replicas=0)"),
+            "these pods were recreated, replaced or scheduled after the snapshot, so the restored pod can start while the current pod is still terminating",
+            "stop these pods and wait until they are gone, because two copies can corrupt their data (kubectl -n NAMESPACE scale KIND/NAME --replicas=0)"),
     KILLED_PODS(
             "newer pods on control plane hosts",
             "a restarted kubelet does not know these pods, so their grace period does not apply",
-            "stop these pods or drain their nodes, because the restore kills them after 2 s without their preStop hooks (kubectl drain NODE --ignore-daemonsets)"),
+            "stop these pods, because the restore kills them after 2 s without their preStop hooks. If you drain a node, plan again, because the evicted pods can then run twice"),
     REPEATED_JOBS(
             "jobs that were unfinished when the snapshot was taken",
             "the unfinished jobs run again after the restore",

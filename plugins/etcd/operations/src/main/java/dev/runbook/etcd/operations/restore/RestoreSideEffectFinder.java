@@ -16,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -55,6 +56,7 @@ public final class RestoreSideEffectFinder implements Consumer<KeyChange> {
     private final List<String> deletedPods = new ArrayList<>();
     private final List<String> recreatedPods = new ArrayList<>();
     private final List<String> scheduledPods = new ArrayList<>();
+    private final List<String> restoredPods = new ArrayList<>();
 
     public RestoreSideEffectFinder(KeyspaceView snapshot) throws InvalidSnapshotException {
         this.snapshot = snapshot;
@@ -125,7 +127,10 @@ public final class RestoreSideEffectFinder implements Consumer<KeyChange> {
     private void onKeyRestored(String key, RegistryKey object) {
         switch (object.resource()) {
             case "nodes" -> recordAffectedObject(RestoreSideEffect.RESTORED_NODES, object);
-            case "pods" -> webhooks.recordMissingPod(object);
+            case "pods" -> {
+                webhooks.recordMissingPod(object);
+                restoredPods.add(key);
+            }
             case "jobs" ->
                 recordSideEffectIfMatching(
                         RestoreSideEffect.REPEATED_JOBS, key, RestoreSideEffectFinder::isUnfinishedJob);
@@ -153,12 +158,15 @@ public final class RestoreSideEffectFinder implements Consumer<KeyChange> {
             Predicate<String> isMirror, Set<String> podsOnControlPlane) throws InvalidSnapshotException {
         deletedPods.removeIf(isMirror);
         recordPods(RestoreSideEffect.TERMINATED_PODS, List.of(recreatedPods, deletedPods), _ -> true);
-        recordPods(RestoreSideEffect.DUPLICATED_PODS, List.of(recreatedPods, scheduledPods), _ -> true);
+        recordPods(
+                RestoreSideEffect.DUPLICATED_PODS,
+                List.of(recreatedPods, scheduledPods, listSuccessorsOfPodsWithVolumes()),
+                _ -> true);
         recordPods(
                 RestoreSideEffect.KILLED_PODS,
                 List.of(recreatedPods, scheduledPods, deletedPods),
                 podsOnControlPlane::contains);
-        List.of(recreatedPods, scheduledPods, deletedPods).forEach(List::clear);
+        List.of(recreatedPods, scheduledPods, deletedPods, restoredPods).forEach(List::clear);
         // Decoding pods is expensive, so decode them only if the snapshot has admission webhooks.
         if (webhooks.hasWebhooks()) {
             visitSnapshotObjects(webhooks::isPossibleWebhookBackend, webhooks::addWebhookBackend);
@@ -168,6 +176,37 @@ public final class RestoreSideEffectFinder implements Consumer<KeyChange> {
             found.put(RestoreSideEffect.BLOCKING_WEBHOOKS, blocking);
         }
         return Collections.unmodifiableMap(found);
+    }
+
+    /** Returns the newer pods of workloads, such as Deployments, whose restored pods have other names and a volume claim. */
+    private List<String> listSuccessorsOfPodsWithVolumes() {
+        var newerWorkloads = deletedPods.stream()
+                .map(RestoreSideEffectFinder::removeGeneratedSuffix)
+                .collect(Collectors.toSet());
+        var withVolumes = new HashSet<String>();
+        for (var key : restoredPods) {
+            var workload = removeGeneratedSuffix(key);
+            if (newerWorkloads.contains(workload)
+                    && !withVolumes.contains(workload)
+                    && findValue(key)
+                            .flatMap(UnstructuredObject::tryDecodeFields)
+                            .filter(RestoreSideEffectFinder::hasVolumeClaim)
+                            .isPresent()) {
+                withVolumes.add(workload);
+            }
+        }
+        return deletedPods.stream()
+                .filter(key -> withVolumes.contains(removeGeneratedSuffix(key)))
+                .toList();
+    }
+
+    /** Removes the hash of the pod template and the random suffix, which have no vowels (Kubernetes: util/rand). */
+    private static String removeGeneratedSuffix(String key) {
+        return key.replaceFirst("(-[b-df-hj-np-tv-z2-9]{6,10})?-[b-df-hj-np-tv-z2-9]{5}$", "");
+    }
+
+    private static boolean hasVolumeClaim(JsonNode pod) {
+        return pod.at("/spec/volumes").valueStream().anyMatch(volume -> volume.has("persistentVolumeClaim"));
     }
 
     private void recordPods(RestoreSideEffect effect, List<List<String>> keys, Predicate<String> nameFilter) {

@@ -22,8 +22,8 @@ record StoredResources(KeyspaceView view, String prefix, Map<String, Keys> byRes
 
     /** A summary of the keys of one resource. There may be millions, so their names are read only when needed. */
     static final class Keys {
-        /** The trial has no watch cache, which doubles the memory, so it does not notice these objects by itself. */
-        final List<String> nameless = new ArrayList<>();
+        /** The keys whose objects have another name or namespace. Lists work in the trial, which has no watch cache. */
+        final List<String> misnamed = new ArrayList<>();
 
         long largestBytes = 1;
     }
@@ -52,8 +52,8 @@ record StoredResources(KeyspaceView view, String prefix, Map<String, Keys> byRes
             if (name.startsWith(prefix)) {
                 var object = parse(name, prefix);
                 var keys = found.computeIfAbsent(object.resource(), _ -> new Keys());
-                if (lacksName(key.valueBytes(), !object.namespace().isEmpty())) {
-                    keys.nameless.add(name);
+                if (isMisnamed(key.valueBytes(), object)) {
+                    keys.misnamed.add(name);
                 }
                 keys.largestBytes = Math.max(keys.largestBytes, key.size());
             }
@@ -76,7 +76,7 @@ record StoredResources(KeyspaceView view, String prefix, Map<String, Keys> byRes
     }
 
     /** Returns false for a value that only the API server can judge, such as an encrypted value. */
-    private static boolean lacksName(byte[] value, boolean namespaced) {
+    private static boolean isMisnamed(byte[] value, RegistryKey key) {
         try {
             var metadata = switch (StoredObject.of(value)) {
                 case StoredObject.JsonValue(var tree) ->
@@ -88,8 +88,9 @@ record StoredResources(KeyspaceView view, String prefix, Map<String, Keys> byRes
                     List.<String>of();
             };
             return !metadata.isEmpty()
-                    && (metadata.getFirst().isEmpty()
-                            || (namespaced && metadata.getLast().isEmpty()));
+                    && (!metadata.getFirst().equals(key.name())
+                            || (!key.namespace().isEmpty()
+                                    && !metadata.getLast().equals(key.namespace())));
         } catch (IOException undecodable) {
             return false;
         }
@@ -101,6 +102,19 @@ record StoredResources(KeyspaceView view, String prefix, Map<String, Keys> byRes
 
     static RegistryKey parse(String key, String prefix) {
         return RegistryKey.of("/registry/" + key.substring(prefix.length()));
+    }
+
+    /** Returns the resources in API groups that nothing serves. An APIService is named VERSION.GROUP. */
+    List<String> listResourcesWithoutDefinition() {
+        var groups = new HashSet<String>();
+        for (var key : listKeys("apiregistration.k8s.io/apiservices")) {
+            groups.add(parse(key, prefix).name().replaceFirst("^[^.]*\\.", ""));
+        }
+        var defined = listResourcesThatMustBeServed();
+        return byResource.keySet().stream()
+                .filter(resource -> resource.contains("/") && !defined.contains(resource))
+                .filter(resource -> !groups.contains(resource.substring(0, resource.indexOf('/'))))
+                .toList();
     }
 
     /** Returns the built-in and the defined resources, which excludes the keys of aggregated servers and other programs. */

@@ -45,6 +45,8 @@ final class TrialExaminer {
     private static final Duration DIAGNOSIS_INTERVAL = Duration.ofSeconds(4);
     private static final long PAGE_BYTES = 16L << 20;
     private static final int MAX_NAMED_KEYS = 200;
+    private static final int MAX_EMPTY_RESOURCES = 50;
+    private static final Pattern MISSING_SERVICE = Pattern.compile("conversion webhook for .*service \\S+ not found");
 
     sealed interface Verdict {}
 
@@ -92,23 +94,31 @@ final class TrialExaminer {
     }
 
     static Verdict examine(VerifyTrialApiServer trial, Execution.Context context) throws NodeUnreachableException {
+        var withoutKeys = new TrialExaminer(trial, context, Optional.empty());
+        // Reading the snapshot must not delay a restore whose trial was skipped.
+        try {
+            var skipReason =
+                    withoutKeys.call("rb_print_trial_skip_reason", List.of()).strip();
+            if (!skipReason.isEmpty()) {
+                return new Inconclusive(TrialLog.toPrintable(skipReason));
+            }
+        } catch (InconclusiveException e) {
+            return new Inconclusive(String.valueOf(e.getMessage()));
+        }
         try (var database = BboltFile.open(Path.of(trial.snapshot()))) {
             if (!database.computeHash().sha256().equals(Optional.of(trial.sha256()))) {
-                return new TrialExaminer(trial, context, Optional.empty()).examine();
+                return withoutKeys.examine();
             }
             var file = SnapshotFile.of(database);
             return new TrialExaminer(trial, context, Optional.of(StoredResources.read(file, trial.prefix()))).examine();
         } catch (InvalidSnapshotException notOnController) {
-            return new TrialExaminer(trial, context, Optional.empty()).examine();
+            return withoutKeys.examine();
         }
     }
 
     private Verdict examine() throws NodeUnreachableException {
         try {
-            var skipReason = call("rb_print_trial_skip_reason", List.of()).strip();
-            if (!skipReason.isEmpty()) {
-                return new Inconclusive(TrialLog.toPrintable(skipReason));
-            }
+
             var failure = awaitReadiness();
             if (failure.isPresent()) {
                 return new NotReady(failure.get());
@@ -179,7 +189,11 @@ final class TrialExaminer {
                 if (error.isPresent()
                         && error.get().status().equals("500")
                         && !TrialLog.isCausedByEnvironment(error.get().body())) {
-                    errors.add(describeError(resource, error.get()));
+                    var description = describeError(resource, error.get());
+                    // An error in the data occurs every time.
+                    if (list(resource).isPresent()) {
+                        errors.add(description);
+                    }
                 }
             }
         }
@@ -198,13 +212,25 @@ final class TrialExaminer {
             pause();
             served = discover();
         }
+        for (var directory :
+                stored.map(StoredResources::listResourcesWithoutDefinition).orElse(List.of())) {
+            if (!served.containsKey(directory)) {
+                findings.add("neither a CustomResourceDefinition nor an APIService exists for " + directory
+                        + nameKeys(findKeys(directory)));
+            }
+        }
         for (var directory : required.orElse(Set.of())) {
             if (!served.containsKey(directory)) {
                 findings.add("the API server does not serve " + directory + nameKeys(findKeys(directory)));
             }
         }
+        int emptyResources = 0;
         for (var versions : served.entrySet()) {
-            if (stored.isEmpty() || isStored(versions.getKey())) {
+            var directory = versions.getKey();
+            // A definition can be unusable without any object, but each definition costs the server time and memory.
+            if (stored.isEmpty()
+                    || isStored(directory)
+                    || (directory.contains("/") && ++emptyResources <= MAX_EMPTY_RESOURCES)) {
                 listWithoutWebhook(versions.getValue());
             }
         }
@@ -216,12 +242,11 @@ final class TrialExaminer {
             context.reportStatus("listing " + resource.plural());
             var error = list(resource);
             if (error.isEmpty()) {
-                var nameless = stored.map(keys -> keys.find(resource.directory()).nameless)
-                        .orElse(List.of());
-                if (!nameless.isEmpty()) {
-                    findings.add("an object without a name or a namespace keeps a real API server from watching "
-                            + resource.plural() + nameKeys(nameless));
-                }
+                checkListedResource(resource, versions);
+                return;
+            }
+            if (MISSING_SERVICE.matcher(error.get().body()).find()) {
+                findings.add(describeFailedList(resource, error.get()));
                 return;
             }
             if (!error.get().body().contains("conversion webhook for")) {
@@ -229,14 +254,42 @@ final class TrialExaminer {
                 if (error.get().status().isEmpty()) {
                     throw explainExit();
                 }
-                if (error.get().status().matches("000|504")) {
-                    throw new InconclusiveException("the list of " + resource.plural() + " has timed out");
+                if (error.get().status().matches("000|429|504")
+                        || TrialLog.isCausedByEnvironment(error.get().body())) {
+                    throw new InconclusiveException(describeFailedList(resource, error.get()));
                 }
                 // A real API server waits for these objects, but the trial runs without the webhook plugins.
-                hasUnreadableWebhook |= resource.directory().matches("(mutating|validating)webhookconfigurations")
-                        && !TrialLog.isCausedByEnvironment(error.get().body());
+                hasUnreadableWebhook |= resource.directory().matches("(mutating|validating)webhookconfigurations");
                 findings.add(describeError(resource, error.get()));
                 return;
+            }
+        }
+    }
+
+    /** Looks for the errors that a successful list of one version does not show. */
+    private void checkListedResource(Resource resource, List<Resource> versions)
+            throws NodeUnreachableException, InconclusiveException {
+        var misnamed =
+                stored.map(keys -> keys.find(resource.directory()).misnamed).orElse(List.of());
+        if (!misnamed.isEmpty()) {
+            findings.add("a real API server cannot watch or get " + resource.plural()
+                    + " whose name or namespace is missing, or differs from the key" + nameKeys(misnamed));
+        }
+        if (resource.directory().contains("/")) {
+            for (var other : versions.subList(versions.indexOf(resource) + 1, versions.size())) {
+                var response = parse(call(
+                        "rb_list_from_trial",
+                        List.of(StartTrialApiServer.URL + other.base() + "/" + other.plural() + "?limit=1")));
+                if (MISSING_SERVICE.matcher(response.body()).find()) {
+                    findings.add("cannot list " + other.plural() + " in " + other.base()
+                            + ", because the Service of the conversion webhook does not exist");
+                }
+            }
+        } else if (resource.directory().matches("deployments|statefulsets")) {
+            // The server does not validate what it reads, but it parses the selector for an autoscaler.
+            var invalid = findUnreadableKeys(resource, findKeys(resource.directory()), "/scale");
+            if (!invalid.isEmpty()) {
+                findings.add("cannot get the scale of " + resource.plural() + nameKeys(invalid));
             }
         }
     }
@@ -324,45 +377,66 @@ final class TrialExaminer {
     /** Reads the objects one by one, because the error of a list does not name the object. */
     private String describeError(Resource resource, Response error)
             throws NodeUnreachableException, InconclusiveException {
-        var unreadable = new ArrayList<String>();
-        var unnamed = new ArrayList<String>();
-        var urls = new LinkedHashMap<String, String>();
-        for (var key : findKeys(resource.directory())) {
-            var object = StoredResources.parse(key, trial.prefix());
-            if (object.name().isEmpty()
-                    || object.name().contains("/")
-                    || object.namespace().isEmpty() == resource.namespaced()) {
-                unnamed.add(key);
-            } else {
-                urls.put(
-                        key,
-                        StartTrialApiServer.URL + resource.base()
-                                + (resource.namespaced() ? "/namespaces/" + escape(object.namespace()) : "")
-                                + "/" + resource.plural() + "/" + escape(object.name()));
-            }
+        var keys = findKeys(resource.directory());
+        try {
+            var unreadable = findUnreadableKeys(resource, keys, "");
+            // A list also includes the keys that no URL leads to.
+            return describeFailedList(resource, error)
+                    + nameKeys(
+                            unreadable.isEmpty()
+                                    ? keys.stream()
+                                            .filter(key ->
+                                                    findUrl(resource, key).isEmpty())
+                                            .toList()
+                                    : unreadable);
+        } catch (InconclusiveException e) {
+            // The error of the list remains a finding.
+            return describeFailedList(resource, error) + "\n  The keys are unknown, because " + e.getMessage();
         }
-        var remark = "";
+    }
+
+    private static String describeFailedList(Resource resource, Response error) {
+        var message =
+                error.body().isEmpty() ? "HTTP status " + error.status() : TrialLog.removeQuotedData(error.body());
+        // Reports would mask the text after "secrets:".
+        return "cannot list " + resource.plural() + " (" + message + ")";
+    }
+
+    private Optional<String> findUrl(Resource resource, String key) {
+        var object = StoredResources.parse(key, trial.prefix());
+        if (object.name().isEmpty()
+                || object.name().contains("/")
+                || object.namespace().isEmpty() == resource.namespaced()) {
+            return Optional.empty();
+        }
+        return Optional.of(StartTrialApiServer.URL + resource.base()
+                + (resource.namespaced() ? "/namespaces/" + escape(object.namespace()) : "")
+                + "/" + resource.plural() + "/" + escape(object.name()));
+    }
+
+    /** Returns the keys whose objects the server has answered with an error. */
+    private List<String> findUnreadableKeys(Resource resource, List<String> keys, String subresource)
+            throws NodeUnreachableException, InconclusiveException {
+        var urls = new LinkedHashMap<String, String>();
+        keys.forEach(key -> findUrl(resource, key).ifPresent(url -> urls.put(key, url + subresource)));
+        var unreadable = new ArrayList<String>();
         for (var batch : Lists.partition(List.copyOf(urls.entrySet()), 500)) {
             var statuses = call("rb_get_each_from_trial", Lists.transform(batch, Map.Entry::getValue))
                     .lines()
                     .toList();
-            if (statuses.size() != batch.size() || deadline.isExpired()) {
-                remark = "\n  The trial ended before every object was read.";
-                break;
+            // An object whose lease has expired is no longer found. Any other status says nothing about the object.
+            if (statuses.size() != batch.size()
+                    || deadline.isExpired()
+                    || !statuses.stream().allMatch(status -> status.matches("200|400|404|500"))) {
+                throw new InconclusiveException("the trial ended before every object was read");
             }
             for (int index = 0; index < batch.size(); index++) {
-                // An object whose lease has expired is no longer found.
-                if (!statuses.get(index).matches("200|404")) {
+                if (statuses.get(index).matches("400|500")) {
                     unreadable.add(batch.get(index).getKey());
                 }
             }
         }
-        var message =
-                error.body().isEmpty() ? "HTTP status " + error.status() : TrialLog.removeQuotedData(error.body());
-        // A list also includes the keys that no URL leads to.
-        // Reports would mask the text after "secrets:".
-        return "cannot list " + resource.plural() + " (" + message + ")"
-                + nameKeys(unreadable.isEmpty() ? unnamed : unreadable) + remark;
+        return unreadable;
     }
 
     private boolean isStored(String directory) {

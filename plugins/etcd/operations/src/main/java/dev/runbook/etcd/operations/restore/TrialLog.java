@@ -12,7 +12,7 @@ final class TrialLog {
     /** The errors that the isolation or a slow host explains. */
     private static final Pattern ENVIRONMENT =
             Pattern.compile("(?i)timed out|\\btimeout\\b|deadline ?exceeded|context canceled"
-                    + "|connection (refused|reset|error)|unreachable|\\bunavailable|dial (tcp|udp|unix)|too many requests"
+                    + "|connection (refused|reset|error)|unreachable|\\bunavailable|dial (tcp|udp|unix)|too many requests|resource ?exhausted|throttl"
                     + "|conversion webhook for|user name is empty|not yet ready to handle request");
 
     /** The parts of the API server that call aggregated servers, and so fail in every trial. */
@@ -31,9 +31,9 @@ final class TrialLog {
     private TrialLog() {}
 
     static boolean isCausedByEnvironment(String message) {
-        // The value that a decoder quotes may contain any word.
+        // A quoted key, and the value that a decoder quotes, may contain any word.
         return ENVIRONMENT
-                .matcher(message.replaceFirst("(?s)( in '|\\|).*", ""))
+                .matcher(message.replaceFirst("(?s)( in '|\\|).*", "").replaceAll("\"/[^\"]*\"", ""))
                 .find();
     }
 

@@ -115,8 +115,8 @@ public record VerifyTrialApiServer(
                                     host,
                                     "trial-found-errors",
                                     note.lines().findFirst().orElse(note),
-                                    "the output of the step names the keys. In a cluster with this data, every list that includes such an object fails. Add"
-                                            + " a missing encryption key, or delete the object there with `etcdctl del KEY`")
+                                    "the output of the step names the errors and the keys. A cluster with this data has the same errors. Add"
+                                            + " a missing encryption key, definition or Service. Remove a corrupt object with `etcdctl del KEY`, after you have saved its value")
                             .asWarning());
         }
         return Optional.empty();

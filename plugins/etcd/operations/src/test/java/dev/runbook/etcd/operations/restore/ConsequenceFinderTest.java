@@ -29,6 +29,7 @@ class ConsequenceFinderTest {
         minions/stays {}
         configmaps/kube-system/kubeadm-config {"data":{}}
         pods/shop/unchanged {}
+        pods/shop/wiki-5d4f8b7c9-x2kqp {"spec":{"volumes":[{"persistentVolumeClaim":{}}]}}
         pods/shop/updated {"spec":{"nodeName":"stays"}}
         pods/shop/pending {"spec":{}}
         pods/shop/db-0 {"spec":{"nodeName":"gone"}}
@@ -54,6 +55,7 @@ class ConsequenceFinderTest {
         """;
     private static final String REMOVED_SINCE = """
         minions/gone
+        pods/shop/wiki-5d4f8b7c9-x2kqp
         pods/shop/db-0
         pods/shop/db-1
         pods/kube-system/etcd-stays
@@ -70,6 +72,7 @@ class ConsequenceFinderTest {
         configmaps/kube-system/kubeadm-config {"data":{"ClusterConfiguration":"changed"}}
         pods/shop/web-1 {}
         pods/shop/agent {}
+        pods/shop/wiki-76c9d5f4b8-7zt4n {}
         pods/shop/updated {"spec":{"nodeName":"stays"},"status":{}}
         pods/shop/pending {"spec":{"nodeName":"new"}}
         pods/shop/db-0 {"spec":{"nodeName":"new"}}
@@ -125,14 +128,21 @@ class ConsequenceFinderTest {
             KeyspaceDiff.compareSnapshots(before, current, finder);
             var effects = finder.collectSideEffects(key -> isMirror(current, key), PODS_ON_CONTROL_PLANE);
             assertThat(effects)
-                    .containsEntry(RestoreSideEffect.DUPLICATED_PODS, List.of("shop/db-0", "shop/db-1", "shop/pending"))
+                    .containsEntry(
+                            RestoreSideEffect.DUPLICATED_PODS,
+                            List.of("shop/db-0", "shop/db-1", "shop/pending", "shop/wiki-76c9d5f4b8-7zt4n"))
                     .containsEntry(RestoreSideEffect.KILLED_PODS, List.of("shop/db-1", "shop/agent"))
                     .hasSize(12)
                     .containsAllEntriesOf(Map.of(
                             RestoreSideEffect.UNREGISTERED_NODES, List.of("new"),
                             RestoreSideEffect.RESTORED_NODES, List.of("gone"),
                             RestoreSideEffect.TERMINATED_PODS,
-                                    List.of("shop/db-0", "shop/db-1", "shop/agent", "shop/web-1"),
+                                    List.of(
+                                            "shop/db-0",
+                                            "shop/db-1",
+                                            "shop/agent",
+                                            "shop/web-1",
+                                            "shop/wiki-76c9d5f4b8-7zt4n"),
                             RestoreSideEffect.REPEATED_JOBS, List.of("shop/charge"),
                             RestoreSideEffect.BLOCKING_WEBHOOKS, List.of("validatingwebhookconfiguration/policy"),
                             RestoreSideEffect.RESTORED_VOLUMES, List.of("deleted"),

@@ -49,6 +49,9 @@ class TrialLogTest {
 
     @Test
     void ignoresWordsInStoredData() {
+        assertThat(TrialLog.isCausedByEnvironment(
+                        "unable to transform key \\\"/registry/secrets/shop/db-timeout\\\": bad padding"))
+                .isFalse();
         assertThat(TrialLog.isCausedByEnvironment("Object 'Kind' is missing in '{\"timeout\": 1}'"))
                 .isFalse();
         assertThat(TrialLog.isCausedByEnvironment("invalid maxUnavailable and timeoutSeconds"))
