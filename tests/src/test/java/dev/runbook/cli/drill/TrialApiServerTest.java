@@ -146,7 +146,6 @@ class TrialApiServerTest {
     }
 
     @Test
-    @Tag("thorough")
     void recordsTheTrialOfAStoredBackupInTheMetrics() throws IOException, InterruptedException {
         host.createSnapshot(BUSY);
         var store = Files.createDirectory(directory.resolve("store")).toString();
@@ -174,6 +173,39 @@ class TrialApiServerTest {
                 .content()
                 .contains("api_server_tested{cluster=\"prod\"} 0")
                 .doesNotContain("api_server_passed");
+    }
+
+    /** The restore fails after its commit, while it holds the API server. Its trial cannot run, which is only a warning. */
+    @Test
+    void endsARevertWithAReadyApiServer() throws IOException, InterruptedException {
+        var snapshot = host.createSnapshot(BUSY);
+        var runbook = Files.writeString(directory.resolve("failing-restore.yml"), """
+            hosts: etcd
+            inputs: {snapshot: {type: path}}
+            steps:
+              - preflight: {snapshot: '{{ inputs.snapshot }}'}
+              - restore: {snapshot: '{{ inputs.snapshot }}'}
+              - stop-apiserver:
+              - stop-etcd:
+              - switch-data:
+              - start-etcd:
+              - verify: {etcd: true}
+              - commit:
+              - command: {argv: [test, -e, /root/repaired], read_only: true}
+              - start-apiserver:
+            """);
+        host.run("ln -s /bin/false /usr/local/bin/unshare");
+        CliResult failed;
+        try {
+            failed = host.apply(runbook.toString(), snapshot).expect(ExitCode.STUCK);
+        } finally {
+            host.run("rm /usr/local/bin/unshare; touch /root/repaired");
+        }
+
+        host.runCli(List.of("revert", failed.runId(), "-y")).expect(ExitCode.DONE);
+
+        host.run("api /readyz");
+        assertThat(failed.toString()).contains("trial-skipped", "keeps kube-apiserver stopped");
     }
 
     /** Each fault appears only when the run needs the tool, so the plan cannot know it. */
@@ -210,7 +242,6 @@ class TrialApiServerTest {
     }
 
     @Test
-    @Tag("thorough")
     void removesTheTrialAfterTheControllerIsKilled() throws IOException, InterruptedException {
         var snapshot = host.createSnapshot(BUSY);
         var process = host.cli()
@@ -318,7 +349,7 @@ class TrialApiServerTest {
     /** The drill must fail or warn. If the drill fails, a restore must leave the running cluster alone. */
     @ParameterizedTest
     @Tag("thorough")
-    @MethodSource("listSpoiledSnapshots")
+    @MethodSource({"listSpoiledSnapshots", "listIndependentlySpoiledSnapshots"})
     void reportsASpoiledSnapshot(Case spoiled) throws IOException, InterruptedException {
         var snapshot = host.createSnapshot(spoiled);
 
@@ -328,8 +359,61 @@ class TrialApiServerTest {
         assertThat(drilled.toString())
                 .containsPattern("trial-(failed|found-errors)")
                 .doesNotContain(PASSED, CANARY);
-        assertThat(restored.exitCode() == 0).as("%s", restored).isEqualTo(drilled.exitCode() == 0);
+        // The plan of a restore may already refuse data for which the drill only warns.
+        if (restored.exitCode() != ExitCode.PREFLIGHT.number()) {
+            assertThat(restored.exitCode() == 0).as("%s", restored).isEqualTo(drilled.exitCode() == 0);
+        }
         host.run("api /readyz");
+    }
+
+    /** Someone who had not seen the code chose these cases. They share one healthy cluster. */
+    static Stream<Case> listIndependentlySpoiledSnapshots() {
+        var healthy = Case.named("healthy")
+                .withFlags(ENCRYPTION, ENCRYPTION_FILE.formatted("secrets"))
+                .withObjects(SECRET + """
+            pod='"containers": [{"name": "c", "image": "i"}]'
+            create /apis/batch/v1/namespaces/default/jobs '{"metadata": {"name": "a"}, "spec": {"template": {"spec": {"restartPolicy": "Never", '"$pod"'}}}}'
+            create /apis/apps/v1/namespaces/default/deployments '{"metadata": {"name": "a"}, "spec": {
+              "selector": {"matchExpressions": [{"key": "app", "operator": "Exists"}]},
+              "template": {"metadata": {"labels": {"app": "a"}}, "spec": {'"$pod"'}}}}'
+            create /apis/networking.k8s.io/v1/namespaces/default/networkpolicies '{"metadata": {"name": "aaaa"}, "spec": {"podSelector": {}}}'
+            create /api/v1/namespaces/default/configmaps '{"metadata": {"name": "a"}, "data": {"mode": "fast"}}'
+            create /apis/apps/v1/namespaces/default/controllerrevisions '{"metadata": {"name": "a"}, "revision": 1, "data": {"marker":"one"}}'
+            schema='"served": true, "schema": {"openAPIV3Schema": {"type": "object", "properties": {"owner": {"type": "string"}}}}'
+            define() { # plural kind further-versions conversion
+              create /apis/apiextensions.k8s.io/v1/customresourcedefinitions '{"metadata": {"name": "'$1'.example.com"},
+                "spec": {"group": "example.com", "scope": "Cluster", "names": {"plural": "'$1'", "kind": "'$2'"},
+                  "versions": [{"name": "v1", "storage": true, '"$schema}$3]$4}}"
+            }
+            define gadgets Gadget '' ''
+            define gizmos Gizmo ', {"name": "v1beta1", "storage": false, '"$schema}" ', "conversion": {"strategy": "Webhook", "webhook": {
+              "conversionReviewVersions": ["v1"], "clientConfig": {"service": {"namespace": "default", "name": "uninstalled"}}}}'
+            """);
+        var functions = """
+            edit() { get /registry/$1 | LC_ALL=C sed "$2" | put /registry/$1; }
+            store() { # key api-version kind fields
+              printf '{"apiVersion": "%s", "kind": "%s", "metadata": {"name": "a"%s}%s}' $2 $3 \\
+                "$(case $1 in */default/*) echo ', "namespace": "default"' ;; esac)" "${4:-}" | put /registry/$1
+            }
+            """;
+        return """
+            a retired key | edit secrets/default/good s/:key1:/:key0:/
+            a ConfigMap from a KMS provider | printf 'k8s:enc:kms:v2:old:\\\\012\\\\002ab' | put /registry/configmaps/default/b
+            a truncated value | get /registry/jobs/default/a | head -c 150 | put /registry/jobs/default/a
+            a removed API version | store resourceclaimtemplates/default/a resource.k8s.io/v1alpha2 ResourceClaimTemplate
+            a Service under the key of a StatefulSet | get /registry/services/specs/default/kubernetes | put /registry/statefulsets/default/kubernetes
+            an invalid quantity | store limitranges/default/a v1 LimitRange ', "spec": {"limits": [{"type": "Container", "max": {"memory": "2GB"}}]}'
+            an Event of zeros | head -c 256 /dev/zero | put /registry/events/default/a
+            a version that the definition has lost | store example.com/gadgets/a example.com/v1alpha1 Gadget
+            a custom resource without a definition | store backup.example.com/schedules/default/a backup.example.com/v1 Schedule
+            an unusable definition without objects | edit apiextensions.k8s.io/customresourcedefinitions/gadgets.example.com 's|"owner":{"type":"string"}|"owner":{"$ref":"#/owner"}|g'
+            a conversion webhook without a Service | store example.com/gizmos/a example.com/v1 Gizmo
+            a name that differs from the key | edit networkpolicies/default/aaaa s/aaaa/bbbb/g
+            managed fields that are not JSON | edit configmaps/default/a 's/"f:data":/"f:data";/g'
+            raw data that is not JSON | edit controllerrevisions/default/a 's/"marker":/"marker";/g'
+            an invalid selector | edit deployments/default/a s/Exists/exists/g
+            """.lines().map(line -> line.split(" \\| ", 2)).map(
+                words -> new Case(words[0], healthy.flags(), healthy.files(), healthy.objects(), functions + words[1]));
     }
 
     static Stream<Case> listSpoiledSnapshots() {

@@ -18,6 +18,7 @@ import dev.runbook.cli.testing.FleetGuard;
 import dev.runbook.cli.testing.KernelParameters;
 import dev.runbook.cli.testing.MemberExitRecorder;
 import dev.runbook.cli.testing.WatchedNamespace;
+import dev.runbook.etcd.operations.restore.VerifyTrialApiServer;
 import dev.runbook.fleet.LoginAccount;
 import dev.runbook.fleet.Poller;
 import dev.runbook.fleet.TestCluster;
@@ -142,6 +143,7 @@ class KubeadmOperationsTest {
         var restored = observed.result();
         assertThat(restored.stdout())
                 .containsOnlyOnce("change the data directory from /var/lib/etcd to /var/lib/etcd-restored")
+                .contains(VerifyTrialApiServer.PASSED)
                 .doesNotContain("mountPath:", "dataDir:");
         assertDataDirectory("/var/lib/etcd-restored");
 
