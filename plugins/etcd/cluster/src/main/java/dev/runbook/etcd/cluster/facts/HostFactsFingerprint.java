@@ -49,9 +49,9 @@ public final class HostFactsFingerprint {
                         unit,
                         found.properties().getOrDefault("ExecStart", "").replaceAll("start_time=.*", "")
                                 + found.isActive()));
-        facts.start()
-                .ifPresent(needs -> needs.forEach(found -> found.unmetReason()
-                        .ifPresent(reason -> parts.put(describeMissingPrerequisite(found.requirement()), reason))));
+        // The reason is left out, because one broken connection can fail in several ways.
+        facts.listUnmetPrerequisites()
+                .forEach(unmet -> parts.put(describeMissingPrerequisite(unmet.requirement()), ""));
         if (ControlPlaneComponent.hasUntestedKubeletSettings(facts)) {
             parts.put("a kubelet setting that is not loaded yet", "");
         }

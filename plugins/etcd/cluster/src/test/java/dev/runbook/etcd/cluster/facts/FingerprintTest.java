@@ -2,6 +2,8 @@ package dev.runbook.etcd.cluster.facts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.runbook.etcd.cluster.model.StartupRequirement;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -25,6 +27,18 @@ class FingerprintTest {
         assertThat(describeDifferences(UNCHANGED, LEADERLESS)).isEmpty();
         assertThat(describeDifferences(UNCHANGED, UNREACHABLE)).contains("the etcd member list disappeared");
         assertThat(describeDifferences(UNREACHABLE, UNCHANGED)).contains("the etcd member list appeared");
+    }
+
+    @Test
+    void ignoresTheWordsOfAProblemThatRemains() {
+        assertThat(describeDifferences(withMissingImage("timed out"), withMissingImage("refused")))
+                .isEmpty();
+        assertThat(describeDifferences(UNCHANGED, withMissingImage("refused"))).endsWith("appeared");
+    }
+
+    private static UnaryOperator<HostFacts> withMissingImage(String reason) {
+        var image = new StartupRequirement.RequiredImage("etcd", "etcd:3.5", false);
+        return host -> host.withMorePrerequisites(List.of(new StartupPrerequisite(image, Optional.of(reason))));
     }
 
     private static String describeDifferences(UnaryOperator<HostFacts> planned, UnaryOperator<HostFacts> current) {
