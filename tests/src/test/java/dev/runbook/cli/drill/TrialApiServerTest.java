@@ -149,7 +149,8 @@ class TrialApiServerTest {
     void recordsTheTrialOfAStoredBackupInTheMetrics() throws IOException, InterruptedException {
         host.createSnapshot(BUSY);
         var store = Files.createDirectory(directory.resolve("store")).toString();
-        host.runCli(List.of("backups", "create", store + "/prod", "--allow-unencrypted"))
+        host.cli()
+                .run(host.addEndpointArguments(List.of("backups", "create", store + "/prod", "--allow-unencrypted")))
                 .expect(ExitCode.DONE);
         var metrics = directory.resolve("metrics.prom");
         var verify = List.of("backups", "verify", store + "/prod/latest", "--drill", "-e", "members=1");
@@ -236,7 +237,8 @@ class TrialApiServerTest {
                 },
                 new String[] {
                     "systemd-run",
-                    "case $* in *cert-dir*) for a; do shift; case $a in MemoryMax=*) a=MemoryMax=30M ;; esac; set -- \"$@\" \"$a\"; done ;; esac",
+                    // These hosts have no memory controller, so the test kills the server as the kernel would.
+                    "case $* in *MemoryMax=*cert-dir*) (until pkill -9 -f '^/usr/local/bin/kube-apiserver.*[-]-cert-dir'; do sleep 0.2; done) >/dev/null 2>&1 & ;; esac",
                     "memory limit"
                 });
     }

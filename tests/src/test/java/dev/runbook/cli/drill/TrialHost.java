@@ -129,6 +129,17 @@ final class TrialHost implements AutoCloseable {
         return arguments;
     }
 
+    List<String> addEndpointArguments(List<String> command) {
+        var files = cluster.fleet().directory();
+        var arguments = new ArrayList<>(command);
+        arguments.addAll(List.of(
+                "--endpoints=https://" + node.address() + ":2379",
+                "--cacert=" + files.resolve("etcd-ca.crt"),
+                "--cert=" + files.resolve("etcd-client.crt"),
+                "--key=" + files.resolve("etcd-client.key")));
+        return arguments;
+    }
+
     CliRunner cli() {
         return new CliRunner(directory.resolve("state"));
     }
