@@ -48,7 +48,7 @@ import java.util.Set;
 public final class StopObsoleteStep extends ControlPlaneStep<StopObsoleteStep.Parameters> {
     private static final String NOT_SERVING = "current-cluster-not-serving";
 
-    /** These components are stateless, and each request that they still complete is a lost write. */
+    /** Each request that a component still completes is a lost write. */
     private static final Duration API_GRACE = Duration.ZERO;
 
     public record Parameters(
@@ -106,16 +106,19 @@ public final class StopObsoleteStep extends ControlPlaneStep<StopObsoleteStep.Pa
         var requests = new ArrayList<FactRequest>();
         requests.add(new ClusterFactRequest.StoppedMembersRequest());
         parameters.survivor().ifPresent(name -> requests.add(new ClusterFactRequest.SurvivorRequest(name)));
-        if (mayHaveReadyApiServer(host)) {
+        if (mayHaveReadyApiServer(parameters, host)) {
             requests.add(new ClusterFactRequest.ProbeRequest(
                     ApiServerAddress.of(host).orElseThrow().createReadinessProbe()));
         }
         return requests;
     }
 
-    /** An API server whose member has no leader would answer the probe only after a timeout. */
-    private static boolean mayHaveReadyApiServer(HostFacts host) {
-        return ApiServerAddress.of(host).isPresent()
+    /** An API server whose member has no leader, or is losing it, would answer the probe only after a timeout. */
+    private static boolean mayHaveReadyApiServer(Parameters parameters, HostFacts host) {
+        boolean isAwaited =
+                parameters.waitFor().isPositive() && parameters.joining().contains(host.host());
+        return !isAwaited
+                && ApiServerAddress.of(host).isPresent()
                 && host.isComponentRunning(ControlPlaneComponent.API_SERVER)
                 && (host.member().isEmpty()
                         || host.findMemberStatusIfLeaderKnown().isPresent());
@@ -227,7 +230,7 @@ public final class StopObsoleteStep extends ControlPlaneStep<StopObsoleteStep.Pa
         }
         var problems = new ArrayList<Problem>();
         findUnrelatedCluster(cluster).ifPresent(problems::add);
-        findReasonForOutage(cluster, members)
+        findReasonForOutage(parameters, cluster, members)
                 .ifPresent(reason -> problems.add(Problem.onCommandLine(
                         NOT_SERVING,
                         "the obsolete cluster may be the only one that works, because " + reason + ": "
@@ -270,7 +273,8 @@ public final class StopObsoleteStep extends ControlPlaneStep<StopObsoleteStep.Pa
     }
 
     /** Returns why clients would be left without a cluster. Only a side that has a leader can be serving any. */
-    private static Optional<String> findReasonForOutage(ClusterFacts cluster, List<String> members) {
+    private static Optional<String> findReasonForOutage(
+            Parameters parameters, ClusterFacts cluster, List<String> members) {
         var answer = cluster.findCurrent();
         if (!answer.sides().getFirst().hasLeader()) {
             return Optional.of("the current cluster has no leader");
@@ -279,7 +283,7 @@ public final class StopObsoleteStep extends ControlPlaneStep<StopObsoleteStep.Pa
             return Optional.empty();
         }
         for (var host : cluster.hosts().values()) {
-            if (mayHaveReadyApiServer(host)
+            if (mayHaveReadyApiServer(parameters, host)
                     && !usesOnly(host, members, cluster)
                     && cluster.forSteps()
                             .versions()
@@ -339,14 +343,21 @@ public final class StopObsoleteStep extends ControlPlaneStep<StopObsoleteStep.Pa
     }
 
     private static void stopPods(ControlPlaneContext context, ActionListBuilder actions, boolean includesMember) {
-        var pods = ControlPlaneComponent.findStaticPods(context.facts());
+        var pods = new ArrayList<>(ControlPlaneComponent.findStaticPods(context.facts()));
+        // Until this member is gone, it gives the obsolete members on the other hosts their quorum.
+        boolean killsMember = includesMember && MemberStopGrace.isKillSafe(context);
+        if (killsMember) {
+            pods.addFirst(ControlPlaneComponent.ETCD);
+        }
         if (!pods.isEmpty()) {
             actions.add(new StopContainers(KUBELET_UNIT, pods, API_GRACE, ActionExecutionPhase.FORWARD));
         }
-        if (includesMember) {
-            var grace = MemberStopGrace.findForRetainedData(context).orElse(Duration.ofSeconds(30));
+        if (includesMember && !killsMember) {
             actions.add(new StopContainers(
-                    KUBELET_UNIT, List.of(ControlPlaneComponent.ETCD), grace, ActionExecutionPhase.FORWARD));
+                    KUBELET_UNIT,
+                    List.of(ControlPlaneComponent.ETCD),
+                    Duration.ofSeconds(30),
+                    ActionExecutionPhase.FORWARD));
         }
     }
 

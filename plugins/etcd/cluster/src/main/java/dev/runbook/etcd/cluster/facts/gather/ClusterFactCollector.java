@@ -10,7 +10,6 @@ import dev.runbook.engine.runtime.facts.FactGatherer;
 import dev.runbook.engine.transport.Node;
 import dev.runbook.engine.transport.NodeSet;
 import dev.runbook.etcd.cluster.client.EtcdMemberClient;
-import dev.runbook.etcd.cluster.client.JetcdMemberDialer;
 import dev.runbook.etcd.cluster.client.MemberUnreachableException;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.DataDirectoryFacts;
@@ -19,7 +18,6 @@ import dev.runbook.etcd.cluster.facts.MemberDataOnDisk;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
 import dev.runbook.etcd.cluster.facts.MemberStatusResult;
 import java.time.Clock;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -34,12 +32,6 @@ import java.util.function.Predicate;
 public final class ClusterFactCollector implements FactGatherer {
     private static final String HANGING_HOST_ADVICE =
             "check the host for a hung container runtime (`crictl ps`), disk or network file system, then plan again";
-
-    /**
-     * A member that has started without a quorum accepts connections, but answers no request until it has a leader
-     * (observed with etcd 3.5.16). Its data on disk shows to which cluster it belongs.
-     */
-    private static final Duration RETURNING_MEMBER_TIMEOUT = Duration.ofSeconds(1);
 
     private final NodeSet fleet;
     private final Map<String, List<String>> groups;
@@ -135,9 +127,9 @@ public final class ClusterFactCollector implements FactGatherer {
     public void gatherFromHost(Node node, LoginFacts login) throws NodeUnreachableException {
         boolean member = groups.getOrDefault("etcd", List.of(login.host())).contains(login.host());
         var collector = new HostFactCollector(node, member);
-        var timeout = returningHosts.contains(login.host()) ? RETURNING_MEMBER_TIMEOUT : JetcdMemberDialer.DEADLINE;
+
         var facts = needsAllFacts.test(login.host()) || collector.mayRunControlPlane()
-                ? collector.collectFacts(login, timeout)
+                ? collector.collectFacts(login, returningHosts.contains(login.host()))
                 : HostFacts.outsideControlPlane(login.host(), login.identity(), login.clockSkew());
         gathered.put(login.host(), returningHosts.isEmpty() ? restarts.examineHost(node, facts) : facts);
     }

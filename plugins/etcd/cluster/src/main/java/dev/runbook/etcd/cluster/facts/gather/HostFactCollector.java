@@ -10,7 +10,6 @@ import dev.runbook.engine.formats.text.PathGlob;
 import dev.runbook.engine.runtime.facts.CachingHostQueryClient;
 import dev.runbook.engine.runtime.facts.FileFacts;
 import dev.runbook.engine.transport.Node;
-import dev.runbook.etcd.cluster.client.JetcdMemberDialer;
 import dev.runbook.etcd.cluster.containers.RunningContainersQuery;
 import dev.runbook.etcd.cluster.facts.ApiServerFacts;
 import dev.runbook.etcd.cluster.facts.HostFacts;
@@ -22,7 +21,6 @@ import dev.runbook.etcd.cluster.lineage.Lineage;
 import dev.runbook.etcd.cluster.model.KubeadmFiles;
 import dev.runbook.etcd.cluster.model.StartupRequirement;
 import dev.runbook.etcd.core.config.StaticPod;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -104,10 +102,10 @@ public final class HostFactCollector {
     }
 
     public HostFacts collectFacts(LoginFacts login) throws NodeUnreachableException {
-        return collectFacts(login, JetcdMemberDialer.DEADLINE);
+        return collectFacts(login, /* isReturning= */ false);
     }
 
-    HostFacts collectFacts(LoginFacts login, Duration statusTimeout) throws NodeUnreachableException {
+    HostFacts collectFacts(LoginFacts login, boolean isReturning) throws NodeUnreachableException {
         host.addResult(new HostQuery.HostIdentityQuery(), login.identity());
         host.query(buildInitialQueries());
         var configured = findManifestDirectory();
@@ -117,7 +115,7 @@ public final class HostFactCollector {
         var manifests = new ManifestFactCollector(host, directory, problems).collectFacts();
         var units = collectUnits();
         var pendingMember =
-                new MemberFactCollector(host, statusTimeout, problems).collect(manifests, units, memberExpected);
+                new MemberFactCollector(host, isReturning, problems).collect(manifests, units, memberExpected);
         if (pendingMember.isEmpty() && !runsApiServer(manifests, units)) {
             KubernetesDistribution.detectUnsupportedDistribution(host).ifPresent(problems::add);
         }

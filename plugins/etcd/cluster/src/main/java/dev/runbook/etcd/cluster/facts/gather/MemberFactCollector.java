@@ -35,8 +35,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Finds the member that a host is configured to run. A static pod manifest takes precedence over a systemd unit. */
-record MemberFactCollector(CachingHostQueryClient host, Duration statusTimeout, List<Problem> problems) {
+/**
+ * Finds the member that a host is configured to run. A static pod manifest takes precedence over a systemd unit.
+ *
+ * @param isReturning whether the host may be booting with obsolete data, so that no query may wait for a quorum
+ */
+record MemberFactCollector(CachingHostQueryClient host, boolean isReturning, List<Problem> problems) {
+    /**
+     * A member that has started without a quorum accepts connections, but answers no request until it has a leader
+     * (observed with etcd 3.5.16). Its data on disk shows to which cluster it belongs.
+     */
+    private static final Duration RETURNING_MEMBER_TIMEOUT = Duration.ofSeconds(1);
+
     private static final HostQuery.BinaryLookupQuery ETCD_TOOL =
             new HostQuery.BinaryLookupQuery("etcd", List.of("--version"));
     /**
@@ -307,7 +317,7 @@ record MemberFactCollector(CachingHostQueryClient host, Duration statusTimeout, 
 
     private MemberStatusResult readStatus(MemberClientFactory member) {
         try (var reader = member.open()) {
-            var status = reader.readStatus(statusTimeout);
+            var status = isReturning ? reader.readStatus(RETURNING_MEMBER_TIMEOUT) : reader.readStatus();
             if (status.learner()) {
                 // A learner rejects the requests for members and alarms (etcd: v3rpc/util.go,
                 // isRPCSupportedForLearner).
@@ -333,10 +343,11 @@ record MemberFactCollector(CachingHostQueryClient host, Duration statusTimeout, 
         }
     }
 
-    private static MemberStatusResult completeStatus(
-            EtcdMemberClient reader, EtcdMemberClient.MemberStatusReport status) throws MemberUnreachableException {
-        // Query the alarms only if the member has a leader, because the query requires quorum.
-        boolean quorum = status.leaderId().isPresent();
+    private MemberStatusResult completeStatus(EtcdMemberClient reader, EtcdMemberClient.MemberStatusReport status)
+            throws MemberUnreachableException {
+        // Query the alarms only if the member has a leader, because the query requires quorum. The leader of a
+        // returning member may have just been stopped.
+        boolean quorum = status.leaderId().isPresent() && !isReturning;
         return new MemberStatusResult.ReachableMemberStatus(
                 status.memberId(),
                 status.clusterId(),
