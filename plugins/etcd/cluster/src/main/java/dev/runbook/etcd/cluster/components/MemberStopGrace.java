@@ -25,6 +25,11 @@ public final class MemberStopGrace {
                 : Optional.empty();
     }
 
+    /** Returns the grace period of a member whose data is only retained from now on, or empty if a kill is not safe. */
+    public static Optional<Duration> findForRetainedData(ControlPlaneContext context) {
+        return isKillSafe(context) ? Optional.of(SHORT_GRACE) : Optional.empty();
+    }
+
     /** Returns the grace period with which a rollback stops a member that has started on its new data. */
     public static Optional<Duration> findAfterSwitch(ControlPlaneContext context) {
         return context.isStateFlagSetByEarlierStep(ControlPlaneFlag.SWITCHED) && isKillSafe(context)
@@ -32,8 +37,7 @@ public final class MemberStopGrace {
                 : Optional.empty();
     }
 
-    /** Returns whether the log of a killed member has every write, and will be replayed. */
-    public static boolean isKillSafe(ControlPlaneContext context) {
+    private static boolean isKillSafe(ControlPlaneContext context) {
         // The revert of a run that switches the manifests reads the database without the log, and only a clean
         // shutdown puts the last writes into the database.
         if (context.isStateFlagSetByLaterStep(ControlPlaneFlag.MANIFESTS_SWITCHED)

@@ -70,6 +70,10 @@ public final class StopObsoleteStep extends ControlPlaneStep<StopObsoleteStep.Pa
         public Parameters {
             survivor = survivor.filter(host -> !host.isEmpty());
         }
+
+        boolean awaits(String host) {
+            return waitFor.isPositive() && joining.contains(host);
+        }
     }
 
     public StopObsoleteStep() {
@@ -115,9 +119,7 @@ public final class StopObsoleteStep extends ControlPlaneStep<StopObsoleteStep.Pa
 
     /** An API server whose member has no leader, or is losing it, would answer the probe only after a timeout. */
     private static boolean mayHaveReadyApiServer(Parameters parameters, HostFacts host) {
-        boolean isAwaited =
-                parameters.waitFor().isPositive() && parameters.joining().contains(host.host());
-        return !isAwaited
+        return !parameters.awaits(host.host())
                 && ApiServerAddress.of(host).isPresent()
                 && host.isComponentRunning(ControlPlaneComponent.API_SERVER)
                 && (host.member().isEmpty()
@@ -145,7 +147,7 @@ public final class StopObsoleteStep extends ControlPlaneStep<StopObsoleteStep.Pa
         if (!answer.isRecorded() && answer.sides().getFirst().hosts().contains(context.host())) {
             actions.add(ClusterRecords.write(answer.recordAnswer(context.run().id())));
         }
-        stop(context, actions, members);
+        stop(context, actions, members, parameters.awaits(context.host()));
         return StepPlan.PlannedActions.builder()
                 .actions(actions.toList())
                 .routineNote(Optional.of("nothing to stop").filter(_ -> actions.isEmpty()))
@@ -315,7 +317,8 @@ public final class StopObsoleteStep extends ControlPlaneStep<StopObsoleteStep.Pa
     }
 
     /** Stops the services before it installs their holds, because a reload of systemd can take seconds. */
-    private static void stop(ControlPlaneContext context, ActionListBuilder actions, List<String> members) {
+    private static void stop(
+            ControlPlaneContext context, ActionListBuilder actions, List<String> members, boolean isAwaited) {
         var host = context.facts();
         var memberUnit = HeldComponents.findUnitOfMember(host).filter(_ -> members.contains(host.host()));
         var units = new LinkedHashSet<String>();
@@ -330,7 +333,7 @@ public final class StopObsoleteStep extends ControlPlaneStep<StopObsoleteStep.Pa
             // A host that is booting may start the unit at any moment, whatever the facts say.
             actions.add(new SystemdUnitAction.StopUnit(unit));
             if (unit.equals(KUBELET_UNIT)) {
-                stopPods(context, actions, memberUnit.equals(Optional.of(KUBELET_UNIT)));
+                stopPods(context, actions, memberUnit.equals(Optional.of(KUBELET_UNIT)), isAwaited);
             }
         }
         for (var unit : units) {
@@ -342,10 +345,12 @@ public final class StopObsoleteStep extends ControlPlaneStep<StopObsoleteStep.Pa
         }
     }
 
-    private static void stopPods(ControlPlaneContext context, ActionListBuilder actions, boolean includesMember) {
+    private static void stopPods(
+            ControlPlaneContext context, ActionListBuilder actions, boolean includesMember, boolean isAwaited) {
         var pods = new ArrayList<>(ControlPlaneComponent.findStaticPods(context.facts()));
-        // Until this member is gone, it gives the obsolete members on the other hosts their quorum.
-        boolean killsMember = includesMember && MemberStopGrace.isKillSafe(context);
+        var shortGrace = MemberStopGrace.findForRetainedData(context);
+        // Until a booting member is gone, it gives the obsolete members on the other hosts their quorum.
+        boolean killsMember = includesMember && isAwaited && shortGrace.isPresent();
         if (killsMember) {
             pods.addFirst(ControlPlaneComponent.ETCD);
         }
@@ -353,11 +358,9 @@ public final class StopObsoleteStep extends ControlPlaneStep<StopObsoleteStep.Pa
             actions.add(new StopContainers(KUBELET_UNIT, pods, API_GRACE, ActionExecutionPhase.FORWARD));
         }
         if (includesMember && !killsMember) {
+            var grace = shortGrace.orElse(Duration.ofSeconds(30));
             actions.add(new StopContainers(
-                    KUBELET_UNIT,
-                    List.of(ControlPlaneComponent.ETCD),
-                    Duration.ofSeconds(30),
-                    ActionExecutionPhase.FORWARD));
+                    KUBELET_UNIT, List.of(ControlPlaneComponent.ETCD), grace, ActionExecutionPhase.FORWARD));
         }
     }
 
