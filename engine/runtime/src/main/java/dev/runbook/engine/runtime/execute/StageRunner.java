@@ -27,14 +27,6 @@ import java.util.TreeSet;
 
 /** Executes the stages of a run, and asks a {@link StageSource} what follows each of them. */
 final class StageRunner {
-    /** How a sequence of stages has ended. */
-    sealed interface Ending {
-        /** This process has nothing more to do. */
-        record Finished(RunOutcome outcome) implements Ending {}
-
-        /** The run must roll back or stop. The event is not in the journal yet. */
-        record Failed(RunEvent.RunFailed event) implements Ending {}
-    }
 
     private static final String LOST_OUTPUT = "the output of a command was lost";
 
@@ -111,7 +103,7 @@ final class StageRunner {
     }
 
     /** Executes the remaining steps and all further stages. For a stopped run, begins with a new stage. */
-    Ending runForward() {
+    Observations.Result runForward() {
         if (log.state().isStopped()
                 && !nodeJournals.listHostsWithRunningCommand().isEmpty()) {
             // A new stage cannot attach to that command, and would start it a second time.
@@ -133,7 +125,7 @@ final class StageRunner {
                 }
                 case PlanStepExecutor.ExecutionResult.FinishedResult(var outcome) -> {
                     if (getPlan().hasLastStage() || !(outcome instanceof RunOutcome.SuccessOutcome)) {
-                        return new Ending.Finished(outcome);
+                        return new Observations.Finished(outcome);
                     }
                 }
             }
@@ -146,15 +138,15 @@ final class StageRunner {
     }
 
     /** Starts the services that a committed run still keeps stopped, and omits its other steps. */
-    Ending endOutage() {
+    Observations.Result endOutage() {
         return switch (createStepExecutor(locks.lockFailuresByHost()).endOutage(getPlan())) {
-            case PlanStepExecutor.ExecutionResult.FinishedResult(var outcome) -> new Ending.Finished(outcome);
+            case PlanStepExecutor.ExecutionResult.FinishedResult(var outcome) -> new Observations.Finished(outcome);
             case PlanStepExecutor.ExecutionResult.FailedResult(var cause) -> fail(cause);
         };
     }
 
     /** Acts on the answer to a finished stage. Returns empty if there are more steps to execute. */
-    private Optional<Ending> advanceForward() {
+    private Optional<Observations.Result> advanceForward() {
         var results = collector.collect(log.state(), Optional.empty(), Set.of());
         if (results.failure().isPresent()) {
             return Optional.of(fail(results.failure().get()));
@@ -174,8 +166,8 @@ final class StageRunner {
                                 || (!steps.isEmpty() && !steps.getLast().rollsBack()));
                 yield Optional.of(
                         isInterrupted
-                                ? new Ending.Finished(new RunOutcome.InterruptedOutcome(cause))
-                                : new Ending.Failed(createEvent(cause, report, List.of())));
+                                ? new Observations.Finished(new RunOutcome.InterruptedOutcome(cause))
+                                : new Observations.Failed(createEvent(cause, report, List.of())));
             }
             case StageSource.LostResults lost -> scheduleRepetition(lost).map(this::leaveRun);
             case StageSource.Unavailable(var reason) -> Optional.of(leaveRun(reason));
@@ -186,7 +178,7 @@ final class StageRunner {
      * Makes a check that is due before the first step of a stage while the stage is not yet part of the run. A failure
      * within the stage would run the {@code always} section of a batch that has not begun.
      */
-    private Optional<Ending> checkLoginsBefore(RunPlan stage) {
+    private Optional<Observations.Result> checkLoginsBefore(RunPlan stage) {
         if (log.state().isStopped()
                 || stage.steps().isEmpty()
                 || !logins.isDueBefore(stage.steps().getFirst())) {
@@ -196,30 +188,31 @@ final class StageRunner {
                 .checkLogins(stage.steps().getFirst().index())
                 .map(result -> switch (result) {
                     case PlanStepExecutor.ExecutionResult.FailedResult(var cause) -> fail(cause);
-                    case PlanStepExecutor.ExecutionResult.FinishedResult(var outcome) -> new Ending.Finished(outcome);
+                    case PlanStepExecutor.ExecutionResult.FinishedResult(var outcome) ->
+                        new Observations.Finished(outcome);
                 });
     }
 
     /** Ends this process without a change to the run, which stays stopped or unfinished. */
-    private Ending leaveRun(String reason) {
-        return new Ending.Finished(
+    private Observations.Result leaveRun(String reason) {
+        return new Observations.Finished(
                 log.state().isStopped()
                         ? RunOutcome.NotStartedOutcome.ofResume(reason)
                         : new RunOutcome.InterruptedOutcome(new StopCause.StopRequested(reason)));
     }
 
     /** Tells the source that the run has failed or that the operator has ended it. */
-    Ending fail(StopCause cause) {
+    Observations.Result fail(StopCause cause) {
         var state = log.state();
         if (state.isStopped()) {
             return leaveRun(describe(cause));
         }
         if (state.resultsLength() == 0) {
-            return new Ending.Failed(createEvent(cause, FailureReport.withoutInterpreter(state), List.of()));
+            return new Observations.Failed(createEvent(cause, FailureReport.withoutInterpreter(state), List.of()));
         }
         var results = collector.collect(
                 state, Optional.of(cause), listUnavailableHosts().keySet());
-        return new Ending.Failed(
+        return new Observations.Failed(
                 switch (source.continueAfter(state, results)) {
                     case StageSource.Failure failure -> createEvent(cause, failure.report(), List.of());
                     case StageSource.LostResults _ -> giveUpCleanup(cause, LOST_OUTPUT);

@@ -1,0 +1,169 @@
+package dev.runbook.engine.runtime.execute;
+
+import dev.runbook.api.model.SuggestedCommand;
+import dev.runbook.engine.runtime.execute.RunDecision.Course;
+import dev.runbook.engine.runtime.journal.RunEvent.StopCause;
+import dev.runbook.engine.runtime.journal.RunState;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiFunction;
+
+/**
+ * A check that can keep a process from starting, continuing or rolling back a run. To add one, add a row to {@link
+ * #TABLE}, and regenerate docs/reference/guards.md with {@code RunDecisionTest}.
+ *
+ * @param observes the objection, as a sentence for the reference
+ */
+record RunGuard(String name, Moment moment, Set<Course> courses, String observes, Check check) {
+    /** The guards of one moment are observed in this order. */
+    static final List<RunGuard> TABLE = List.of(
+            new RunGuard(
+                    "remaining-stages",
+                    Moment.BEFORE_LOCKING,
+                    EnumSet.of(Course.FORWARD),
+                    "This controller cannot plan the remaining tasks.",
+                    new Refuses(
+                            false,
+                            (run, _) -> run.stages.findObstacle().stream()
+                                    .map(reason -> reason + ". To end the run, use "
+                                            + SuggestedCommand.of("rollback", run.claim.run())
+                                                    .inBackticks())
+                                    .flatMap(reason -> RunOutcome.NotStartedOutcome.ofResume(reason).reasons().stream())
+                                    .toList())),
+            new RunGuard(
+                    "stale-plan",
+                    Moment.AFTER_LOCKING,
+                    EnumSet.of(Course.NEW_RUN),
+                    "A host no longer matches the plan.",
+                    new Refuses(true, (run, _) -> run.findDifferencesFromPlan())),
+            new RunGuard(
+                    "other-controller",
+                    Moment.AFTER_LOCKING,
+                    EnumSet.complementOf(EnumSet.of(Course.NEW_RUN)),
+                    "Another controller has continued the run.",
+                    new Refuses(true, (run, _) -> run.locks.findHostsWithNewerEpoch(run.readJournals()))),
+            // A committed run is exempt, because it releases its locks on purpose and has no other way to finish.
+            new RunGuard(
+                    "later-conflict",
+                    Moment.AFTER_LOCKING,
+                    EnumSet.of(Course.FORWARD, Course.RETRY),
+                    "A later run has changed a path of this run.",
+                    new Refuses(
+                            true,
+                            (run, state) -> run.createLaterRunGuard(state)
+                                    .findConflicts(run.readJournals().keySet(), false))),
+            new RunGuard(
+                    "later-conflict-with-undo",
+                    Moment.AFTER_LOCKING,
+                    EnumSet.of(Course.BACKWARD),
+                    "A later run has changed a path that the rollback would restore.",
+                    new Refuses(
+                            true,
+                            (run, state) ->
+                                    run.createLaterRunGuard(state).findConflicts(run.listHostsToUndo(state), true))),
+            new RunGuard(
+                    "later-change",
+                    Moment.AFTER_LOCKING,
+                    EnumSet.of(Course.AFTER_STOP),
+                    "A later run has changed a host in any way, or the files of this run are gone.",
+                    new Refuses(
+                            true,
+                            (run, state) -> run.createLaterRunGuard(state)
+                                    .findLaterChanges(run.readJournals().keySet()))),
+            // A committed run goes only forward, and a host does not repeat an action that it has recorded.
+            new RunGuard(
+                    "host-ahead",
+                    Moment.AFTER_LOCKING,
+                    EnumSet.of(Course.FORWARD),
+                    "A host has recorded a step or a failure that the journal lacks.",
+                    new Refuses(false, (run, state) -> run.findHostsAheadOf(state, false))),
+            new RunGuard(
+                    "host-ahead-of-undo",
+                    Moment.AFTER_LOCKING,
+                    EnumSet.of(Course.RETRY, Course.BACKWARD),
+                    "A host has recorded a change that the journal lacks.",
+                    new Refuses(false, (run, state) -> run.findHostsAheadOf(state, true))),
+            new RunGuard(
+                    "reboot",
+                    Moment.AFTER_RECONCILING,
+                    EnumSet.of(Course.FORWARD),
+                    "A host has rebooted during the run, and a rollback is still possible.",
+                    new RollsBack((run, state) -> run.reconciler()
+                            .findRebootedHost(state)
+                            .filter(_ -> new RollbackPrecheck(run.fleet).canRollBack(state)))),
+            new RunGuard(
+                    "unknown-outcome",
+                    Moment.AFTER_RECONCILING,
+                    EnumSet.of(Course.FORWARD, Course.AFTER_COMMIT, Course.AFTER_STOP),
+                    "Nobody knows whether a command has completed, and it is not safe to repeat.",
+                    new Asks((run, _) -> run.stages.findUndecidedCommands())),
+            new RunGuard(
+                    "edited-file",
+                    Moment.AFTER_RECONCILING,
+                    Course.executingSteps(),
+                    "Somebody has edited a file that the remaining steps rely on.",
+                    new Refuses(
+                            false, (run, _) -> run.createEditedFileGuard().findEditedFiles(run.listAvailableHosts()))),
+            new RunGuard(
+                    "released-service",
+                    Moment.AFTER_RECONCILING,
+                    Course.executingSteps(),
+                    "Somebody has started a service that the run had stopped, and stopping it again has failed.",
+                    new Interrupts((run, state) -> new ServiceHolds(run.fleet, state, /* rollsBack= */ false)
+                            .restore(run.locks.lockFailuresByHost().keySet(), run.claim, run.log).values().stream()
+                                    .findFirst()
+                                    .map(RunOutcome.InterruptedOutcome::new))),
+            // The failure stays out of the journal, because only going forward can end such a run.
+            new RunGuard(
+                    "rollback-blocker",
+                    Moment.BEFORE_ROLLBACK,
+                    EnumSet.allOf(Course.class),
+                    "A host reports that its earlier state can no longer work.",
+                    new Interrupts((run, state) -> new RollbackPrecheck(run.fleet)
+                            .findRollbackBlocker(state)
+                            .map(blocker -> new RunOutcome.InterruptedOutcome(
+                                    state.cause().orElseThrow(), Optional.of(blocker))))));
+
+    enum Moment {
+        BEFORE_LOCKING,
+        AFTER_LOCKING,
+        /** The journal has received the results that only the hosts had. */
+        AFTER_RECONCILING,
+        /** A failure has occurred that a rollback could take back. The guard sees the state with that failure. */
+        BEFORE_ROLLBACK
+    }
+
+    /** What a guard observes. The type says what follows from an objection. */
+    sealed interface Check {}
+
+    /** The process changes nothing. */
+    record Refuses(boolean releasesLocks, BiFunction<RunExecutor, RunState, List<RunOutcome.UnresolvedAction>> find)
+            implements Check {}
+
+    /** The operator must decide first. */
+    record Asks(BiFunction<RunExecutor, RunState, List<UnknownOutcomeAction>> find) implements Check {}
+
+    /** The process ends, and the run stays unfinished. */
+    record Interrupts(BiFunction<RunExecutor, RunState, Optional<RunOutcome.InterruptedOutcome>> find)
+            implements Check {}
+
+    record RollsBack(BiFunction<RunExecutor, RunState, Optional<StopCause>> find) implements Check {}
+
+    /** Returns the objection, or empty if the run may go on. */
+    Optional<Observations.Result> observe(RunExecutor run, RunState state) {
+        return switch (check) {
+            case Refuses(var releasesLocks, var find) ->
+                Optional.of(find.apply(run, state))
+                        .filter(reasons -> !reasons.isEmpty())
+                        .map(reasons -> new Observations.Refused(reasons, releasesLocks));
+            case Asks(var find) ->
+                Optional.of(find.apply(run, state))
+                        .filter(commands -> !commands.isEmpty())
+                        .map(commands -> new Observations.Finished(new RunOutcome.DecisionRequiredOutcome(commands)));
+            case Interrupts(var find) -> find.apply(run, state).map(Observations.Finished::new);
+            case RollsBack(var find) -> find.apply(run, state).map(Observations.RollbackDue::new);
+        };
+    }
+}
