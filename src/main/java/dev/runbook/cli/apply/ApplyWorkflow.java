@@ -27,6 +27,7 @@ import dev.runbook.engine.controller.reports.RunTimingReport;
 import dev.runbook.engine.controller.reports.html.PlanReportPage;
 import dev.runbook.engine.controller.runs.PreviousRun;
 import dev.runbook.engine.controller.runs.RunResult;
+import dev.runbook.engine.controller.sequence.RunSequence;
 import dev.runbook.engine.controller.store.DecryptedFileCleaner;
 import dev.runbook.engine.controller.store.RunIdentityGenerator;
 import dev.runbook.engine.controller.store.RunStore;
@@ -39,10 +40,6 @@ import dev.runbook.etcd.cluster.components.UnreleasedHolds;
 import dev.runbook.etcd.cluster.downtime.DowntimeEstimate;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.planning.FollowUpTasks;
-import dev.runbook.etcd.operations.members.Rejoin;
-import dev.runbook.etcd.operations.members.RejoinSequence;
-import dev.runbook.etcd.operations.restore.FailedLogReplay;
-import dev.runbook.etcd.operations.restore.RunSequence;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -136,18 +133,12 @@ public final class ApplyWorkflow {
         var engine = new Engine(store, connectors.apply(connections), clock);
 
         var operator = new TerminalOperator(engine, settings, planning);
-        var runs = new RunSequence(engine, store, clock, settings.strict(), planning, operator);
-        var withCredentials = new CliHostConnector(connections).attachCredentials(request);
-        var rejoin = Rejoin.prepare(engine, withCredentials, run, planning);
-        if (rejoin.isPresent()) {
-            new RejoinSequence(runs, operator, rejoin.get()).apply();
-        } else {
-            runs.apply(withCredentials, run);
-        }
+        new RunSequence(engine, settings.strict(), planning, operator)
+                .apply(new CliHostConnector(connections).attachCredentials(request), run);
         return operator.lastExitCode;
     }
 
-    private final class TerminalOperator implements RejoinSequence.Operator {
+    private final class TerminalOperator implements RunSequence.Operator {
         private final Engine engine;
         private final ApplySettings settings;
         private final PlanningProgressPrinter printer;
@@ -211,10 +202,10 @@ public final class ApplyWorkflow {
         }
 
         @Override
-        public void printResult(List<String> lines) {
-            if (!lines.isEmpty()) {
+        public void announce(String... lines) {
+            if (lines.length > 0) {
                 terminal.println("");
-                terminal.printLines(lines);
+                terminal.printLines(List.of(lines));
             }
         }
 
@@ -229,16 +220,6 @@ public final class ApplyWorkflow {
             if (lastExitCode != ExitCode.ROLLED_BACK && lastExitCode != ExitCode.INTERRUPTED) {
                 lastExitCode = ExitCode.STUCK;
             }
-        }
-
-        @Override
-        public void announce(String text) {
-            terminal.printLines(List.of("", text));
-        }
-
-        @Override
-        public void advise(FailedLogReplay failure) {
-            failure.advice().forEach(terminal::printNote);
         }
     }
 
@@ -275,9 +256,7 @@ public final class ApplyWorkflow {
                         .attachCredentials(request.withValues(RunbookTargetOptions.toInputArguments(secretValues))),
                 planning);
         var operator = new TerminalOperator(engine, settings, planning);
-        if (!operator.confirmAndApply(planned)) {
-            FailedLogReplay.find(planned, store).ifPresent(operator::advise);
-        }
+        new RunSequence(engine, settings.strict(), planning, operator).applySaved(planned);
         return operator.lastExitCode;
     }
 

@@ -5,7 +5,7 @@ import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.RunIdentity;
 import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.controller.planning.PlanResult;
-import dev.runbook.engine.controller.store.RunIdentityGenerator;
+import dev.runbook.engine.controller.sequence.RunSequence;
 import dev.runbook.engine.language.inventory.InventoryHost;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.plan.Plan;
@@ -18,7 +18,6 @@ import dev.runbook.etcd.cluster.lineage.ClusterSide;
 import dev.runbook.etcd.cluster.model.MemberDataLocation;
 import dev.runbook.etcd.cluster.planning.LiveEtcdCluster;
 import dev.runbook.etcd.operations.restore.ReplacedDataFinder;
-import dev.runbook.etcd.operations.restore.RunSequence;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
@@ -49,7 +48,7 @@ public final class RejoinSequence {
 
     private final RunSequence runs;
     private final Rejoin rejoin;
-    private final Operator operator;
+    private final RunSequence.Operator operator;
     private final List<String> remaining;
 
     /** The value for the input {@code data} of a salvage, by host. A join moves the data. */
@@ -68,26 +67,8 @@ public final class RejoinSequence {
     /** The ID that the confirmed plan has shown, until a run has used it. */
     private Optional<RunIdentity> shownRun;
 
-    /** The user's side of the runs. A method that takes a plan closes it. */
-    public interface Operator extends RunSequence.Operator {
-        /** Shows a plan with additional lines and asks for confirmation, without applying the plan. */
-        boolean confirm(PlanResult planned, List<String> details) throws UsageException, IOException;
-
-        /** Applies a plan that an earlier confirmation covers. */
-        boolean applyConfirmed(PlanResult planned) throws UsageException, IOException;
-
-        /** Returns whether the last plan was refused or rolled back, so that it has left no unfinished run. */
-        boolean canRetry();
-
-        /** Prints what is true after the runs. */
-        void printResult(List<String> lines);
-
-        /** Reports that the goal of the command does not hold, although its runs may have changed hosts. */
-        void reportUnfinished(Problem problem);
-    }
-
-    public RejoinSequence(RunSequence runs, Operator operator, Rejoin rejoin) {
-        this.operator = operator;
+    public RejoinSequence(RunSequence runs, Rejoin rejoin) {
+        this.operator = runs.operator();
         this.shownRun = Optional.of(rejoin.firstRun());
         this.runs = runs;
         this.rejoin = rejoin;
@@ -127,7 +108,7 @@ public final class RejoinSequence {
         if (obstacle.isEmpty()) {
             obstacle = joinMembers();
         }
-        operator.printResult(describeResult(writes));
+        operator.announce(describeResult(writes).toArray(String[]::new));
         obstacle.ifPresent(this::reportUnfinished);
     }
 
@@ -251,7 +232,7 @@ public final class RejoinSequence {
     }
 
     private RunIdentity selectIdentity() {
-        return shownRun.orElseGet(() -> RunIdentityGenerator.createRunIdentity(runs.store(), runs.clock()));
+        return shownRun.orElseGet(runs::createRunIdentity);
     }
 
     private boolean isConfirmedClusterCurrent(ClusterFacts now) {
@@ -341,7 +322,7 @@ public final class RejoinSequence {
     }
 
     private boolean hasCommitted(Plan plan) throws UsageException {
-        return runs.store().readEvents(plan.run().id()).orElse(List.of()).stream()
+        return runs.engine().store().readEvents(plan.run().id()).orElse(List.of()).stream()
                 .anyMatch(RunEvent.RunCommitted.class::isInstance);
     }
 

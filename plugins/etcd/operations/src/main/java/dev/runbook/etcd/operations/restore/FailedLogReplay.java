@@ -3,6 +3,8 @@ package dev.runbook.etcd.operations.restore;
 import dev.runbook.api.action.Action;
 import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.controller.planning.PlanResult;
+import dev.runbook.engine.controller.sequence.SequenceStrategy.Retries;
+import dev.runbook.engine.controller.sequence.SequenceStrategy.Retry;
 import dev.runbook.engine.controller.store.RunStore;
 import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.runtime.journal.RunEvent;
@@ -11,20 +13,14 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
-/**
- * A run that was rolled back because its temporary member could not replay a write-ahead log.
- *
- * @param survivors the values of the input "survivor" with which the runbook can be applied again, best first
- * @param advice the lines to print if no survivor is left
- */
-public record FailedLogReplay(List<String> survivors, List<String> advice) {
+/** Repeats a salvage with the other survivors if its temporary member could not replay a write-ahead log. */
+public final class FailedLogReplay {
     private static final String SURVIVOR_INPUT = "survivor";
 
+    private FailedLogReplay() {}
+
     /** Examines the journal of a plan that was applied. Returns empty if the run ended otherwise, such as after Ctrl-C. */
-    public static Optional<FailedLogReplay> find(PlanResult planned, RunStore store) throws UsageException {
-        if (!(planned instanceof PlanResult.PreparedPlan ready)) {
-            return Optional.empty();
-        }
+    public static Optional<Retries> findRetries(PlanResult.PreparedPlan ready, RunStore store) throws UsageException {
         var events = store.readEvents(ready.plan().run().id()).orElse(List.of());
         if (events.stream()
                 .noneMatch(event ->
@@ -35,11 +31,16 @@ public record FailedLogReplay(List<String> survivors, List<String> advice) {
         boolean canRepeat =
                 ready.plan().steps().size() == 1 && ready.call().inputs().containsKey(SURVIVOR_INPUT);
         return findFallbackOfFailedMember(events)
-                .map(fallback -> new FailedLogReplay(canRepeat ? fallback.survivors() : List.of(), fallback.advice()));
+                .map(fallback ->
+                        new Retries(canRepeat ? listAttempts(fallback.survivors()) : List.of(), fallback.advice()));
     }
 
-    static RunbookLoadRequest.InputArgument selectSurvivor(String survivor) {
-        return new RunbookLoadRequest.InputArgument(SURVIVOR_INPUT + "=" + survivor, "-e");
+    private static List<Retry> listAttempts(List<String> survivors) {
+        return survivors.stream()
+                .map(survivor -> new Retry(
+                        "The write-ahead log could not be replayed. Trying the data on " + survivor + ".",
+                        new RunbookLoadRequest.InputArgument(SURVIVOR_INPUT + "=" + survivor, "-e")))
+                .toList();
     }
 
     /** Identifies the action that caused the rollback by its position in the step. */

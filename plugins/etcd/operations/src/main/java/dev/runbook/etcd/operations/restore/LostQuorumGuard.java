@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * Protects the writes that a cluster acknowledges if it regains quorum during a recovery. A snapshot that was made from
  * the members' logs has every write only for as long as those logs stay unchanged.
  */
-final class LostQuorumGuard {
+public final class LostQuorumGuard {
     private LostQuorumGuard() {}
 
     /** Returns the check for a stopped member, if the plan relies on a snapshot that is not older than any member. */
@@ -39,7 +39,7 @@ final class LostQuorumGuard {
     }
 
     /** Returns an error if the cluster regained quorum between the plan that made a snapshot and its restore. */
-    static Optional<Problem> checkBetween(Plan source, Plan restore) {
+    public static Optional<Problem> checkBetween(Plan source, Plan restore) {
         var before = ClusterFacts.from(source.facts());
         var now = ClusterFacts.from(restore.facts());
         return streamOwnData(before).anyMatch(directory -> hasRegainedQuorum(directory, before, now))

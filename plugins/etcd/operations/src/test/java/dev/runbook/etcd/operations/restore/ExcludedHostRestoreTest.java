@@ -14,6 +14,7 @@ import dev.runbook.engine.controller.hosts.DefaultHostConnector;
 import dev.runbook.engine.controller.hosts.HostConnector;
 import dev.runbook.engine.controller.planning.PlanResult;
 import dev.runbook.engine.controller.runs.RunResult;
+import dev.runbook.engine.controller.sequence.RunSequence;
 import dev.runbook.engine.controller.store.RunIdentityGenerator;
 import dev.runbook.engine.controller.store.RunStore;
 import dev.runbook.engine.controller.takeover.RecoveryRequest;
@@ -282,11 +283,26 @@ class ExcludedHostRestoreTest implements RecoveryListener {
             }
 
             @Override
-            public void announce(String text) {}
+            public boolean confirm(PlanResult planned, List<String> details) {
+                throw new AssertionError("each plan has its own confirmation");
+            }
 
             @Override
-            public void advise(FailedLogReplay failure) {
-                throw new AssertionError("the salvage has failed");
+            public boolean applyConfirmed(PlanResult planned) {
+                throw new AssertionError("each plan has its own confirmation");
+            }
+
+            @Override
+            public boolean canRetry() {
+                return false;
+            }
+
+            @Override
+            public void announce(String... lines) {}
+
+            @Override
+            public void reportUnfinished(Problem problem) {
+                throw new AssertionError(problem);
             }
         };
 
@@ -311,7 +327,7 @@ class ExcludedHostRestoreTest implements RecoveryListener {
             }
         };
 
-        new RunSequence(engine, engine.store(), engine.clock(), false, listener, operator)
+        new RunSequence(engine, false, listener, operator)
                 .apply(
                         createRequest("restore-lost-quorum")
                                 .withInventories(

@@ -1,6 +1,5 @@
-package dev.runbook.etcd.operations.restore;
+package dev.runbook.engine.controller.sequence;
 
-import dev.runbook.api.action.Action;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.RunIdentity;
 import dev.runbook.engine.controller.Engine;
@@ -8,45 +7,65 @@ import dev.runbook.engine.controller.caller.PlanListener;
 import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.controller.planning.PlanResult;
 import dev.runbook.engine.controller.store.RunIdentityGenerator;
-import dev.runbook.engine.controller.store.RunStore;
 import dev.runbook.engine.language.PrerequisiteRunbook;
 import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.runtime.plan.UnreachableHostPolicy;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * The runs that apply one runbook. If an input file is missing, the runbook that creates it runs first. If a salvage
- * cannot replay the log of one survivor, it is repeated for the others.
+ * The runs that apply one runbook. If an input file is missing, the runbook that creates it runs first. A
+ * {@link SequenceStrategy} may repeat a failed run with other inputs, or order the runs of a request itself.
  *
  * @param strict whether to reject a run that would skip optional hosts or members
  */
-public record RunSequence(
-        Engine engine, RunStore store, Clock clock, boolean strict, PlanListener listener, Operator operator) {
+public record RunSequence(Engine engine, boolean strict, PlanListener listener, Operator operator) {
     /** The user's side of the runs. A method that takes a plan closes it, and returns whether the run has succeeded. */
     public interface Operator {
         /** Shows the plan and applies it after a confirmation, or shows why there is no plan. */
         boolean confirmAndApply(PlanResult planned) throws UsageException, IOException;
 
-        /** Applies a plan that leaves the cluster unchanged, and whose result the user confirms with the next plan. */
+        /** Applies a plan that changes no service, and whose result the user confirms with the next plan. */
         boolean applyUnconfirmed(PlanResult.PreparedPlan planned) throws UsageException, IOException;
 
-        void announce(String text);
+        /** Shows a plan with additional lines and asks for confirmation, without applying the plan. */
+        boolean confirm(PlanResult planned, List<String> details) throws UsageException, IOException;
 
-        /** Says what to try after the log of no survivor could be replayed. */
-        void advise(FailedLogReplay failure);
+        /** Applies a plan that an earlier confirmation covers. */
+        boolean applyConfirmed(PlanResult planned) throws UsageException, IOException;
+
+        /** Returns whether the last plan was refused or rolled back, so that it has left no unfinished run. */
+        boolean canRetry();
+
+        /** Prints a paragraph between or after the runs. */
+        void announce(String... lines);
+
+        /** Reports that the goal of the command does not hold, although its runs may have changed hosts. */
+        void reportUnfinished(Problem problem);
     }
 
     /** Applies a runbook. The first run has the given identity. */
     public void apply(RunbookLoadRequest request, RunIdentity run) throws UsageException, IOException {
+        for (var strategy : listStrategies()) {
+            if (strategy.tryApply(this, request, run)) {
+                return;
+            }
+        }
         var planned = engine.planToApply(request, run, strict, listener);
         if (planned instanceof PlanResult.MissingInput(var prerequisite, var file, var _)) {
             applyAfter(prerequisite, file, request, run);
         } else {
-            applyTryingOtherSurvivors(planned, request, UnaryOperator.identity());
+            applyWithRetries(planned, request, UnaryOperator.identity());
+        }
+    }
+
+    /** Applies a saved plan. Its inputs are fixed, so a failed run is not repeated. */
+    public void applySaved(PlanResult planned) throws UsageException, IOException {
+        if (!operator.confirmAndApply(planned)) {
+            findRetries(planned).ifPresent(retries -> retries.advice().forEach(listener::onNotice));
         }
     }
 
@@ -61,10 +80,11 @@ public record RunSequence(
                                 + " first to create it")
                 + ", then " + request.runbook() + ".");
         var withExcludedHosts = engine.planToApply(first, run, strict, listener);
-        var source = startEarlyIfOnlyCopying(withExcludedHosts);
-        boolean isCreated = (source instanceof PlanResult.PreparedPlan ready && onlyReplays(ready))
+        var source = startEarlyIfAllowed(withExcludedHosts);
+        boolean isCreated = (source instanceof PlanResult.PreparedPlan ready
+                        && listStrategies().stream().anyMatch(strategy -> strategy.canSkipConfirmation(ready)))
                 ? operator.applyUnconfirmed(ready)
-                : applyTryingOtherSurvivors(source, first, RunSequence::startEarlyIfOnlyCopying);
+                : applyWithRetries(source, first, this::startEarlyIfAllowed);
         if (!isCreated) {
             listener.onNotice(
                     request.runbook() + " was not started because it needs the output of " + first.runbook() + ".");
@@ -80,21 +100,24 @@ public record RunSequence(
             planned = new PlanResult.PreflightFailure(responding);
         }
         if (source instanceof PlanResult.PreparedPlan before && planned instanceof PlanResult.PreparedPlan ready) {
-            var stale = LostQuorumGuard.checkBetween(before.plan(), ready.plan());
-            if (stale.isPresent()) {
-                ready.close();
-                throw new UsageException(stale.get());
+            for (var strategy : listStrategies()) {
+                var stale = strategy.findStaleInput(before.plan(), ready.plan());
+                if (stale.isPresent()) {
+                    ready.close();
+                    throw new UsageException(stale.get());
+                }
             }
         }
         if (!operator.confirmAndApply(planned) && !findRespondingHosts(planned).isEmpty()) {
-            store.deleteArtifact(file);
+            engine.store().deleteArtifact(file);
             listener.onNotice("Deleted " + file + ", because it was created without a host that is responding.");
         }
     }
 
-    /** Lets a run that works on a copy of the data overlap with the attempts, for which the next run waits. */
-    private static PlanResult startEarlyIfOnlyCopying(PlanResult planned) {
-        return planned instanceof PlanResult.PreparedPlan ready && isOneStepWith(ready, TemporaryClusterAction.class)
+    /** Lets a prerequisite overlap with the attempts to reach the excluded hosts, for which the next run waits. */
+    private PlanResult startEarlyIfAllowed(PlanResult planned) {
+        return planned instanceof PlanResult.PreparedPlan ready
+                        && listStrategies().stream().anyMatch(strategy -> strategy.canStartEarly(ready))
                 ? ready.withoutWaitingForExcludedHosts()
                 : planned;
     }
@@ -109,43 +132,51 @@ public record RunSequence(
         };
     }
 
-    /** Returns whether the plan only replays a write-ahead log, which does not modify the cluster. */
-    private static boolean onlyReplays(PlanResult.PreparedPlan ready) {
-        return isOneStepWith(ready, VerifyReplayAction.class);
-    }
-
-    private static boolean isOneStepWith(PlanResult.PreparedPlan ready, Class<? extends Action> action) {
-        var plan = ready.plan();
-        return plan.steps().size() == 1
-                && ready.call().supplementaryPlanDataOrEmpty().finalActions().isEmpty()
-                && plan.steps().getFirst().streamForwardActions().anyMatch(action::isInstance);
-    }
-
-    private boolean applyTryingOtherSurvivors(
-            PlanResult planned, RunbookLoadRequest request, UnaryOperator<PlanResult> adjust)
+    private boolean applyWithRetries(PlanResult planned, RunbookLoadRequest request, UnaryOperator<PlanResult> adjust)
             throws UsageException, IOException {
         if (operator.confirmAndApply(planned)) {
             return true;
         }
-        var failure = FailedLogReplay.find(planned, store);
-        if (failure.isEmpty()) {
+        var retries = findRetries(planned);
+        if (retries.isEmpty()) {
             return false;
         }
-        for (var survivor : failure.get().survivors()) {
-            operator.announce("The write-ahead log could not be replayed. Trying the data on " + survivor + ".");
-            var next = adjust.apply(plan(request.with(FailedLogReplay.selectSurvivor(survivor))));
+        for (var retry : retries.get().attempts()) {
+            operator.announce(retry.announcement());
+            var next = adjust.apply(plan(request.with(retry.input())));
             if (operator.confirmAndApply(next)) {
                 return true;
             }
-            if (FailedLogReplay.find(next, store).isEmpty()) {
+            if (findRetries(next).isEmpty()) {
                 break;
             }
         }
-        operator.advise(failure.get());
+        retries.get().advice().forEach(listener::onNotice);
         return false;
     }
 
+    private Optional<SequenceStrategy.Retries> findRetries(PlanResult planned) throws UsageException {
+        for (var strategy : listStrategies()) {
+            if (planned instanceof PlanResult.PreparedPlan failed) {
+                var retries = strategy.findRetries(failed, engine.store());
+                if (retries.isPresent()) {
+                    return retries;
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    private List<SequenceStrategy> listStrategies() {
+        return engine.catalog().extensions(SequenceStrategy.class);
+    }
+
+    /** Returns the identity of a further run. */
+    public RunIdentity createRunIdentity() {
+        return RunIdentityGenerator.createRunIdentity(engine.store(), engine.clock());
+    }
+
     private PlanResult plan(RunbookLoadRequest request) throws UsageException, IOException {
-        return engine.planToApply(request, RunIdentityGenerator.createRunIdentity(store, clock), strict, listener);
+        return engine.planToApply(request, createRunIdentity(), strict, listener);
     }
 }

@@ -1,0 +1,62 @@
+package dev.runbook.etcd.operations;
+
+import dev.runbook.api.action.Action;
+import dev.runbook.api.model.Problem;
+import dev.runbook.api.step.RunIdentity;
+import dev.runbook.engine.controller.caller.UsageException;
+import dev.runbook.engine.controller.planning.PlanResult;
+import dev.runbook.engine.controller.sequence.RunSequence;
+import dev.runbook.engine.controller.sequence.SequenceStrategy;
+import dev.runbook.engine.controller.store.RunStore;
+import dev.runbook.engine.language.RunbookLoadRequest;
+import dev.runbook.engine.runtime.plan.Plan;
+import dev.runbook.etcd.operations.members.Rejoin;
+import dev.runbook.etcd.operations.members.RejoinSequence;
+import dev.runbook.etcd.operations.restore.FailedLogReplay;
+import dev.runbook.etcd.operations.restore.LostQuorumGuard;
+import dev.runbook.etcd.operations.restore.TemporaryClusterAction;
+import dev.runbook.etcd.operations.restore.VerifyReplayAction;
+import java.io.IOException;
+import java.util.Optional;
+
+/** Orders the runs of a rejoin, and guards the runs that create a snapshot for a restore. */
+public final class EtcdSequenceStrategy implements SequenceStrategy {
+    @Override
+    public boolean tryApply(RunSequence runs, RunbookLoadRequest request, RunIdentity run)
+            throws UsageException, IOException {
+        var rejoin = Rejoin.prepare(runs.engine(), request, run, runs.listener());
+        if (rejoin.isPresent()) {
+            new RejoinSequence(runs, rejoin.get()).apply();
+        }
+        return rejoin.isPresent();
+    }
+
+    /** A temporary cluster works on a copy of the data. */
+    @Override
+    public boolean canStartEarly(PlanResult.PreparedPlan prerequisite) {
+        return isOneStepWith(prerequisite, TemporaryClusterAction.class);
+    }
+
+    /** The replay of a write-ahead log does not modify the cluster. */
+    @Override
+    public boolean canSkipConfirmation(PlanResult.PreparedPlan prerequisite) {
+        return isOneStepWith(prerequisite, VerifyReplayAction.class);
+    }
+
+    private static boolean isOneStepWith(PlanResult.PreparedPlan ready, Class<? extends Action> action) {
+        var plan = ready.plan();
+        return plan.steps().size() == 1
+                && ready.call().supplementaryPlanDataOrEmpty().finalActions().isEmpty()
+                && plan.steps().getFirst().streamForwardActions().anyMatch(action::isInstance);
+    }
+
+    @Override
+    public Optional<Problem> findStaleInput(Plan prerequisite, Plan next) {
+        return LostQuorumGuard.checkBetween(prerequisite, next);
+    }
+
+    @Override
+    public Optional<Retries> findRetries(PlanResult.PreparedPlan failed, RunStore store) throws UsageException {
+        return FailedLogReplay.findRetries(failed, store);
+    }
+}
