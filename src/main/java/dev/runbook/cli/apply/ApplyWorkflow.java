@@ -56,6 +56,7 @@ public final class ApplyWorkflow {
     private final RunStore store;
     private final Function<ConnectionOptions, HostConnector> connectors;
     private final PlanningProgressPrinter planning;
+    private final InventoryCheck inventoryCheck;
 
     /** The run that the caller is reverting, and whose components the caller starts afterwards. */
     private Optional<String> revertedRun = Optional.empty();
@@ -79,7 +80,8 @@ public final class ApplyWorkflow {
             Function<ConnectionOptions, HostConnector> connectors,
             InventoryCheck inventoryCheck) {
         this.connectors = connectors;
-        this.planning = new PlanningProgressPrinter(reporting, clock, /* runsProbes= */ false, inventoryCheck);
+        this.planning = new PlanningProgressPrinter(reporting, clock, /* runsProbes= */ false);
+        this.inventoryCheck = inventoryCheck;
         this.reporting = reporting;
         this.terminal = reporting.terminal();
         this.clock = clock;
@@ -121,9 +123,9 @@ public final class ApplyWorkflow {
         var engine = new Engine(store, connectors.apply(connections), clock);
         revertedRun = Optional.of(run);
         var planned = engine.plan(new CliHostConnector(connections).attachCredentials(request), planning);
-        return planning.handlePlanResult(planned, ready -> {
+        return usePlan(planned, ready -> {
             check.check(ready);
-            return confirmAndExecutePlan(engine, ready, settings, planning);
+            return confirmAndExecute(engine, ready, settings);
         });
     }
 
@@ -132,7 +134,7 @@ public final class ApplyWorkflow {
         JournalFile.warmUpSerializers();
         var engine = new Engine(store, connectors.apply(connections), clock);
 
-        var operator = new TerminalOperator(engine, settings, planning);
+        var operator = new TerminalOperator(engine, settings);
         new RunSequence(engine, settings.strict(), planning, operator)
                 .apply(new CliHostConnector(connections).attachCredentials(request), run);
         return operator.lastExitCode;
@@ -141,24 +143,21 @@ public final class ApplyWorkflow {
     private final class TerminalOperator implements RunSequence.Operator {
         private final Engine engine;
         private final ApplySettings settings;
-        private final PlanningProgressPrinter printer;
         private ExitCode lastExitCode = ExitCode.BAD_INPUT;
 
-        TerminalOperator(Engine engine, ApplySettings settings, PlanningProgressPrinter printer) {
+        TerminalOperator(Engine engine, ApplySettings settings) {
             this.engine = engine;
             this.settings = settings;
-            this.printer = printer;
         }
 
         @Override
         public boolean confirmAndApply(PlanResult planned) throws UsageException, IOException {
-            lastExitCode = confirmAndExecute(engine, planned, settings, printer);
-            return lastExitCode == ExitCode.DONE;
+            return tryPlan(planned, ready -> confirmAndExecute(engine, ready, settings));
         }
 
         @Override
         public boolean applyUnconfirmed(PlanResult.PreparedPlan planned) throws UsageException, IOException {
-            lastExitCode = printer.handlePlanResult(planned, _ -> {
+            return tryPlan(planned, _ -> {
                 if (settings.details() || terminal.isJsonEnabled()) {
                     new PlanPrinter(terminal, true)
                             .print(planned.plan(), planned.call(), new DowntimeEstimate(Optional.empty()), List::of);
@@ -171,12 +170,11 @@ public final class ApplyWorkflow {
                 }
                 return execute(engine, planned, DowntimeEstimate.of(planned.plan(), store), settings, true);
             });
-            return lastExitCode == ExitCode.DONE;
         }
 
         @Override
         public boolean confirm(PlanResult planned, List<String> details) throws UsageException, IOException {
-            lastExitCode = printer.handlePlanResult(planned, ready -> {
+            return tryPlan(planned, ready -> {
                 // Before a wait, the first run has nothing to do yet.
                 if (ready.plan().hasChanges()) {
                     new PlanPrinter(terminal, settings.details())
@@ -185,19 +183,24 @@ public final class ApplyWorkflow {
                 terminal.printLines(details);
                 return settings.yes() || terminal.confirm("Continue?")
                         ? ExitCode.DONE
-                        : printer.printRunBlockedError("the plan was not confirmed", ExitCode.BAD_INPUT);
+                        : planning.printRunBlockedError("the plan was not confirmed", ExitCode.BAD_INPUT);
             });
-            return lastExitCode == ExitCode.DONE;
         }
 
         @Override
         public boolean applyConfirmed(PlanResult planned) throws UsageException, IOException {
             // The result of a refusal says that nothing was changed, which is not true after an earlier run.
-            lastExitCode = planned instanceof PlanResult.PreparedPlan
-                    ? printer.handlePlanResult(
-                            planned,
-                            ready -> execute(engine, ready, DowntimeEstimate.of(ready.plan(), store), settings, false))
-                    : ExitCode.PREFLIGHT;
+            if (planned instanceof PlanResult.Refusal) {
+                lastExitCode = ExitCode.PREFLIGHT;
+                return false;
+            }
+            return tryPlan(
+                    planned,
+                    ready -> execute(engine, ready, DowntimeEstimate.of(ready.plan(), store), settings, false));
+        }
+
+        private boolean tryPlan(PlanResult planned, PlanConsumer consumer) throws UsageException, IOException {
+            lastExitCode = usePlan(planned, consumer);
             return lastExitCode == ExitCode.DONE;
         }
 
@@ -216,7 +219,7 @@ public final class ApplyWorkflow {
 
         @Override
         public void reportUnfinished(Problem problem) {
-            printer.onProblems(List.of(problem));
+            planning.onProblems(List.of(problem));
             if (lastExitCode != ExitCode.ROLLED_BACK && lastExitCode != ExitCode.INTERRUPTED) {
                 lastExitCode = ExitCode.STUCK;
             }
@@ -255,7 +258,7 @@ public final class ApplyWorkflow {
                 new CliHostConnector(connections)
                         .attachCredentials(request.withValues(RunbookTargetOptions.toInputArguments(secretValues))),
                 planning);
-        var operator = new TerminalOperator(engine, settings, planning);
+        var operator = new TerminalOperator(engine, settings);
         new RunSequence(engine, settings.strict(), planning, operator).applySaved(planned);
         return operator.lastExitCode;
     }
@@ -263,17 +266,26 @@ public final class ApplyWorkflow {
     /** Plans and applies the run that takes back a finished run. */
     public ExitCode revert(Engine engine, PreviousRun run, RunbookLoadRequest request, ApplySettings settings)
             throws UsageException, IOException {
-        return confirmAndExecute(engine, engine.planRevertFromRecords(run, request, planning), settings, planning);
+        var planned = engine.planRevertFromRecords(run, request, planning);
+        return usePlan(planned, ready -> confirmAndExecute(engine, ready, settings));
     }
 
-    private ExitCode confirmAndExecute(
-            Engine engine, PlanResult planned, ApplySettings settings, PlanningProgressPrinter printer)
-            throws UsageException, IOException {
-        return printer.handlePlanResult(planned, ready -> confirmAndExecutePlan(engine, ready, settings, printer));
+    private interface PlanConsumer {
+        ExitCode use(PlanResult.PreparedPlan ready) throws UsageException, IOException;
     }
 
-    private ExitCode confirmAndExecutePlan(
-            Engine engine, PlanResult.PreparedPlan ready, ApplySettings settings, PlanningProgressPrinter printer)
+    /** Passes on a plan that fits the inventory, and closes the plan. Otherwise prints why no run starts. */
+    private ExitCode usePlan(PlanResult planned, PlanConsumer consumer) throws UsageException, IOException {
+        if (planned instanceof PlanResult.Refusal refusal) {
+            return planning.printRefusal(refusal);
+        }
+        try (var ready = (PlanResult.PreparedPlan) planned) {
+            var problems = inventoryCheck.findProblems(ready);
+            return problems.isEmpty() ? consumer.use(ready) : planning.printFailedCheck(problems);
+        }
+    }
+
+    private ExitCode confirmAndExecute(Engine engine, PlanResult.PreparedPlan ready, ApplySettings settings)
             throws UsageException, IOException {
         var outage = DowntimeEstimate.of(ready.plan(), store);
         var impact = new RestoreImpactPreview(ready, settings.yes());
@@ -286,7 +298,7 @@ public final class ApplyWorkflow {
         reporting.setExtraDetailsForPlanPage(new PlanReportPage.PlanPageContext(
                 ready.call(), outage.forecast(), impact.detailLines(), Optional.empty()));
         if (!settings.yes() && !confirm(ready)) {
-            return printer.printRunBlockedError("the plan was not confirmed", ExitCode.BAD_INPUT);
+            return planning.printRunBlockedError("the plan was not confirmed", ExitCode.BAD_INPUT);
         }
         var code = execute(engine, ready, outage, settings, false);
         if (code == ExitCode.DONE) {
@@ -397,7 +409,8 @@ public final class ApplyWorkflow {
                 "Run " + run.runId() + " can be reverted on " + hosts + " through that session:"));
         var planned = engine.planRevertThroughOpenSessions(run, result.lockOut().get(), planning);
         // The reports and the exit status describe the run that has failed.
-        var _ = new ApplyWorkflow(ReportCollector.none(terminal, clock), clock, store, connectors)
-                .confirmAndExecute(engine, planned, new ApplySettings(false, false, true), planning);
+        var revert = new ApplyWorkflow(ReportCollector.none(terminal, clock), clock, store, connectors);
+        var _ = usePlan(
+                planned, ready -> revert.confirmAndExecute(engine, ready, new ApplySettings(false, false, true)));
     }
 }

@@ -136,7 +136,7 @@ public final class PlanCommand implements Callable<Integer> {
             throws UsageException, IOException {
         var terminal = reporting.terminal();
         var hosts = new CliHostConnector(nodes.connectionOptions());
-        var view = new PlanningProgressPrinter(reporting, clock, runProbes, options.target.inventoryCheck());
+        var view = new PlanningProgressPrinter(reporting, clock, runProbes);
         var engine = new Engine(store, hosts, clock);
         var withCredentials = hosts.attachCredentials(request);
         var rejoin = Rejoin.prepare(engine, withCredentials, run, view);
@@ -147,7 +147,14 @@ public final class PlanCommand implements Callable<Integer> {
                 && request.runbook().equals(options.runbook())) {
             return planRunbookThatCreatesMissingInput(reporting, clock, store, missing.source(), missing.file());
         }
-        return view.handlePlanResult(result, ready -> {
+        if (result instanceof PlanResult.Refusal refusal) {
+            return view.printRefusal(refusal);
+        }
+        try (var ready = (PlanResult.PreparedPlan) result) {
+            var problems = options.target.inventoryCheck().findProblems(ready);
+            if (!problems.isEmpty()) {
+                return view.printFailedCheck(problems);
+            }
             if (file != null) {
                 ready.requireSingleStage("save the plan");
                 if (rejoin.isPresent()) {
@@ -184,7 +191,7 @@ public final class PlanCommand implements Callable<Integer> {
             }
             boolean pending = detailedExitCode && (ready.plan().hasChanges() || rejoin.isPresent());
             return pending ? ExitCode.CHANGES : ExitCode.DONE;
-        });
+        }
     }
 
     /**

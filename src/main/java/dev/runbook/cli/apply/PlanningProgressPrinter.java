@@ -2,13 +2,11 @@ package dev.runbook.cli.apply;
 
 import dev.runbook.api.model.Problem;
 import dev.runbook.cli.inventory.FactGatheringProgress;
-import dev.runbook.cli.options.InventoryCheck;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.ProgressTicker;
 import dev.runbook.cli.terminal.ReportCollector;
 import dev.runbook.engine.controller.caller.PlanListener;
 import dev.runbook.engine.controller.caller.ProgressTracker;
-import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.controller.planning.PlanResult;
 import dev.runbook.engine.controller.reports.json.CliJsonOutput;
 import dev.runbook.engine.formats.text.ByteSizeFormatter;
@@ -16,7 +14,6 @@ import dev.runbook.engine.formats.text.CountFormatter;
 import dev.runbook.engine.runtime.plan.Plan;
 import dev.runbook.engine.runtime.plan.UnreachableHostPolicy;
 import dev.runbook.engine.transport.NodeSet;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -33,21 +30,15 @@ public final class PlanningProgressPrinter implements PlanListener {
     private final ReportCollector reporting;
     private final Clock clock;
     private final boolean runsProbes;
-    private final InventoryCheck inventoryCheck;
+
     private final long startNanos = System.nanoTime();
     private final Set<String> reportedExclusions = new HashSet<>();
     private Duration nextProgress = PROGRESS_INTERVAL;
 
-    public PlanningProgressPrinter(
-            ReportCollector reporting, Clock clock, boolean runsProbes, InventoryCheck inventoryCheck) {
+    public PlanningProgressPrinter(ReportCollector reporting, Clock clock, boolean runsProbes) {
         this.reporting = reporting;
         this.clock = clock;
         this.runsProbes = runsProbes;
-        this.inventoryCheck = inventoryCheck;
-    }
-
-    InventoryCheck inventoryCheck() {
-        return inventoryCheck;
     }
 
     @Override
@@ -113,38 +104,22 @@ public final class PlanningProgressPrinter implements PlanListener {
         reporting.recordPlan(plan);
     }
 
-    public interface PlanConsumer {
-        ExitCode use(PlanResult.PreparedPlan prepared) throws UsageException, IOException;
-    }
-
-    /** Passes a prepared plan to the command and then closes the plan. If planning failed, reports the failure. */
-    public ExitCode handlePlanResult(PlanResult result, PlanConsumer command) throws UsageException, IOException {
-        return switch (result) {
-            case PlanResult.PreparedPlan prepared -> {
-                try (prepared) {
-                    var problems = inventoryCheck.findProblems(prepared);
-                    if (!problems.isEmpty()) {
-                        onProblems(problems);
-                        yield printRunBlockedError(problems, ExitCode.PREFLIGHT);
-                    }
-                    yield command.use(prepared);
-                }
-            }
-            case PlanResult.InvalidInput(var problems) -> printRunBlockedError(problems, ExitCode.BAD_INPUT);
-            case PlanResult.PreflightFailure(var problems) -> printRunBlockedError(problems, ExitCode.PREFLIGHT);
-            case PlanResult.MissingInput missing -> {
-                onProblems(missing.problems());
-                yield printRunBlockedError(missing.problems(), ExitCode.BAD_INPUT);
-            }
-        };
-    }
-
-    private ExitCode printRunBlockedError(List<Problem> problems, ExitCode code) {
-        long errors = problems.stream().filter(Problem::isError).count();
+    /** Prints that no run starts, and returns the exit status. The engine has reported all problems except missing inputs. */
+    public ExitCode printRefusal(PlanResult.Refusal refusal) {
+        if (refusal instanceof PlanResult.MissingInput) {
+            onProblems(refusal.problems());
+        }
+        long errors = refusal.problems().stream().filter(Problem::isError).count();
         return printRunBlockedError(
                 CountFormatter.format(errors, "problem blocks", "problems block") + " the run; nothing was changed"
                         + describeProbeCaveat(),
-                code);
+                refusal instanceof PlanResult.PreflightFailure ? ExitCode.PREFLIGHT : ExitCode.BAD_INPUT);
+    }
+
+    /** Prints the errors of a check that follows the planning, and returns the exit status. */
+    ExitCode printFailedCheck(List<Problem> problems) {
+        onProblems(problems);
+        return printRefusal(new PlanResult.PreflightFailure(problems));
     }
 
     ExitCode printRunBlockedError(String reason, ExitCode code) {

@@ -7,13 +7,13 @@ import dev.runbook.cli.inventory.CliHostConnector;
 import dev.runbook.cli.options.BackupKeyOptions;
 import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.FactsFileOptions;
-import dev.runbook.cli.options.InventoryCheck;
 import dev.runbook.cli.options.RunbookOptions;
 import dev.runbook.cli.options.ShippedFileLocator;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.ReportCollector;
 import dev.runbook.engine.controller.Engine;
 import dev.runbook.engine.controller.caller.UsageException;
+import dev.runbook.engine.controller.planning.PlanResult;
 import dev.runbook.engine.controller.reports.SimulationResultFormatter;
 import dev.runbook.engine.controller.reports.json.JsonOutputMapper;
 import dev.runbook.engine.controller.store.RunStore;
@@ -91,16 +91,20 @@ public final class SimulateFailuresCommand implements Callable<Integer> {
         placeholders.forEach(value -> terminal.printNote("using a placeholder for a missing input: " + value.text()));
         var nodes = new CliHostConnector(connections);
         var engine = new Engine(RunStore.forDirectory(directory.resolve("state")), nodes, clock);
-        var view = new PlanningProgressPrinter(reporting, clock, /* runsProbes= */ false, InventoryCheck.NONE);
+        var view = new PlanningProgressPrinter(reporting, clock, /* runsProbes= */ false);
         var complete = nodes.attachCredentials(withInventoriesAndValues(request, request.inventories(), placeholders));
-        return view.handlePlanResult(engine.plan(complete, view), ready -> {
+        var planned = engine.plan(complete, view);
+        if (planned instanceof PlanResult.Refusal refusal) {
+            return view.printRefusal(refusal);
+        }
+        try (var ready = (PlanResult.PreparedPlan) planned) {
             ready.requireSingleStage("simulate the failures of this file");
             long began = System.nanoTime();
             var proof = new ScenarioRunner(Runtime.getRuntime().availableProcessors())
                     .runAllScenarios(ready.plan(), _ -> {});
             printResult(reporting, proof, Duration.ofNanos(System.nanoTime() - began));
             return proof.failed().isEmpty() ? ExitCode.DONE : ExitCode.ROLLED_BACK;
-        });
+        }
     }
 
     private void printResult(ReportCollector reporting, SimulationResults proof, Duration elapsed) {

@@ -130,11 +130,16 @@ public sealed interface PlanResult {
         }
     }
 
+    /** The reason why there is no plan. */
+    sealed interface Refusal extends PlanResult {
+        List<Problem> problems();
+    }
+
     /** The runbook, an inventory or an input is invalid. No host was contacted. */
-    record InvalidInput(List<Problem> problems) implements PlanResult {}
+    record InvalidInput(List<Problem> problems) implements Refusal {}
 
     /** A host is unreachable, or a pre-flight check failed. */
-    record PreflightFailure(List<Problem> problems) implements PlanResult {}
+    record PreflightFailure(List<Problem> problems) implements Refusal {}
 
     /**
      * Planning cannot start because an input file is missing, but another runbook can create that file. No other input
@@ -143,5 +148,5 @@ public sealed interface PlanResult {
      * @param file the file to create, in the directory of the requested run
      * @param problems the problems to report if the other runbook cannot be run first
      */
-    record MissingInput(PrerequisiteRunbook source, Path file, List<Problem> problems) implements PlanResult {}
+    record MissingInput(PrerequisiteRunbook source, Path file, List<Problem> problems) implements Refusal {}
 }
