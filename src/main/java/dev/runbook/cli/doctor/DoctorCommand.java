@@ -18,24 +18,19 @@ import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.formats.text.Durations;
 import dev.runbook.engine.formats.text.OutputStyle;
 import dev.runbook.engine.transport.Node;
-import dev.runbook.engine.transport.NodeSet;
 import dev.runbook.etcd.backup.catalog.BackupLocation;
 import dev.runbook.etcd.backup.catalog.UnknownLatestException;
-import dev.runbook.etcd.cluster.client.MemberComparison;
-import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
 import dev.runbook.etcd.cluster.health.EarlySamples;
-import dev.runbook.etcd.cluster.health.HealthHistory;
-import dev.runbook.etcd.cluster.health.MemberHealth;
 import dev.runbook.etcd.cluster.lineage.Lineage;
-import dev.runbook.etcd.cluster.probes.BestEffortConsistencyProbe;
-import dev.runbook.etcd.doctor.diagnosis.Diagnoser;
 import dev.runbook.etcd.doctor.diagnosis.Diagnosis;
 import dev.runbook.etcd.doctor.evidence.Evidence;
 import dev.runbook.etcd.doctor.evidence.LatestBackup;
 import dev.runbook.etcd.doctor.reports.DiagnosisJsonMapper;
 import dev.runbook.etcd.doctor.reports.DiagnosisMetrics;
 import dev.runbook.etcd.doctor.reports.HealthReportPage;
+import dev.runbook.etcd.doctor.rounds.DoctorRounds;
+import dev.runbook.etcd.doctor.rounds.DoctorSession;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -45,9 +40,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CountDownLatch;
-import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -119,14 +111,10 @@ public final class DoctorCommand implements Callable<Integer>, DiscoveredInvento
 
     private final CommandEnvironment environment;
     private final EarlySamples earlySamples;
-    private @Nullable Settings settings;
-    private @Nullable EarlyResult early;
+    private @Nullable Setup setup;
 
-    /** The checked options. {@code intervals} is the number of intervals between the samples of the latencies. */
-    private record Settings(Terminal terminal, long intervals, Duration expiryWarning, List<LatestBackup> backups) {}
-
-    /** The evidence that a closed session has gathered during the discovery. */
-    private record EarlyResult(DoctorSession session, DoctorSession.Observations observations) {}
+    /** The terminal and the rounds for the checked options. */
+    private record Setup(Terminal terminal, DoctorRounds rounds) {}
 
     public DoctorCommand(CommandEnvironment environment) {
         this.environment = environment;
@@ -136,9 +124,9 @@ public final class DoctorCommand implements Callable<Integer>, DiscoveredInvento
     }
 
     /** Checks the options and finds the backups on first use. */
-    private Settings readSettings() throws UsageException, IOException {
-        if (settings != null) {
-            return settings;
+    private Setup prepare() throws UsageException, IOException {
+        if (setup != null) {
+            return setup;
         }
 
         long intervals = Durations.parse(duration)
@@ -152,8 +140,9 @@ public final class DoctorCommand implements Callable<Integer>, DiscoveredInvento
             ReportFile.requireWritable(file);
         }
         var terminal = Terminal.of(environment, output);
-        settings = new Settings(terminal, intervals, expiryWarning, findLatestBackups(terminal));
-        return settings;
+        var settings = new DoctorRounds.Settings(intervals, expiryWarning, findLatestBackups(terminal), watch);
+        setup = new Setup(terminal, new DoctorRounds(settings, earlySamples));
+        return setup;
     }
 
     @Override
@@ -166,118 +155,35 @@ public final class DoctorCommand implements Callable<Integer>, DiscoveredInvento
     @Override
     public void startEarly(Path preliminary, Set<String> pending)
             throws UsageException, IOException, InterruptedException {
-        var checked = readSettings();
-        var opened = DoctorSession.open(
-                checked.terminal(),
-                List.of(preliminary),
-                connections,
-                !watch,
-                () -> readOtherRecords(checked.terminal()));
-        if (opened.isEmpty()) {
-            return;
-        }
-
-        try (var session = opened.get()) {
-            session.connect(List.of());
-            // Latencies are measured only if every host responds.
-            var history = new HealthHistory(0, session.clock());
-            early = session.observeDuringAttempts(
-                            () -> gatherEvidence(session, checked.backups(), Optional.empty(), history, 0), pending)
-                    .map(observations -> new EarlyResult(session, observations))
-                    .orElse(null);
+        var checked = prepare();
+        var opened = openSession(checked.terminal(), List.of(preliminary));
+        if (opened.isPresent()) {
+            try (var session = opened.get()) {
+                checked.rounds().examineEarly(session, pending);
+            }
         }
     }
 
     @Override
     public Integer call() throws UsageException, IOException, InterruptedException {
-        var checked = readSettings();
-        var opened = DoctorSession.open(
-                checked.terminal(),
-                inventory.requireInventories(),
-                connections,
-                !watch,
-                () -> readOtherRecords(checked.terminal()));
+        var checked = prepare();
+        var opened = openSession(checked.terminal(), inventory.requireInventories());
         if (opened.isEmpty()) {
             return ExitCode.BAD_INPUT.number();
         }
 
         try (var session = opened.get()) {
-            var history = new HealthHistory(checked.intervals(), session.clock());
-            var observations = early != null && early.session().hasSameHostsAs(session)
-                    ? early.observations()
-                    : observe(session, checked, Optional.empty(), history);
-            while (true) {
-                var evidence = observations.latest();
-                var diagnosis = session.diagnose(observations, checked.expiryWarning());
-                printDiagnosis(checked.terminal(), evidence, diagnosis, history);
-                if (!watch) {
-                    return determineExitCode(evidence, diagnosis).number();
-                }
-
-                Thread.sleep(SAMPLE_INTERVAL);
-                environment.hosts().pool().forgetFailures();
-                boolean isLarge = evidence.facts().largestDatabaseBytes() > BestEffortConsistencyProbe.MAX_HASHED_BYTES;
-                observations = observe(
-                        session, checked, isLarge ? Optional.of(evidence.members()) : Optional.empty(), history);
+            var last = checked.rounds().run(session, round -> printDiagnosis(checked.terminal(), round));
+            if (last.observations().latest().hosts().isEmpty()) {
+                return ExitCode.PREFLIGHT.number();
             }
+            return (last.diagnosis().causes().isEmpty() ? ExitCode.DONE : ExitCode.CHANGES).number();
         }
     }
 
-    private DoctorSession.Observations observe(
-            DoctorSession session, Settings checked, Optional<MemberComparison> hashed, HealthHistory history)
-            throws InterruptedException {
-        session.connect(List.of());
-        return session.observe(() -> gatherEvidence(session, checked.backups(), hashed, history, checked.intervals()));
-    }
-
-    /** Gathers the evidence, and measures the latencies meanwhile. Each round of {@code --watch} adds one sample. */
-    private Evidence gatherEvidence(
-            DoctorSession session,
-            List<LatestBackup> latest,
-            Optional<MemberComparison> hashed,
-            HealthHistory history,
-            long intervals)
-            throws InterruptedException {
-        var cancelled = new CountDownLatch(1);
-        Function<ClusterFacts, List<MemberHealth>> measure =
-                facts -> history.measure(session.nodes(), facts, watch ? 0 : intervals, cancelled);
-        var running = new ArrayList<Supplier<List<MemberHealth>>>();
-        try {
-            var first = session.collectEvidence(List.of(), facts -> {
-                if (intervals > 0 && !watch) {
-                    var start = earlySamples.combine(facts, session.collector().addresses());
-                    running.add(NodeSet.startAsync(() -> start.isPresent()
-                            ? history.continueMeasurement(start.get(), session.nodes(), facts, intervals, cancelled)
-                            : measure.apply(facts)));
-                }
-            });
-            var evidence =
-                    session.collector().compareCopies(watch ? first : session.awaitSettled(first), latest, hashed);
-            if (intervals == 0 || !evidence.canMeasureLatency() || session.needsConfirmation(evidence)) {
-                return evidence;
-            }
-            // A measurement is repeated if the cluster has changed since, or if the load of the other checks may have
-            // slowed a member down.
-            return running.stream()
-                    .map(Supplier::get)
-                    .map(evidence::withMeasurements)
-                    .findFirst()
-                    .filter(measured -> measured.time().equals(first.time()) && !Diagnoser.hasSlowMember(measured))
-                    .orElseGet(() -> evidence.withMeasurements(measure.apply(evidence.facts())));
-        } finally {
-            cancelled.countDown();
-            for (var measurement : running) {
-                // The history must not change while the report is written.
-                var _ = measurement.get();
-            }
-        }
-    }
-
-    private static ExitCode determineExitCode(Evidence evidence, Diagnosis diagnosis) {
-        if (evidence.hosts().isEmpty()) {
-            return ExitCode.PREFLIGHT;
-        }
-        return diagnosis.causes().isEmpty() ? ExitCode.DONE : ExitCode.CHANGES;
+    private Optional<DoctorSession> openSession(Terminal terminal, List<Path> inventories)
+            throws UsageException, IOException {
+        return DoctorSessionFactory.open(terminal, inventories, connections, !watch, () -> readOtherRecords(terminal));
     }
 
     private List<LatestBackup> findLatestBackups(Terminal terminal) throws IOException, UsageException {
@@ -317,8 +223,9 @@ public final class DoctorCommand implements Callable<Integer>, DiscoveredInvento
                                 .toString());
     }
 
-    private void printDiagnosis(Terminal terminal, Evidence evidence, Diagnosis diagnosis, HealthHistory history)
-            throws UsageException {
+    private void printDiagnosis(Terminal terminal, DoctorRounds.Round round) throws UsageException {
+        var evidence = round.observations().latest();
+        var diagnosis = round.diagnosis();
         if (terminal.isJsonEnabled()) {
             DiagnosisJsonMapper.toJsonLines(evidence, diagnosis).forEach(terminal::emitJson);
         } else {
@@ -344,8 +251,8 @@ public final class DoctorCommand implements Callable<Integer>, DiscoveredInvento
                     HealthReportPage.render(
                             diagnosis,
                             evidence.measurements(),
-                            history.intervals(),
-                            history.start(),
+                            round.history().intervals(),
+                            round.history().start(),
                             environment.clock().instant()));
         }
         if (metrics != null) {

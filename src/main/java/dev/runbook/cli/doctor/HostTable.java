@@ -6,6 +6,7 @@ import dev.runbook.engine.controller.caller.ProgressTracker;
 import dev.runbook.engine.controller.reports.live.TerminalStatusLine;
 import dev.runbook.engine.transport.NodeSet;
 import dev.runbook.etcd.doctor.diagnosis.HostSummary;
+import dev.runbook.etcd.doctor.rounds.DoctorSession;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -17,7 +18,7 @@ import java.util.Set;
  * Shows the progress of an examination. On a terminal, the table of hosts fills as the answers arrive. The table has
  * only observations, because a conclusion must wait for every host.
  */
-final class HostTable {
+final class HostTable implements DoctorSession.Listener {
     private static final String WAITING = "waiting";
 
     private final Terminal terminal;
@@ -40,8 +41,8 @@ final class HostTable {
         return isEnabled && terminal.supportsLiveProgress() && !terminal.isJsonEnabled();
     }
 
-    /** Returns a tracker for one wait for the hosts. */
-    ProgressTracker trackProgress() {
+    @Override
+    public ProgressTracker trackProgress() {
         if (!isDrawn()) {
             return isEnabled ? FactGatheringProgress.start(terminal, nodes, clock) : ProgressTracker.NONE;
         }
@@ -71,8 +72,8 @@ final class HostTable {
         draw();
     }
 
-    /** Shows the result of an examination, during which the {@code pending} hosts had not responded yet. */
-    synchronized void show(List<HostSummary> hosts, Set<String> pending) {
+    @Override
+    public synchronized void show(List<HostSummary> hosts, Set<String> pending) {
         for (var host : hosts) {
             rows.put(host.host(), pending.contains(host.host()) ? HostSummary.ofSshState(host.host(), WAITING) : host);
         }
@@ -85,7 +86,18 @@ final class HostTable {
         }
     }
 
-    void hide() {
+    @Override
+    public void onNotice(String text) {
+        terminal.printNote(text);
+    }
+
+    @Override
+    public boolean isAsking() {
+        return Terminal.isAsking();
+    }
+
+    @Override
+    public void hide() {
         if (isDrawn()) {
             showLines(terminal, List.of());
         }

@@ -1,8 +1,10 @@
 package dev.runbook.cli.doctor;
 
 import dev.runbook.api.model.Problem;
+import dev.runbook.cli.inventory.BackupStoreConnector;
 import dev.runbook.cli.inventory.CliHostConnector;
 import dev.runbook.cli.log.DiagnosticLog;
+import dev.runbook.cli.options.BackupKeyOptions;
 import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.RunbookOptions;
 import dev.runbook.cli.options.RunbookTargetOptions;
@@ -11,10 +13,10 @@ import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.language.RunbookLoader;
 import dev.runbook.etcd.doctor.diagnosis.Cause;
 import dev.runbook.etcd.doctor.reports.DiagnosisJsonMapper;
+import dev.runbook.etcd.doctor.rounds.DoctorSession;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 
 /** Prints the diagnosis of {@code runbook doctor} after a run was refused because the cluster is unhealthy. */
@@ -57,14 +59,14 @@ public final class RefusedRunDiagnosis {
         if (inventories.isEmpty() || !hasRealEtcdHosts(inventories, connections)) {
             return;
         }
-        var opened = DoctorSession.open(terminal, inventories, connections, /* showsProgress= */ false);
+        var journals = new BackupStoreConnector(new BackupKeyOptions(), connections);
+        var opened = DoctorSessionFactory.open(
+                terminal, inventories, connections, /* showsProgress= */ false, journals::readJournalLineages);
         if (opened.isEmpty()) {
             return;
         }
         try (var session = opened.get()) {
-            session.connect(problems);
-            var observations = session.observe(() -> session.collector()
-                    .compareCopies(session.collectEvidence(problems, _ -> {}), List.of(), Optional.empty()));
+            var observations = session.observeAfter(problems);
             var diagnosis = session.diagnose(observations, DoctorSession.DEFAULT_EXPIRY_WARNING);
             if (observations.latest().facts().members().isEmpty()
                     || diagnosis.causes().stream().noneMatch(Cause::isError)) {

@@ -4,14 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.inventory.BackupStoreConnector;
+import dev.runbook.cli.options.BackupKeyOptions;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlane;
 import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.etcd.backup.catalog.BackupLocation;
+import dev.runbook.etcd.cluster.health.EarlySamples;
 import dev.runbook.etcd.doctor.diagnosis.Cause;
 import dev.runbook.etcd.doctor.diagnosis.RecordedEvidence;
 import dev.runbook.etcd.doctor.evidence.LatestBackup;
+import dev.runbook.etcd.doctor.rounds.DoctorRounds;
+import dev.runbook.etcd.doctor.rounds.DoctorSession;
 import dev.runbook.fleet.LoginAccount;
 import dev.runbook.fleet.TestCluster;
 import java.io.IOException;
@@ -87,19 +91,19 @@ final class EvidenceRecorder {
                     command.keys.toArguments(),
                     terminal::printNote);
         }
-        try (var session = DoctorSession.open(
+        var journals = new BackupStoreConnector(new BackupKeyOptions(), command.connections);
+        try (var session = DoctorSessionFactory.open(
                         terminal,
                         command.inventory.requireInventories(),
                         command.connections,
-                        /* showsProgress= */ false)
+                        /* showsProgress= */ false,
+                        journals::readJournalLineages)
                 .orElseThrow()) {
-            var known = backups;
-            session.connect(List.of());
-            var observations = session.observe(() -> session.collector()
-                    .compareCopies(
-                            session.awaitSettled(session.collectEvidence(List.of(), _ -> {})),
-                            known,
-                            Optional.empty()));
+            var settings =
+                    new DoctorRounds.Settings(0, DoctorSession.DEFAULT_EXPIRY_WARNING, backups, /* watch= */ false);
+            var observations = new DoctorRounds(settings, new EarlySamples(environment.clock()))
+                    .run(session, _ -> {})
+                    .observations();
             return new RecordedEvidence(observations.latest(), observations.earlier());
         }
     }

@@ -1,48 +1,28 @@
-package dev.runbook.cli.doctor;
+package dev.runbook.etcd.doctor.rounds;
 
 import dev.runbook.api.model.Problem;
-import dev.runbook.api.model.SuggestedCommand.Invocation;
-import dev.runbook.cli.inventory.BackupStoreConnector;
-import dev.runbook.cli.inventory.CliHostConnector;
-import dev.runbook.cli.inventory.ClusterSession;
-import dev.runbook.cli.inventory.SudoPasswordProvider;
-import dev.runbook.cli.options.BackupKeyOptions;
-import dev.runbook.cli.options.ConnectionOptions;
-import dev.runbook.cli.terminal.StateDirectory;
-import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.caller.ProgressTracker;
-import dev.runbook.engine.controller.caller.UsageException;
-import dev.runbook.engine.controller.hosts.LockOwnerName;
+import dev.runbook.engine.controller.hosts.HostConnector;
 import dev.runbook.engine.formats.ssh.HostConnectionConfig;
-import dev.runbook.engine.language.inventory.source.SudoPasswordAvailability;
 import dev.runbook.engine.runtime.facts.FactCollector;
-import dev.runbook.engine.runtime.journal.JournalFile;
-import dev.runbook.engine.runtime.journal.RunState;
 import dev.runbook.engine.transport.ConnectionAttempts;
 import dev.runbook.engine.transport.ConnectionFailedException;
 import dev.runbook.engine.transport.NodeSet;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
-import dev.runbook.etcd.cluster.lineage.Lineage;
 import dev.runbook.etcd.doctor.diagnosis.Diagnoser;
 import dev.runbook.etcd.doctor.diagnosis.Diagnosis;
+import dev.runbook.etcd.doctor.diagnosis.HostSummary;
 import dev.runbook.etcd.doctor.diagnosis.ShellCommandBuilder;
 import dev.runbook.etcd.doctor.evidence.Evidence;
 import dev.runbook.etcd.doctor.evidence.EvidenceCollector;
-import dev.runbook.etcd.doctor.evidence.ExaminationSchedule;
-import dev.runbook.etcd.doctor.evidence.LocalRunRecords;
 import dev.runbook.etcd.doctor.evidence.ServiceEvidence;
-import java.io.IOException;
-import java.nio.file.Path;
-import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -53,128 +33,83 @@ import java.util.function.Supplier;
  * <p>The hosts that respond are examined while the attempts to reach the other hosts still run. That evidence assumes
  * that those attempts will time out, and is discarded unless they do.
  */
-final class DoctorSession implements AutoCloseable {
-    static final Duration DEFAULT_EXPIRY_WARNING = Duration.ofDays(30);
+public final class DoctorSession implements AutoCloseable {
+    public static final Duration DEFAULT_EXPIRY_WARNING = Duration.ofDays(30);
 
-    private final Terminal terminal;
-    private final ConnectionOptions connections;
-    private final Scope scope;
+    private final Map<String, HostConnectionConfig> hosts;
     private final EvidenceCollector collector;
+    private final HostConnector connector;
+    private final Supplier<ShellCommandBuilder> commands;
     private final ConnectionAttempts attempts;
-    private final HostTable table;
+    private final Listener listener;
 
     /** The hosts that were still pending when they were left out of an examination. */
     private final Set<String> assumedUnreachable = new HashSet<>();
 
     private boolean waitsForAllHosts;
 
-    /** The part of an inventory on which the evidence depends. */
-    private record Scope(SequencedMap<String, HostConnectionConfig> hosts, Map<String, List<String>> groups) {}
+    /** Shows the progress of the examinations. */
+    public interface Listener {
+        /** Returns a tracker for one wait for the hosts. */
+        ProgressTracker trackProgress();
+
+        /** Shows the result of an examination, during which the {@code pending} hosts had not responded yet. */
+        void show(List<HostSummary> hosts, Set<String> pending);
+
+        /** Removes the progress, because a diagnosis or a new examination follows. */
+        void hide();
+
+        void onNotice(String text);
+
+        /** Returns whether a question to the user is waiting for its answer. */
+        boolean isAsking();
+    }
 
     /**
      * The evidence for one diagnosis.
      *
      * @param earlier the evidence from before a pause, if the conclusion needs confirmation
      */
-    record Observations(Evidence latest, Optional<Evidence> earlier) {}
+    public record Observations(Evidence latest, Optional<Evidence> earlier) {}
 
     /** Gathers the evidence of a first examination, starting with {@link #collectEvidence}. */
     interface FirstExamination {
         Evidence gather() throws InterruptedException;
     }
 
-    private DoctorSession(
-            Terminal terminal,
-            ConnectionOptions connections,
-            Scope scope,
+    /**
+     * Takes over the nodes of the collector, without connecting yet.
+     *
+     * @param hosts the connection of each host by name, in inventory order
+     * @param connector the connector that has opened the nodes
+     * @param commands supplies the builder of the commands that a diagnosis suggests
+     */
+    public DoctorSession(
+            Map<String, HostConnectionConfig> hosts,
             EvidenceCollector collector,
-            boolean showsProgress) {
-        this.terminal = terminal;
-        this.connections = connections;
-        this.scope = scope;
+            HostConnector connector,
+            Supplier<ShellCommandBuilder> commands,
+            Listener listener) {
+        this.hosts = hosts;
         this.collector = collector;
+        this.connector = connector;
+        this.commands = commands;
+        this.listener = listener;
         this.attempts = new ConnectionAttempts(collector.nodes());
-        this.table = new HostTable(terminal, collector.nodes(), collector.clock(), showsProgress);
-    }
-
-    /** Opens a session without connecting yet. If the inventory is invalid, prints the problems and returns empty. */
-    static Optional<DoctorSession> open(
-            Terminal terminal, List<Path> inventories, ConnectionOptions connections, boolean showsProgress)
-            throws UsageException, IOException {
-        return open(
-                terminal,
-                inventories,
-                connections,
-                showsProgress,
-                new BackupStoreConnector(new BackupKeyOptions(), connections)::readJournalLineages);
-    }
-
-    /** Opens a session with the given source of the cluster records that are not on the hosts. */
-    static Optional<DoctorSession> open(
-            Terminal terminal,
-            List<Path> inventories,
-            ConnectionOptions connections,
-            boolean showsProgress,
-            Supplier<List<Lineage>> otherRecords)
-            throws UsageException, IOException {
-        var selected =
-                ClusterSession.selectHosts(terminal, inventories, connections, List.of("etcd", "kube_control_plane"));
-        if (selected.isEmpty()) {
-            return Optional.empty();
-        }
-
-        var scope = new Scope(new LinkedHashMap<>(), selected.get().groups());
-        var addresses = new LinkedHashMap<String, String>();
-        for (var host : selected.get().hosts()) {
-            scope.hosts().put(host.name(), host.connection());
-            addresses.put(
-                    host.name(),
-                    host.connection() instanceof HostConnectionConfig.SshConnection ssh ? ssh.address() : host.name());
-        }
-        var store = new StateDirectory(terminal.environment()).openRunStore();
-        var localRuns = new LocalRunRecords(
-                Set.copyOf(store.listRuns()),
-                LockOwnerName::hasExited,
-                run -> JournalFile.replayEvents(store.readEventsBeforeCorruption(run))
-                                .phase()
-                        == RunState.RunPhase.COMMITTED);
-
-        var nodes = new CliHostConnector(connections.withoutReconnecting())
-                .open(selected.get().hosts());
-        var clock = nodes.findVirtualClock().orElse(terminal.environment().clock());
-        var collector = new EvidenceCollector(
-                nodes,
-                addresses,
-                scope.groups(),
-                localRuns,
-                nodes.isSimulated() ? List::of : otherRecords,
-                clock,
-                new ExaminationSchedule(System::nanoTime));
-        return Optional.of(new DoctorSession(terminal, connections, scope, collector, showsProgress));
     }
 
     EvidenceCollector collector() {
         return collector;
     }
 
-    NodeSet nodes() {
-        return collector.nodes();
-    }
-
-    Clock clock() {
-        return collector.clock();
+    /** Allows a new attempt to reach the hosts whose connection has failed. */
+    void forgetFailures() {
+        connector.forgetFailures();
     }
 
     /** Returns whether evidence from the other session is valid for the inventory of this session. */
     boolean hasSameHostsAs(DoctorSession other) {
-        return scope.equals(other.scope);
-    }
-
-    private ShellCommandBuilder createCommandBuilder() {
-        boolean sudoNeedsPassword =
-                SudoPasswordProvider.determineSudoPasswordStatus(connections) == SudoPasswordAvailability.GIVEN;
-        return new ShellCommandBuilder(
-                Invocation.current(), connections.toSshArguments(), sudoNeedsPassword, scope.hosts());
+        return hosts.equals(other.hosts) && collector.groups().equals(other.collector.groups());
     }
 
     /**
@@ -183,19 +118,19 @@ final class DoctorSession implements AutoCloseable {
      * @param known the problems that the caller has just found. A host whose connection failed is not tried again.
      */
     void connect(List<Problem> known) {
-        var hosts = new ArrayList<>(scope.hosts().keySet());
-        hosts.removeAll(collector.findConnectionFailures(known).keySet());
-        attempts.connect(hosts);
+        var names = new ArrayList<>(hosts.keySet());
+        names.removeAll(collector.findConnectionFailures(known).keySet());
+        attempts.connect(names);
     }
 
     /** Gathers the evidence from the hosts that {@link #connect} reaches. */
     Evidence collectEvidence(List<Problem> known, Consumer<ClusterFacts> onFacts) {
         Evidence evidence;
-        try (var progress = table.trackProgress()) {
+        try (var progress = listener.trackProgress()) {
             attempts.awaitFirstConnection();
             var results = attempts.awaitPromptHosts(assumedUnreachable);
             // A question about a host key shows that the host responds.
-            if (waitsForAllHosts || Terminal.isAsking()) {
+            if (waitsForAllHosts || listener.isAsking()) {
                 results = attempts.await();
             }
             results.failures().keySet().forEach(progress::onHostFinished);
@@ -210,7 +145,7 @@ final class DoctorSession implements AutoCloseable {
             reportEndsOfAttempts(results.pending(), progress);
             evidence = collector.collect(problems, progress::onHostFinished, onFacts);
         }
-        table.show(Diagnoser.summarizeHosts(evidence), attempts.results().pending());
+        listener.show(Diagnoser.summarizeHosts(evidence), attempts.results().pending());
         return evidence;
     }
 
@@ -225,22 +160,29 @@ final class DoctorSession implements AutoCloseable {
 
     /** Returns newer evidence if the given evidence shows a state that is about to change. */
     Evidence awaitSettled(Evidence evidence) throws InterruptedException {
-        if (hasAssumedHostConnected(Duration.ZERO) || Diagnoser.hasLastingFault(evidence, createCommandBuilder())) {
+        if (hasAssumedHostConnected(Duration.ZERO) || Diagnoser.hasLastingFault(evidence, commands.get())) {
             return evidence;
         }
         return collector.awaitSettled(
                 evidence,
-                reason -> terminal.printNote(
-                        "Watching the cluster for up to " + ServiceEvidence.STARTUP_PERIOD.toSeconds()
+                reason ->
+                        listener.onNotice("Watching the cluster for up to " + ServiceEvidence.STARTUP_PERIOD.toSeconds()
                                 + " s before a second examination, because " + reason + "."));
     }
 
     boolean needsConfirmation(Evidence evidence) {
-        return Diagnoser.needsConfirmation(evidence, createCommandBuilder());
+        return Diagnoser.needsConfirmation(evidence, commands.get());
+    }
+
+    /** Examines the hosts after the given problems have refused a run. Does not wait for the cluster to settle. */
+    public Observations observeAfter(List<Problem> known) throws InterruptedException {
+        return observe(
+                known, () -> collector.compareCopies(collectEvidence(known, _ -> {}), List.of(), Optional.empty()));
     }
 
     /** Examines the hosts. If the conclusion needs confirmation, pauses and examines all hosts again. */
-    Observations observe(FirstExamination examination) throws InterruptedException {
+    Observations observe(List<Problem> known, FirstExamination examination) throws InterruptedException {
+        connect(known);
         var observations = observeDuringAttempts(examination, Set.of());
         if (observations.isPresent()) {
             return observations.get();
@@ -281,7 +223,7 @@ final class DoctorSession implements AutoCloseable {
                             second.withConnectionFailures(failures),
                             Optional.of(first.withConnectionFailures(failures))));
         } finally {
-            table.hide();
+            listener.hide();
         }
     }
 
@@ -291,15 +233,15 @@ final class DoctorSession implements AutoCloseable {
             return false;
         }
 
-        Diagnoser.findPrecaution(evidence, createCommandBuilder()).ifPresent(step -> {
-            terminal.printNote(step.description());
-            step.commands().forEach(command -> terminal.printNote("    " + command));
+        Diagnoser.findPrecaution(evidence, commands.get()).ifPresent(step -> {
+            listener.onNotice(step.description());
+            step.commands().forEach(command -> listener.onNotice("    " + command));
         });
-        terminal.printNote("Repeating each observation after " + Diagnoser.CONFIRMATION_PAUSE.toSeconds()
+        listener.onNotice("Repeating each observation after " + Diagnoser.CONFIRMATION_PAUSE.toSeconds()
                 + " s to confirm the diagnosis.");
 
         boolean isConnected = hasAssumedHostConnected(collector.schedule().beginPause(Diagnoser.CONFIRMATION_PAUSE));
-        connections.environment().hosts().pool().forgetFailures();
+        forgetFailures();
         return !isConnected;
     }
 
@@ -314,7 +256,7 @@ final class DoctorSession implements AutoCloseable {
         }
 
         var problems = new HashMap<String, Problem>();
-        try (var progress = table.trackProgress()) {
+        try (var progress = listener.trackProgress()) {
             var failures = attempts.await(progress::onHostFinished).failures();
             for (var host : assumedUnreachable) {
                 if (!(failures.get(host) instanceof ConnectionFailedException failure)) {
@@ -326,8 +268,8 @@ final class DoctorSession implements AutoCloseable {
         return Optional.of(problems);
     }
 
-    Diagnosis diagnose(Observations observations, Duration expiryWarning) {
-        return Diagnoser.diagnose(observations.latest(), observations.earlier(), createCommandBuilder(), expiryWarning);
+    public Diagnosis diagnose(Observations observations, Duration expiryWarning) {
+        return Diagnoser.diagnose(observations.latest(), observations.earlier(), commands.get(), expiryWarning);
     }
 
     @Override
