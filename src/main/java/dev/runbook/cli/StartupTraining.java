@@ -263,7 +263,6 @@ public final class StartupTraining {
         var factory = new NodeFactory(SshSettings.defaults(directory), ShellSettings.defaults());
         var workflow = new ApplyWorkflow(
                 ReportCollector.none(Terminal.of(environment, new OutputOptions()), Clock.systemUTC()),
-                Clock.systemUTC(),
                 RunStore.forDirectory(directory.resolve("state")),
                 _ -> hosts -> {
                     var nodes = new LinkedHashMap<String, Node>();

@@ -80,7 +80,6 @@ public final class TestClusterDemo implements ContainerDemo {
         // The demo's run journals are deleted with the test cluster, so `runbook runs` does not list the demo's runs.
         var run = new ApplyWorkflow(
                 ReportCollector.none(terminal, terminal.environment().clock()),
-                terminal.environment().clock(),
                 RunStore.forDirectory(fleet.directory().resolve("state")));
         var connections = ConnectionOptions.withKnownHosts(
                 terminal.environment(), fleet.directory().resolve("known_hosts"));

@@ -69,7 +69,7 @@ public final class ApplyCommand implements Callable<Integer> {
         var target = options.target;
         var reporting = ReportCollector.of(environment, options, "apply");
         var store = new StateDirectory(environment).openRunStore();
-        var run = new ApplyWorkflow(reporting, clock, store, CliHostConnector::new, target.inventoryCheck());
+        var run = new ApplyWorkflow(reporting, store, CliHostConnector::new, target.inventoryCheck());
         var settings = new ApplyWorkflow.ApplySettings(
                 confirmation.assumeYes, timings, true, details.isDetailed(), completeness.strict);
         var connections = nodes.connectionOptions();

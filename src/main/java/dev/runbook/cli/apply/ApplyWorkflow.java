@@ -61,30 +61,26 @@ public final class ApplyWorkflow {
     /** The run that the caller is reverting, and whose components the caller starts afterwards. */
     private Optional<String> revertedRun = Optional.empty();
 
-    public ApplyWorkflow(ReportCollector reporting, Clock clock, RunStore store) {
-        this(reporting, clock, store, CliHostConnector::new);
+    public ApplyWorkflow(ReportCollector reporting, RunStore store) {
+        this(reporting, store, CliHostConnector::new);
     }
 
     public ApplyWorkflow(
-            ReportCollector reporting,
-            Clock clock,
-            RunStore store,
-            Function<ConnectionOptions, HostConnector> connectors) {
-        this(reporting, clock, store, connectors, InventoryCheck.NONE);
+            ReportCollector reporting, RunStore store, Function<ConnectionOptions, HostConnector> connectors) {
+        this(reporting, store, connectors, InventoryCheck.NONE);
     }
 
     ApplyWorkflow(
             ReportCollector reporting,
-            Clock clock,
             RunStore store,
             Function<ConnectionOptions, HostConnector> connectors,
             InventoryCheck inventoryCheck) {
+        this.clock = reporting.clock();
         this.connectors = connectors;
-        this.planning = new PlanningProgressPrinter(reporting, clock, /* runsProbes= */ false);
+        this.planning = new PlanningProgressPrinter(reporting, /* runsProbes= */ false);
         this.inventoryCheck = inventoryCheck;
         this.reporting = reporting;
         this.terminal = reporting.terminal();
-        this.clock = clock;
         this.store = store;
     }
 
@@ -409,7 +405,7 @@ public final class ApplyWorkflow {
                 "Run " + run.runId() + " can be reverted on " + hosts + " through that session:"));
         var planned = engine.planRevertThroughOpenSessions(run, result.lockOut().get(), planning);
         // The reports and the exit status describe the run that has failed.
-        var revert = new ApplyWorkflow(ReportCollector.none(terminal, clock), clock, store, connectors);
+        var revert = new ApplyWorkflow(ReportCollector.none(terminal, clock), store, connectors);
         var _ = usePlan(
                 planned, ready -> revert.confirmAndExecute(engine, ready, new ApplySettings(false, false, true)));
     }

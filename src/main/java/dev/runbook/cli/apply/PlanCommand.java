@@ -40,7 +40,6 @@ import dev.runbook.etcd.cluster.downtime.DowntimeEstimate;
 import dev.runbook.etcd.operations.members.Rejoin;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -99,9 +98,8 @@ public final class PlanCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        var clock = environment.clock();
         var reporting = ReportCollector.of(environment, options, "plan");
-        var code = reporting.runAndWriteReports(() -> planRunbook(reporting, clock));
+        var code = reporting.runAndWriteReports(() -> planRunbook(reporting));
         if (code == ExitCode.PREFLIGHT) {
             RefusedRunDiagnosis.printIfClusterIsUnhealthy(
                     reporting.terminal(), reporting.problems(), options, nodes.connectionOptions());
@@ -109,7 +107,8 @@ public final class PlanCommand implements Callable<Integer> {
         return code.number();
     }
 
-    private ExitCode planRunbook(ReportCollector reporting, Clock clock) throws UsageException, IOException {
+    private ExitCode planRunbook(ReportCollector reporting) throws UsageException, IOException {
+        var clock = environment.clock();
         var terminal = reporting.terminal();
         var store = new StateDirectory(environment).openRunStore();
         var run = RunIdentityGenerator.createRunIdentity(store, clock);
@@ -121,7 +120,7 @@ public final class PlanCommand implements Callable<Integer> {
                     directory,
                     downloads.isDownloadEnabled());
             var code = planRunbook(
-                    reporting, clock, store, run, options.target.buildRequest().with(backups));
+                    reporting, store, run, options.target.buildRequest().with(backups));
             if (file != null && (code == ExitCode.DONE || code == ExitCode.CHANGES)) {
                 decrypted.keepForSavedPlan(run.id());
             }
@@ -131,13 +130,12 @@ public final class PlanCommand implements Callable<Integer> {
         }
     }
 
-    private ExitCode planRunbook(
-            ReportCollector reporting, Clock clock, RunStore store, RunIdentity run, RunbookLoadRequest request)
+    private ExitCode planRunbook(ReportCollector reporting, RunStore store, RunIdentity run, RunbookLoadRequest request)
             throws UsageException, IOException {
         var terminal = reporting.terminal();
         var hosts = new CliHostConnector(nodes.connectionOptions());
-        var view = new PlanningProgressPrinter(reporting, clock, runProbes);
-        var engine = new Engine(store, hosts, clock);
+        var view = new PlanningProgressPrinter(reporting, runProbes);
+        var engine = new Engine(store, hosts, environment.clock());
         var withCredentials = hosts.attachCredentials(request);
         var rejoin = Rejoin.prepare(engine, withCredentials, run, view);
         var result = rejoin.isPresent()
@@ -145,7 +143,7 @@ public final class PlanCommand implements Callable<Integer> {
                 : engine.plan(withCredentials, run, completeness.strict, view);
         if (result instanceof PlanResult.MissingInput missing
                 && request.runbook().equals(options.runbook())) {
-            return planRunbookThatCreatesMissingInput(reporting, clock, store, missing.source(), missing.file());
+            return planRunbookThatCreatesMissingInput(reporting, store, missing.source(), missing.file());
         }
         if (result instanceof PlanResult.Refusal refusal) {
             return view.printRefusal(refusal);
@@ -199,36 +197,28 @@ public final class PlanCommand implements Callable<Integer> {
      * file exists.
      */
     private ExitCode planRunbookThatCreatesMissingInput(
-            ReportCollector reporting, Clock clock, RunStore store, PrerequisiteRunbook source, Path target)
+            ReportCollector reporting, RunStore store, PrerequisiteRunbook source, Path target)
             throws UsageException, IOException {
         var name = source.input().name();
-        var condition = source.input().fromIf();
-        if (file != null && condition.isPresent()) {
-            throw new UsageException("cannot save a plan with the input \"" + condition.get() + "\"; run "
-                    + SuggestedCommand.apply(source.request().runbook().toString())
-                            .withInputs("to=FILE")
-                            .inBackticks() + " with the same " + name + " and " + condition.get()
-                    + ", then repeat this command with -e " + name + "=FILE and without " + condition.get());
-        }
         if (file != null) {
-            throw new UsageException("cannot save a plan without the input \"" + name + "\"; run "
-                    + SuggestedCommand.apply(source.request().runbook().toString())
-                            .withInputs("to=FILE")
-                            .inBackticks() + ", then repeat this command with -e " + name + "=FILE");
+            var create = SuggestedCommand.apply(source.request().runbook().toString())
+                    .withInputs("to=FILE")
+                    .inBackticks();
+            var repeat = ", then repeat this command with -e " + name + "=FILE";
+            throw new UsageException(source.input()
+                    .fromIf()
+                    .map(input -> "cannot save a plan with the input \"" + input + "\"; run " + create
+                            + " with the same " + name + " and " + input + repeat + " and without " + input)
+                    .orElse("cannot save a plan without the input \"" + name + "\"; run " + create + repeat));
         }
-        var code = planRunbook(
-                reporting,
-                clock,
-                store,
-                RunIdentityGenerator.createRunIdentity(store, clock),
-                source.createLoadRequestWithOutputPath(target));
+        var run = RunIdentityGenerator.createRunIdentity(store, environment.clock());
+        var code = planRunbook(reporting, store, run, source.createLoadRequestWithOutputPath(target));
         if (code == ExitCode.DONE || code == ExitCode.CHANGES) {
-            reporting
-                    .terminal()
-                    .println("This is the plan for " + source.request().runbook()
-                            + ", which creates the file for the input \"" + name
-                            + "\". `apply` runs this plan first, then plans " + options.runbook()
-                            + " with the resulting file and asks for confirmation again.");
+            var text =
+                    "This is the plan for " + source.request().runbook() + ", which creates the file for the input \""
+                            + name + "\". `apply` runs this plan first, then plans " + options.runbook()
+                            + " with the resulting file and asks for confirmation again.";
+            reporting.terminal().println(text);
         }
         return code;
     }

@@ -15,7 +15,6 @@ import dev.runbook.engine.runtime.plan.Plan;
 import dev.runbook.engine.runtime.plan.UnreachableHostPolicy;
 import dev.runbook.engine.transport.NodeSet;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -28,16 +27,14 @@ public final class PlanningProgressPrinter implements PlanListener {
     private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(5);
 
     private final ReportCollector reporting;
-    private final Clock clock;
     private final boolean runsProbes;
 
     private final long startNanos = System.nanoTime();
     private final Set<String> reportedExclusions = new HashSet<>();
     private Duration nextProgress = PROGRESS_INTERVAL;
 
-    public PlanningProgressPrinter(ReportCollector reporting, Clock clock, boolean runsProbes) {
+    public PlanningProgressPrinter(ReportCollector reporting, boolean runsProbes) {
         this.reporting = reporting;
-        this.clock = clock;
         this.runsProbes = runsProbes;
     }
 
@@ -52,10 +49,7 @@ public final class PlanningProgressPrinter implements PlanListener {
     }
 
     private String describeProbeCaveat() {
-        if (isProbeExecutionAllowed()) {
-            return ", unless a command that --run-probes allowed has made a change";
-        }
-        return "";
+        return runsProbes ? ", unless a command that --run-probes allowed has made a change" : "";
     }
 
     @Override
@@ -86,7 +80,7 @@ public final class PlanningProgressPrinter implements PlanListener {
 
     @Override
     public ProgressTracker onFactGathering(NodeSet fleet) {
-        return FactGatheringProgress.start(reporting.terminal(), fleet, clock);
+        return FactGatheringProgress.start(reporting.terminal(), fleet, reporting.clock());
     }
 
     /** Prints from the planning thread instead of a timer, so that no line interrupts a prompt. */

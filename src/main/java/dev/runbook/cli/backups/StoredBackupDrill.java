@@ -63,7 +63,7 @@ final class StoredBackupDrill {
             command.access.createFetcher(opened.store(), terminal).fetchToFile(backup, BackupTarget.SNAPSHOT, file);
             var inputs = new ArrayList<>(values);
             inputs.add("snapshot=" + file);
-            var code = new ApplyWorkflow(reporting, clock, new StateDirectory(environment).openRunStore())
+            var code = new ApplyWorkflow(reporting, new StateDirectory(environment).openRunStore())
                     .apply(
                             RunbookTargetOptions.buildRequest(
                                     environment,

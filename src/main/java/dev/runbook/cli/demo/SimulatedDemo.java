@@ -48,7 +48,6 @@ record SimulatedDemo(Terminal terminal, Path home) {
         var sim = SimulatedNodeFactory.createSimulatedCluster(loaded.inventory().hosts());
         var run = new ApplyWorkflow(
                 ReportCollector.none(terminal, terminal.environment().clock()),
-                terminal.environment().clock(),
                 RunStore.forDirectory(directory.resolve("state")),
                 _ -> _ -> new NodeSet(sim.asNodes()));
         terminal.println(

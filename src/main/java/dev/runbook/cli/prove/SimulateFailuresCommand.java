@@ -19,17 +19,13 @@ import dev.runbook.engine.controller.reports.json.JsonOutputMapper;
 import dev.runbook.engine.controller.store.RunStore;
 import dev.runbook.engine.formats.io.TemporaryDirectory;
 import dev.runbook.engine.formats.text.Durations;
-import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.runtime.simulator.prove.ScenarioRunner;
 import dev.runbook.engine.runtime.simulator.prove.SimulationResults;
 import dev.runbook.etcd.backup.catalog.BackupDownloadCache;
 import dev.runbook.etcd.cluster.simulation.RecordedClusterFactory;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -83,17 +79,19 @@ public final class SimulateFailuresCommand implements Callable<Integer> {
         if (request.inventories().isEmpty()) {
             var shipped =
                     new ShippedFileLocator(environment).installationDirectory().resolve("inventory");
-            request = withInventoriesAndValues(
-                    request, SimulatedClusterSelector.selectInventoryFiles(request, shipped, directory), List.of());
+            request =
+                    request.withInventories(SimulatedClusterSelector.selectInventoryFiles(request, shipped, directory));
         }
         var placeholders = PlaceholderInputGenerator.of(
                 request, directory, hosts -> RecordedClusterFactory.createSimulatedCluster(hosts, connections.facts()));
-        placeholders.forEach(value -> terminal.printNote("using a placeholder for a missing input: " + value.text()));
+        for (var value : placeholders) {
+            terminal.printNote("using a placeholder for a missing input: " + value.text());
+            request = request.with(value);
+        }
         var nodes = new CliHostConnector(connections);
         var engine = new Engine(RunStore.forDirectory(directory.resolve("state")), nodes, clock);
-        var view = new PlanningProgressPrinter(reporting, clock, /* runsProbes= */ false);
-        var complete = nodes.attachCredentials(withInventoriesAndValues(request, request.inventories(), placeholders));
-        var planned = engine.plan(complete, view);
+        var view = new PlanningProgressPrinter(reporting, /* runsProbes= */ false);
+        var planned = engine.plan(nodes.attachCredentials(request), view);
         if (planned instanceof PlanResult.Refusal refusal) {
             return view.printRefusal(refusal);
         }
@@ -113,20 +111,5 @@ public final class SimulateFailuresCommand implements Callable<Integer> {
         JsonOutputMapper.of(options.runbook().toString(), proof, elapsed).forEach(terminal::emitJson);
         terminal.printText(new SimulationResultFormatter(terminal.style()).render(proof));
         terminal.printNote(Durations.describeInSeconds(elapsed));
-    }
-
-    private static RunbookLoadRequest withInventoriesAndValues(
-            RunbookLoadRequest request, List<Path> inventories, List<RunbookLoadRequest.InputArgument> extraValues) {
-        var values = new ArrayList<>(request.values());
-        values.addAll(extraValues);
-        return new RunbookLoadRequest(
-                request.runbook(),
-                inventories,
-                values,
-                request.limit(),
-                request.options(),
-                request.unreachable(),
-                request.environment(),
-                request.sudoPassword());
     }
 }

@@ -194,8 +194,7 @@ record RevertWorkflow(
 
     private ApplyWorkflow createApplyWorkflow() {
         var engine = session.engine();
-        return new ApplyWorkflow(
-                ReportCollector.none(session.terminal(), engine.clock()), engine.clock(), engine.store());
+        return new ApplyWorkflow(ReportCollector.none(session.terminal(), engine.clock()), engine.store());
     }
 
     private ApplyWorkflow.ApplySettings createSettings() {

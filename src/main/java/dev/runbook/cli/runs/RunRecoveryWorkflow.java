@@ -190,7 +190,7 @@ record RunRecoveryWorkflow(
                         : showResult.apply(view, result);
                 view.showRevertCommand(result, engine.catalog());
             }
-            new ApplyWorkflow(ReportCollector.none(terminal, engine.clock()), engine.clock(), engine.store())
+            new ApplyWorkflow(ReportCollector.none(terminal, engine.clock()), engine.store())
                     .offerRevertThroughOpenSessions(engine, result);
             return code;
         }

@@ -104,6 +104,10 @@ public final class ReportCollector {
         return terminal;
     }
 
+    public Clock clock() {
+        return clock;
+    }
+
     /** Returns whether HTML reports are written when the command finishes. */
     public boolean isHtmlReportEnabled() {
         return options.htmlReportDirectory().isPresent()

@@ -330,7 +330,6 @@ class ApplyOutputTest {
                                         Optional.empty(),
                                         Optional.empty()),
                                 clock),
-                        clock,
                         RunStore.forDirectory(directory.resolve("state")),
                         _ -> this::openLocalShells)
                 .apply(request, new ConnectionOptions(CommandEnvironment.ofProcess()), settings);

@@ -53,7 +53,6 @@ record SimulatedRuns(Path directory) {
         new ApplyWorkflow(
                         ReportCollector.none(
                                 Terminal.of(CliRunner.createEnvironment(), new OutputOptions().json(true)), clock),
-                        clock,
                         store,
                         _ -> _ -> new NodeSet(fleet.asNodes()))
                 .apply(

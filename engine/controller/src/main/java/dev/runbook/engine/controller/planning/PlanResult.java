@@ -68,34 +68,12 @@ public sealed interface PlanResult {
         /** Returns the plan as the journal may store it, with the hidden text among its secrets. */
         public PreparedPlan moveHiddenText(HiddenText hidden) throws IOException {
             var journaled = hidden.moveOutOf(plan);
-            return new PreparedPlan(
-                    fleet,
-                    journaled,
-                    call,
-                    fingerprints,
-                    inventory,
-                    files,
-                    saved,
-                    secrets.with(hidden.toSecrets()),
-                    driver,
-                    savedTasks,
-                    excluded);
+            return copyWith(journaled, fingerprints, secrets.with(hidden.toSecrets()), excluded);
         }
 
         /** Returns a plan that starts without waiting for the excluded hosts. Use only for a run that changes no service. */
         public PreparedPlan withoutWaitingForExcludedHosts() {
-            return new PreparedPlan(
-                    fleet,
-                    plan,
-                    call,
-                    fingerprints,
-                    inventory,
-                    files,
-                    saved,
-                    secrets,
-                    driver,
-                    savedTasks,
-                    ExcludedHosts.NONE);
+            return copyWith(plan, fingerprints, secrets, ExcludedHosts.NONE);
         }
 
         /**
@@ -103,18 +81,16 @@ public sealed interface PlanResult {
          * whose actions are right in every state that its hosts can reach in the meantime.
          */
         public PreparedPlan withoutComparingFacts() {
+            return copyWith(plan, new LinkedHashMap<>(), secrets, excluded);
+        }
+
+        private PreparedPlan copyWith(
+                Plan plan,
+                SequencedMap<String, HostFingerprint> fingerprints,
+                Secrets secrets,
+                ExcludedHosts excluded) {
             return new PreparedPlan(
-                    fleet,
-                    plan,
-                    call,
-                    new LinkedHashMap<>(),
-                    inventory,
-                    files,
-                    saved,
-                    secrets,
-                    driver,
-                    savedTasks,
-                    excluded);
+                    fleet, plan, call, fingerprints, inventory, files, saved, secrets, driver, savedTasks, excluded);
         }
 
         /** Returns the tasks of the first stage of a playbook. Returns empty for a runbook. */

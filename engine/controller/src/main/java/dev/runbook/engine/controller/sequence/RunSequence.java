@@ -156,8 +156,8 @@ public record RunSequence(Engine engine, boolean strict, PlanListener listener, 
     }
 
     private Optional<SequenceStrategy.Retries> findRetries(PlanResult planned) throws UsageException {
-        for (var strategy : listStrategies()) {
-            if (planned instanceof PlanResult.PreparedPlan failed) {
+        if (planned instanceof PlanResult.PreparedPlan failed) {
+            for (var strategy : listStrategies()) {
                 var retries = strategy.findRetries(failed, engine.store());
                 if (retries.isPresent()) {
                     return retries;
@@ -176,7 +176,7 @@ public record RunSequence(Engine engine, boolean strict, PlanListener listener, 
         return RunIdentityGenerator.createRunIdentity(engine.store(), engine.clock());
     }
 
-    private PlanResult plan(RunbookLoadRequest request) throws UsageException, IOException {
+    private PlanResult plan(RunbookLoadRequest request) throws UsageException {
         return engine.planToApply(request, createRunIdentity(), strict, listener);
     }
 }
