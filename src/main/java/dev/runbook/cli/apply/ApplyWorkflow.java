@@ -21,6 +21,7 @@ import dev.runbook.engine.controller.finallysection.FinallySectionRunner;
 import dev.runbook.engine.controller.hosts.HostConnector;
 import dev.runbook.engine.controller.hosts.SimulatedNodeFactory;
 import dev.runbook.engine.controller.planning.PlanResult;
+import dev.runbook.engine.controller.planning.PlanResult.PreparedPlan;
 import dev.runbook.engine.controller.reports.PlanConsequences;
 import dev.runbook.engine.controller.reports.RunProgressFormatter;
 import dev.runbook.engine.controller.reports.RunTimingReport;
@@ -105,7 +106,7 @@ public final class ApplyWorkflow {
 
     /** Checks a plan before it is shown, and throws to refuse the plan. */
     public interface PlanCheck {
-        void check(PlanResult.PreparedPlan plan) throws UsageException;
+        void check(PreparedPlan plan) throws UsageException;
     }
 
     /** Applies the runbook that reverts a run, if its plan passes the given check. The inputs must be complete. */
@@ -152,7 +153,7 @@ public final class ApplyWorkflow {
         }
 
         @Override
-        public boolean applyUnconfirmed(PlanResult.PreparedPlan planned) throws UsageException, IOException {
+        public boolean applyUnconfirmed(PreparedPlan planned) throws UsageException, IOException {
             return tryPlan(planned, _ -> {
                 if (settings.details() || terminal.isJsonEnabled()) {
                     new PlanPrinter(terminal, true)
@@ -267,7 +268,7 @@ public final class ApplyWorkflow {
     }
 
     private interface PlanConsumer {
-        ExitCode use(PlanResult.PreparedPlan ready) throws UsageException, IOException;
+        ExitCode use(PreparedPlan ready) throws UsageException, IOException;
     }
 
     /** Passes on a plan that fits the inventory, and closes the plan. Otherwise prints why no run starts. */
@@ -275,13 +276,13 @@ public final class ApplyWorkflow {
         if (planned instanceof PlanResult.Refusal refusal) {
             return planning.printRefusal(refusal);
         }
-        try (var ready = (PlanResult.PreparedPlan) planned) {
+        try (var ready = (PreparedPlan) planned) {
             var problems = inventoryCheck.findProblems(ready);
             return problems.isEmpty() ? consumer.use(ready) : planning.printFailedCheck(problems);
         }
     }
 
-    private ExitCode confirmAndExecute(Engine engine, PlanResult.PreparedPlan ready, ApplySettings settings)
+    private ExitCode confirmAndExecute(Engine engine, PreparedPlan ready, ApplySettings settings)
             throws UsageException, IOException {
         var outage = DowntimeEstimate.of(ready.plan(), store);
         var impact = new RestoreImpactPreview(ready, settings.yes());
@@ -304,7 +305,7 @@ public final class ApplyWorkflow {
     }
 
     /** Asks for confirmation, unless the run has no effect and runs no command of the author. */
-    private boolean confirm(PlanResult.PreparedPlan ready) {
+    private boolean confirm(PreparedPlan ready) {
         var plan = ready.plan();
         var actions = new ArrayList<Action>();
         plan.steps().forEach(step -> step.streamForwardActions().forEach(actions::add));
@@ -337,11 +338,7 @@ public final class ApplyWorkflow {
     }
 
     private ExitCode execute(
-            Engine engine,
-            PlanResult.PreparedPlan ready,
-            DowntimeEstimate outage,
-            ApplySettings settings,
-            boolean isPreparation)
+            Engine engine, PreparedPlan ready, DowntimeEstimate outage, ApplySettings settings, boolean isPreparation)
             throws UsageException, IOException {
         var plan = ready.plan();
         RunResult result;

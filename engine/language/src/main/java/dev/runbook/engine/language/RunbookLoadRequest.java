@@ -74,15 +74,7 @@ public record RunbookLoadRequest(
     }
 
     public RunbookLoadRequest with(InputArgument value) {
-        return new RunbookLoadRequest(
-                runbook,
-                inventories,
-                Stream.concat(values.stream(), Stream.of(value)).toList(),
-                limit,
-                options,
-                unreachable,
-                environment,
-                sudoPassword);
+        return withValues(Stream.concat(values.stream(), Stream.of(value)).toList());
     }
 
     /** Returns a copy of this request to load a runbook, with the input values replaced. */

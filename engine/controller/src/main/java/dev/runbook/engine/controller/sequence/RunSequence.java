@@ -6,6 +6,7 @@ import dev.runbook.engine.controller.Engine;
 import dev.runbook.engine.controller.caller.PlanListener;
 import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.controller.planning.PlanResult;
+import dev.runbook.engine.controller.planning.PlanResult.PreparedPlan;
 import dev.runbook.engine.controller.store.RunIdentityGenerator;
 import dev.runbook.engine.language.PrerequisiteRunbook;
 import dev.runbook.engine.language.RunbookLoadRequest;
@@ -29,7 +30,7 @@ public record RunSequence(Engine engine, boolean strict, PlanListener listener, 
         boolean confirmAndApply(PlanResult planned) throws UsageException, IOException;
 
         /** Applies a plan that changes no service, and whose result the user confirms with the next plan. */
-        boolean applyUnconfirmed(PlanResult.PreparedPlan planned) throws UsageException, IOException;
+        boolean applyUnconfirmed(PreparedPlan planned) throws UsageException, IOException;
 
         /** Shows a plan with additional lines and asks for confirmation, without applying the plan. */
         boolean confirm(PlanResult planned, List<String> details) throws UsageException, IOException;
@@ -81,7 +82,7 @@ public record RunSequence(Engine engine, boolean strict, PlanListener listener, 
                 + ", then " + request.runbook() + ".");
         var withExcludedHosts = engine.planToApply(first, run, strict, listener);
         var source = startEarlyIfAllowed(withExcludedHosts);
-        boolean isCreated = (source instanceof PlanResult.PreparedPlan ready
+        boolean isCreated = (source instanceof PreparedPlan ready
                         && listStrategies().stream().anyMatch(strategy -> strategy.canSkipConfirmation(ready)))
                 ? operator.applyUnconfirmed(ready)
                 : applyWithRetries(source, first, this::startEarlyIfAllowed);
@@ -94,12 +95,12 @@ public record RunSequence(Engine engine, boolean strict, PlanListener listener, 
         var planned = plan(prerequisite.completeRequest(request, file));
         // A host may have responded during the first run, and be unreachable again.
         var responding = findRespondingHosts(withExcludedHosts);
-        if (!responding.isEmpty() && planned instanceof PlanResult.PreparedPlan ready) {
+        if (!responding.isEmpty() && planned instanceof PreparedPlan ready) {
             ready.close();
             listener.onProblems(responding);
             planned = new PlanResult.PreflightFailure(responding);
         }
-        if (source instanceof PlanResult.PreparedPlan before && planned instanceof PlanResult.PreparedPlan ready) {
+        if (source instanceof PreparedPlan before && planned instanceof PreparedPlan ready) {
             for (var strategy : listStrategies()) {
                 var stale = strategy.findStaleInput(before.plan(), ready.plan());
                 if (stale.isPresent()) {
@@ -116,7 +117,7 @@ public record RunSequence(Engine engine, boolean strict, PlanListener listener, 
 
     /** Lets a prerequisite overlap with the attempts to reach the excluded hosts, for which the next run waits. */
     private PlanResult startEarlyIfAllowed(PlanResult planned) {
-        return planned instanceof PlanResult.PreparedPlan ready
+        return planned instanceof PreparedPlan ready
                         && listStrategies().stream().anyMatch(strategy -> strategy.canStartEarly(ready))
                 ? ready.withoutWaitingForExcludedHosts()
                 : planned;
@@ -124,7 +125,7 @@ public record RunSequence(Engine engine, boolean strict, PlanListener listener, 
 
     private static List<Problem> findRespondingHosts(PlanResult planned) {
         return switch (planned) {
-            case PlanResult.PreparedPlan ready ->
+            case PreparedPlan ready ->
                 ready.excluded().findRespondingHosts(ready.plan().facts());
             case PlanResult.PreflightFailure(var problems) ->
                 UnreachableHostPolicy.reportsReachableHost(problems) ? problems : List.of();
@@ -156,7 +157,7 @@ public record RunSequence(Engine engine, boolean strict, PlanListener listener, 
     }
 
     private Optional<SequenceStrategy.Retries> findRetries(PlanResult planned) throws UsageException {
-        if (planned instanceof PlanResult.PreparedPlan failed) {
+        if (planned instanceof PreparedPlan failed) {
             for (var strategy : listStrategies()) {
                 var retries = strategy.findRetries(failed, engine.store());
                 if (retries.isPresent()) {

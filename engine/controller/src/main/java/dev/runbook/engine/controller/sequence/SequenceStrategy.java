@@ -3,7 +3,7 @@ package dev.runbook.engine.controller.sequence;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.RunIdentity;
 import dev.runbook.engine.controller.caller.UsageException;
-import dev.runbook.engine.controller.planning.PlanResult;
+import dev.runbook.engine.controller.planning.PlanResult.PreparedPlan;
 import dev.runbook.engine.controller.store.RunStore;
 import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.runtime.plan.Plan;
@@ -33,14 +33,14 @@ public interface SequenceStrategy {
     boolean tryApply(RunSequence runs, RunbookLoadRequest request, RunIdentity run) throws UsageException, IOException;
 
     /** Returns whether a prerequisite changes no service, so that it may start before the excluded hosts have timed out. */
-    boolean canStartEarly(PlanResult.PreparedPlan prerequisite);
+    boolean canStartEarly(PreparedPlan prerequisite);
 
     /** Returns whether a prerequisite only computes its file, so that the confirmation of the next plan is sufficient. */
-    boolean canSkipConfirmation(PlanResult.PreparedPlan prerequisite);
+    boolean canSkipConfirmation(PreparedPlan prerequisite);
 
     /** Returns an error if the file that a prerequisite has created is already too old for the next plan. */
     Optional<Problem> findStaleInput(Plan prerequisite, Plan next);
 
     /** Returns the ways to repeat a plan that has not succeeded, or empty if the plugin does not know the failure. */
-    Optional<Retries> findRetries(PlanResult.PreparedPlan failed, RunStore store) throws UsageException;
+    Optional<Retries> findRetries(PreparedPlan failed, RunStore store) throws UsageException;
 }

@@ -4,7 +4,7 @@ import dev.runbook.api.action.Action;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.RunIdentity;
 import dev.runbook.engine.controller.caller.UsageException;
-import dev.runbook.engine.controller.planning.PlanResult;
+import dev.runbook.engine.controller.planning.PlanResult.PreparedPlan;
 import dev.runbook.engine.controller.sequence.RunSequence;
 import dev.runbook.engine.controller.sequence.SequenceStrategy;
 import dev.runbook.engine.controller.store.RunStore;
@@ -33,17 +33,17 @@ public final class EtcdSequenceStrategy implements SequenceStrategy {
 
     /** A temporary cluster works on a copy of the data. */
     @Override
-    public boolean canStartEarly(PlanResult.PreparedPlan prerequisite) {
+    public boolean canStartEarly(PreparedPlan prerequisite) {
         return isOneStepWith(prerequisite, TemporaryClusterAction.class);
     }
 
     /** The replay of a write-ahead log does not modify the cluster. */
     @Override
-    public boolean canSkipConfirmation(PlanResult.PreparedPlan prerequisite) {
+    public boolean canSkipConfirmation(PreparedPlan prerequisite) {
         return isOneStepWith(prerequisite, VerifyReplayAction.class);
     }
 
-    private static boolean isOneStepWith(PlanResult.PreparedPlan ready, Class<? extends Action> action) {
+    private static boolean isOneStepWith(PreparedPlan ready, Class<? extends Action> action) {
         var plan = ready.plan();
         return plan.steps().size() == 1
                 && ready.call().supplementaryPlanDataOrEmpty().finalActions().isEmpty()
@@ -56,7 +56,7 @@ public final class EtcdSequenceStrategy implements SequenceStrategy {
     }
 
     @Override
-    public Optional<Retries> findRetries(PlanResult.PreparedPlan failed, RunStore store) throws UsageException {
+    public Optional<Retries> findRetries(PreparedPlan failed, RunStore store) throws UsageException {
         return FailedLogReplay.findRetries(failed, store);
     }
 }

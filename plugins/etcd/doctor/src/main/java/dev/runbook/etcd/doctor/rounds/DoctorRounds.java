@@ -14,6 +14,7 @@ import dev.runbook.etcd.doctor.diagnosis.Diagnoser;
 import dev.runbook.etcd.doctor.diagnosis.Diagnosis;
 import dev.runbook.etcd.doctor.evidence.Evidence;
 import dev.runbook.etcd.doctor.evidence.LatestBackup;
+import dev.runbook.etcd.doctor.rounds.DoctorSession.Observations;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,7 +40,7 @@ public final class DoctorRounds {
     public record Settings(long intervals, Duration expiryWarning, List<LatestBackup> backups, boolean watch) {}
 
     /** The result of one round. The history also has the measurements of the earlier rounds. */
-    public record Round(DoctorSession.Observations observations, Diagnosis diagnosis, HealthHistory history) {}
+    public record Round(Observations observations, Diagnosis diagnosis, HealthHistory history) {}
 
     /** Receives each round as soon as it has a diagnosis. */
     public interface Listener {
@@ -47,7 +48,7 @@ public final class DoctorRounds {
     }
 
     /** The evidence that a closed session has gathered during the discovery. */
-    private record EarlyResult(DoctorSession session, DoctorSession.Observations observations) {}
+    private record EarlyResult(DoctorSession session, Observations observations) {}
 
     public DoctorRounds(Settings settings, EarlySamples earlySamples) {
         this.settings = settings;
@@ -89,8 +90,7 @@ public final class DoctorRounds {
         }
     }
 
-    private DoctorSession.Observations observe(
-            DoctorSession session, Optional<MemberComparison> hashed, HealthHistory history)
+    private Observations observe(DoctorSession session, Optional<MemberComparison> hashed, HealthHistory history)
             throws InterruptedException {
         return session.observe(List.of(), () -> gatherEvidence(session, hashed, history, settings.intervals()));
     }

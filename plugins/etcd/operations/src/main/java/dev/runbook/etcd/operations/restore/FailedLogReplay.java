@@ -2,7 +2,7 @@ package dev.runbook.etcd.operations.restore;
 
 import dev.runbook.api.action.Action;
 import dev.runbook.engine.controller.caller.UsageException;
-import dev.runbook.engine.controller.planning.PlanResult;
+import dev.runbook.engine.controller.planning.PlanResult.PreparedPlan;
 import dev.runbook.engine.controller.sequence.SequenceStrategy.Retries;
 import dev.runbook.engine.controller.sequence.SequenceStrategy.Retry;
 import dev.runbook.engine.controller.store.RunStore;
@@ -20,7 +20,7 @@ public final class FailedLogReplay {
     private FailedLogReplay() {}
 
     /** Examines the journal of a plan that was applied. Returns empty if the run ended otherwise, such as after Ctrl-C. */
-    public static Optional<Retries> findRetries(PlanResult.PreparedPlan ready, RunStore store) throws UsageException {
+    public static Optional<Retries> findRetries(PreparedPlan ready, RunStore store) throws UsageException {
         var events = store.readEvents(ready.plan().run().id()).orElse(List.of());
         if (events.stream()
                 .noneMatch(event ->
