@@ -95,7 +95,6 @@ class ArchitectureTest {
         "api",
         "engine.formats.yaml",
         "engine.runtime.plan",
-        "engine.runtime.predict",
         "engine.runtime.execute",
         "engine.controller.reports",
         "system",
@@ -277,13 +276,13 @@ class ArchitectureTest {
         assertThat(names).allMatch(name -> ALL.containPackage("dev.runbook." + name));
     }
 
-    /** Safeguards read effects, so that they also apply to the actions of plugins. The simulator and the predictor model what actions do, and so must name them. */
+    /** Safeguards read effects, so that they also apply to the actions of plugins. The simulator executes actions, and so must name them. */
     @Test
     void limitsTheClassesOfTheRuntimeThatNameConcreteActions() {
         var openInterfaces = Set.of(Action.class.getName(), PluginAction.class.getName(), RevertAction.class.getName());
         var names = ALL
                 .that(resideInAPackage("dev.runbook.engine.runtime.."))
-                .that(resideOutsideOfPackages(listPackages("engine.runtime.simulator", "engine.runtime.predict")))
+                .that(resideOutsideOfPackages("dev.runbook.engine.runtime.simulator.."))
                 .stream()
                 .filter(type -> type.getDirectDependenciesFromSelf().stream()
                         .map(Dependency::getTargetClass)

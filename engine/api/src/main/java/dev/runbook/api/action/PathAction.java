@@ -271,7 +271,7 @@ public record PathAction(String path, Goal goal, RequestedFileAttributes attribu
 
     /** Predicts what the action does on a host in the given state. */
     public PathPrediction predict(PredictedHostState before) {
-        return PathPrediction.Predictor.INSTALLED.predict(this, before);
+        return new PathPredictor(before, path).predict(this);
     }
 
     @Override

@@ -2,7 +2,6 @@ package dev.runbook.api.action;
 
 import dev.runbook.api.model.PredictedHostState;
 import java.util.List;
-import java.util.ServiceLoader;
 
 /**
  * What a {@link PathAction} is expected to do. The prediction is certain only if {@link
@@ -23,31 +22,13 @@ public sealed interface PathPrediction {
     /** The action cannot succeed. The components are those of a {@link dev.runbook.api.model.Problem}. */
     record Refusal(String code, String summary, String hint) implements PathPrediction {}
 
-    /**
-     * Makes the predictions. The engine supplies the only implementation, so that its model of a file system is not a
-     * part of the API.
-     *
-     * <p>This interface is internal, and may change in any release.
-     */
-    interface Predictor {
-        Predictor INSTALLED = ServiceLoader.load(Predictor.class, Predictor.class.getClassLoader())
-                .findFirst()
-                .orElseThrow(() -> new IllegalStateException("a prediction needs runbook-runtime on the class path"));
-
-        PathPrediction predict(PathAction action, PredictedHostState before);
-
-        /** Predicts the change of one of the paths that an effect names. */
-        Change predict(Effect.PathEffect effect, String path, PredictedHostState before);
-    }
-
     /** Returns the changes that any action is expected to make to paths, as far as its effects declare them. */
     static List<Change> listChanges(Action action, PredictedHostState before) {
         if (action instanceof PathAction known) {
             return known.predict(before) instanceof Change change ? List.of(change) : List.of();
         }
         return action.streamEffects(Effect.PathEffect.class)
-                .flatMap(effect ->
-                        effect.paths().stream().map(path -> Predictor.INSTALLED.predict(effect, path, before)))
+                .flatMap(effect -> effect.paths().stream().map(path -> new PathPredictor(before, path).predict(effect)))
                 .toList();
     }
 }

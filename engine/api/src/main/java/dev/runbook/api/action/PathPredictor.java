@@ -1,13 +1,9 @@
-package dev.runbook.engine.runtime.predict;
+package dev.runbook.api.action;
 
-import dev.runbook.api.action.Effect;
-import dev.runbook.api.action.PathAction;
 import dev.runbook.api.action.PathAction.ExpectedPath;
-import dev.runbook.api.action.PathPrediction;
 import dev.runbook.api.action.PathPrediction.Change;
 import dev.runbook.api.action.PathPrediction.NoChange;
 import dev.runbook.api.action.PathPrediction.Refusal;
-import dev.runbook.api.action.WriteOptions;
 import dev.runbook.api.model.EvaluationGuard.LimitExceededException;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.api.model.PathResolution;
