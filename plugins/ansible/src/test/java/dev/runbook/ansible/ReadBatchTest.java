@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.engine.controller.testing.LocalShellsTestBase;
 import dev.runbook.engine.runtime.execute.RunOutcome;
+import dev.runbook.engine.transport.ssh.SshConnectionPool;
 import java.nio.file.Files;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Optional;
 import java.util.concurrent.BrokenBarrierException;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.TimeUnit;
@@ -56,6 +58,7 @@ class ReadBatchTest extends LocalShellsTestBase {
                 directory.resolve("inventory.yml"),
                 "all: {hosts: {'host[1:" + hosts + "]': {}}, vars: {ansible_connection: local}}");
         connections.clear();
+        pool = Optional.of(SshConnectionPool.create());
         var roundTrips = new AtomicInteger();
         var allHosts = new CyclicBarrier(hosts, roundTrips::incrementAndGet);
         beforeScript = () -> {
@@ -79,6 +82,7 @@ class ReadBatchTest extends LocalShellsTestBase {
         assertThat(connections)
                 .as("the run uses the connections of the first reads")
                 .hasSize(hosts);
+        pool.orElseThrow().close();
         return roundTrips.get();
     }
 

@@ -236,9 +236,8 @@ public final class PlanPreparer {
         stages.ifPresent(known -> hosts.addAll(known.forecast().hosts()));
         var selected = loaded.inventory()
                 .findHosts(hosts.stream().map(InventoryHost::name).distinct().toList());
-        var fleet = stages.isPresent()
-                ? stages.get().driver().openForRun(selected)
-                : engine.connector().open(selected);
+        stages.ifPresent(known -> known.driver().releaseConnections());
+        var fleet = engine.connector().open(selected);
         SimulatedNodeFactory.notifyIfHostsAreSimulated(fleet, listener::onNotice);
         var identity = fleet.isSimulated() ? RunIdentityGenerator.addSimulatedSuffix(run) : run;
         return runPhaseAndDisconnectOnFailure(fleet, () -> plan(loaded, stages, fleet, identity));

@@ -8,7 +8,6 @@ import dev.runbook.engine.controller.caller.RunListener;
 import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.controller.facts.HostFactGatherer;
 import dev.runbook.engine.controller.hosts.HostConnector;
-import dev.runbook.engine.formats.text.Secrets;
 import dev.runbook.engine.interpreter.stage.HostReader;
 import dev.runbook.engine.language.RunbookLoadResult;
 import dev.runbook.engine.language.catalog.Catalog;
@@ -60,9 +59,6 @@ public final class PlaybookHostReader implements HostReader, AutoCloseable {
     private final boolean allowsCommands;
     private final SequencedMap<String, Node> nodes = new LinkedHashMap<>();
 
-    /** The hosts that this reader has opened first. Only hosts that are opened together can exchange files. */
-    private final Map<String, InventoryHost> firstHosts = new HashMap<>();
-
     /** The connections of the run, which this reader uses but does not close. */
     private Map<String, Node> runNodes = Map.of();
 
@@ -81,20 +77,6 @@ public final class PlaybookHostReader implements HostReader, AutoCloseable {
         this.facts = facts;
         this.secrets = secrets;
         this.allowsCommands = allowsCommands;
-    }
-
-    /** Returns connections that the caller must close. If this reader has opened the same hosts, no second login is needed. */
-    NodeSet openForRun(List<InventoryHost> hosts) throws UsageException {
-        if (hosts.size() != firstHosts.size()
-                || !hosts.stream().allMatch(host -> host.equals(firstHosts.get(host.name())))
-                || connector.orElseThrow().isSimulated(hosts)) {
-            return connector.orElseThrow().open(hosts);
-        }
-        var fleet = connect(hosts);
-        runNodes = fleet.nodes();
-        runNodes.values().forEach(node -> node.setSecrets(Secrets.NONE));
-        nodes.keySet().removeAll(runNodes.keySet());
-        return fleet;
     }
 
     /** Switches to the connections of a run that is about to execute. */
@@ -165,9 +147,7 @@ public final class PlaybookHostReader implements HostReader, AutoCloseable {
             var missing = hosts.stream()
                     .filter(host -> !nodes.containsKey(host.name()) && !runNodes.containsKey(host.name()))
                     .toList();
-            if (nodes.isEmpty()) {
-                missing.forEach(host -> firstHosts.put(host.name(), host));
-            }
+
             if (!missing.isEmpty()) {
                 nodes.putAll(connector.orElseThrow().open(missing).nodes());
             }

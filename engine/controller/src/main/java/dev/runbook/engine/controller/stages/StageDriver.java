@@ -19,7 +19,6 @@ import dev.runbook.engine.interpreter.stage.Progress;
 import dev.runbook.engine.interpreter.stage.StepResult;
 import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.language.RunbookLoadResult;
-import dev.runbook.engine.language.inventory.InventoryHost;
 import dev.runbook.engine.language.inventory.SecretResolver;
 import dev.runbook.engine.runtime.execute.RunCancellationSignal;
 import dev.runbook.engine.runtime.execute.StageResults;
@@ -173,9 +172,9 @@ public final class StageDriver implements StageSource, AutoCloseable {
         return evaluation.forecast(reader);
     }
 
-    /** Returns the connections for the plan and its run, which the caller must close. */
-    public NodeSet openForRun(List<InventoryHost> hosts) throws UsageException {
-        return reader.openForRun(hosts);
+    /** Hands the connections of the first reads back to the connection pool, from which the plan and its run take them. */
+    public void releaseConnections() {
+        reader.close();
     }
 
     /** Returns the secret inputs, and the secrets that the stages so far have named. */

@@ -35,7 +35,9 @@ import dev.runbook.engine.transport.UnknownHostKeyException;
 import dev.runbook.engine.transport.local.LocalTransport;
 import dev.runbook.engine.transport.shell.RemoteShellNode;
 import dev.runbook.engine.transport.shell.SharedFileRegistry;
+import dev.runbook.engine.transport.shell.wire.HostTransport;
 import dev.runbook.engine.transport.shell.wire.LoginCredentials;
+import dev.runbook.engine.transport.ssh.SshConnectionPool;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -76,6 +78,9 @@ public abstract class LocalShellsTestBase {
 
     /** The host of each connection attempt. */
     protected final List<String> connections = new CopyOnWriteArrayList<>();
+
+    /** With a pool, a node takes over the connection that an earlier node has released, as on the command line. */
+    protected Optional<SshConnectionPool> pool = Optional.empty();
 
     /** The shell text that precedes the command of each new connection, such as {@code "exec strace "}. */
     protected String shellWrapper = "";
@@ -135,11 +140,25 @@ public abstract class LocalShellsTestBase {
                             host.name(),
                             "root",
                             new HostConnectionConfig.PrivilegeEscalation.NoPrivilegeEscalation(),
-                            () -> connect(host.name()),
+                            createTransportFactory(host.name()),
                             settings,
                             shared));
         }
         return new NodeSet(nodes);
+    }
+
+    private HostTransport.TransportFactory createTransportFactory(String host) {
+        HostTransport.TransportFactory login = () -> connect(host);
+        var key = new HostConnectionConfig.SshConnection(
+                host,
+                22,
+                "root",
+                List.of(),
+                Optional.empty(),
+                Optional.empty(),
+                List.of(),
+                new HostConnectionConfig.PrivilegeEscalation.NoPrivilegeEscalation());
+        return pool.map(shared -> shared.share(host, key, login)).orElse(login);
     }
 
     private CountingTransport connect(String host) throws NodeUnreachableException {
