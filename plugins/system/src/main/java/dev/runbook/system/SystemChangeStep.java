@@ -23,7 +23,8 @@ abstract class SystemChangeStep<P extends Record> extends AbstractStepType<P> {
     static final String IRREVERSIBLE_DOC =
             "Whether the step cannot be undone. Once such a step has begun to change a host, a failure stops the run instead of rolling it back. ";
 
-    private static final String WARNING_PREFIX = "warning: ";
+    /** Starts each line that {@code system_warn} in change.sh prints. Every other line is a difference. */
+    private static final String WARNING_MARKER = "@warning ";
 
     SystemChangeStep(String name, Class<P> parameters, String summary) {
         super(name, parameters, summary);
@@ -119,7 +120,7 @@ abstract class SystemChangeStep<P extends Record> extends AbstractStepType<P> {
             plan.notes(List.of("this step fails unless an earlier step resolves the following: " + reason));
         } else if (result instanceof HostQueryResult.TextResult(var text)) {
             var differences = text.lines()
-                    .filter(line -> !line.startsWith(WARNING_PREFIX))
+                    .filter(line -> !line.startsWith(WARNING_MARKER))
                     .toList();
             plan.warnings(isHostUnchanged || !differences.isEmpty() ? listWarnings(text, context) : List.of());
             if (!differences.isEmpty()) {
@@ -168,8 +169,8 @@ abstract class SystemChangeStep<P extends Record> extends AbstractStepType<P> {
 
     private List<Problem> listWarnings(String text, StepContext context) {
         return text.lines()
-                .filter(line -> line.startsWith(WARNING_PREFIX))
-                .map(line -> explainWarning(context.host(), line.substring(WARNING_PREFIX.length()))
+                .filter(line -> line.startsWith(WARNING_MARKER))
+                .map(line -> explainWarning(context.host(), line.substring(WARNING_MARKER.length()))
                         .asWarning())
                 .toList();
     }

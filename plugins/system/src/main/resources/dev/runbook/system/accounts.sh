@@ -252,7 +252,7 @@ system_user_plan() {
             for system_item in $system_current; do
                 case "$system_groups " in
                     *" $system_item "*) ;;
-                    *) echo "warning: $system_opt_name is the user of this connection, and leaves the group $system_item, which a new login or sudo may need" ;;
+                    *) system_warn "$system_opt_name is the user of this connection, and leaves the group $system_item, which a new login or sudo may need" ;;
                 esac
             done
         fi

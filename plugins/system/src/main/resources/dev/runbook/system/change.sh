@@ -110,6 +110,11 @@ system_exit_if_unchanged() { # differences
     [ -n "$1" ] || system_has_begun || rb_exit_already_done
 }
 
+# Adds a warning to the differences of a plan. SystemChangeStep recognizes the marker. An action has a record, and gets no warnings.
+system_warn() { # text
+    [ -n "$system_record" ] || printf '@warning %s\n' "$1"
+}
+
 # Runs a program that must not be interrupted, and sets system_status. If the action is cancelled or its shell is
 # killed, the program continues and the second listing is still taken. The next attempt or the undo action waits for both.
 system_try() { # program argument...

@@ -102,11 +102,11 @@ system_sysctl_warn_about_boot() {
             case $(system_sysctl_filter values <"$system_path" | tail -n 1) in
                 '') continue ;;
                 "=$system_opt_value") ;;
-                *) printf '%s\n' "warning: $system_path gives $system_opt_name another value at the next boot" ;;
+                *) system_warn "$system_path gives $system_opt_name another value at the next boot" ;;
             esac
             exit 0
         done
-        printf '%s\n' "warning: systemd does not read $system_opt_file at boot"
+        system_warn "systemd does not read $system_opt_file at boot"
     }
 }
 
@@ -123,7 +123,7 @@ system_sysctl_list_related() {
 
 system_sysctl_apply() {
     system_differences=$(system_sysctl_plan)
-    system_exit_if_unchanged "$(printf '%s\n' "$system_differences" | sed '/^warning: /d')"
+    system_exit_if_unchanged "$system_differences"
     system_file=$system_opt_file
     if rb_enter_target "$system_file"; then system_file=$rb_path; fi
     printf '%s\n' "$system_file" >"$system_record/own"
