@@ -76,6 +76,11 @@ public final class JinjaException extends RuntimeException {
         return new JinjaException(Kind.INVALID, message);
     }
 
+    /** Creates the failure for a variable whose value is not available. */
+    public static JinjaException unreadable(String message, String hint) {
+        return of(Kind.UNREADABLE, Problem.onCommandLine("opaque-variable", message, hint));
+    }
+
     /** Creates a failure whose reason continues a sentence about the template. */
     static JinjaException limitExceeded(LimitExceededException cause) {
         return new JinjaException(Kind.LIMIT, "the template " + cause.getMessage());

@@ -4,7 +4,6 @@ import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SourcePosition;
 import dev.runbook.engine.formats.text.SpellingSuggester;
 import dev.runbook.engine.jinja.JinjaException;
-import dev.runbook.engine.language.inventory.SecretResolver;
 import java.util.List;
 import java.util.Optional;
 
@@ -149,16 +148,7 @@ public final class ExpressionErrors {
                         "secret-use",
                         summary,
                         "print the secret, compare it, or pass it to a filter that returns text");
-            case UNREADABLE ->
-                Problem.at(
-                        position,
-                        "opaque-variable",
-                        summary,
-                        summary.contains("decrypt")
-                                ? SecretResolver.DECRYPTION_HINT
-                                : summary.contains("password")
-                                        ? "pass the value as an input of type \"secret\" instead"
-                                        : "");
+            case UNREADABLE -> Problem.at(position, "opaque-variable", summary, "");
         };
     }
 }

@@ -167,13 +167,13 @@ public final class HostVariables {
                 .limit(1)
                 .flatMap(any -> any.origin().decryptFromFile(Path.of(file.toString()), key.toString()).stream())
                 .findFirst()
-                .orElseThrow(() -> createUnreadableError("cannot decrypt " + key + " in " + file));
+                .orElseThrow(() -> InventoryDecryptor.createDecryptionError("cannot decrypt " + key + " in " + file));
     }
 
     private Object handleMissingVariable(String name) {
         var file = host.vars().get(InventoryHost.UNREADABLE_FILE);
         if (file != null && !Set.of("range", "dict", "namespace", "lookup").contains(name)) {
-            throw createUnreadableError("variable \"" + name + "\" may be defined in "
+            throw InventoryDecryptor.createDecryptionError("variable \"" + name + "\" may be defined in "
                     + file.position().file() + ", which could not be decrypted");
         }
         if (DEFINED_BY_ANSIBLE.matcher(name).matches()) {
@@ -248,7 +248,9 @@ public final class HostVariables {
         if (InventoryLoader.isPassword(variable)
                 && (!evaluation.revealsSecrets()
                         || (scalar.isEncryptedOrTemplated() && scalar.text().isEmpty()))) {
-            throw createUnreadableError(variable + " is a connection password and cannot be used in templates");
+            throw JinjaException.unreadable(
+                    variable + " is a connection password and cannot be used in templates",
+                    "pass the value as an input of type \"secret\" instead");
         }
         if (!scalar.isEncryptedOrTemplated()) {
             return YamlScalars.toValue(scalar);
@@ -256,7 +258,7 @@ public final class HostVariables {
         if (InventoryDecryptor.isEncrypted(scalar)) {
             Supplier<Object> plain = () -> host.origin()
                     .decrypt(scalar)
-                    .orElseThrow(() -> createUnreadableError("cannot decrypt " + formatPath(path))
+                    .orElseThrow(() -> InventoryDecryptor.createDecryptionError("cannot decrypt " + formatPath(path))
                             .at(scalar.position()));
             return evaluation.revealsSecrets()
                     ? plain.get()
@@ -333,9 +335,5 @@ public final class HostVariables {
     private static String formatPath(List<Object> path) {
         return path.getFirst()
                 + path.stream().skip(1).map(PythonFormat::formatSelector).collect(Collectors.joining());
-    }
-
-    private static JinjaException createUnreadableError(String message) {
-        return new JinjaException(JinjaException.Kind.UNREADABLE, message);
     }
 }

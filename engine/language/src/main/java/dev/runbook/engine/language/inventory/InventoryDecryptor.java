@@ -74,12 +74,14 @@ final class InventoryDecryptor {
         var plain = sops.decryptValue(value);
         var failure = sops.findFailure(value);
         if (plain.isEmpty() && failure.isPresent()) {
-            throw new JinjaException(
-                    JinjaException.Kind.UNREADABLE,
-                    "cannot decrypt the value at " + value.position() + ": "
-                            + failure.get().summary());
+            throw createDecryptionError("cannot decrypt the value at " + value.position() + ": "
+                    + failure.get().summary());
         }
         return plain;
+    }
+
+    static JinjaException createDecryptionError(String summary) {
+        return JinjaException.unreadable(summary, SecretResolver.DECRYPTION_HINT);
     }
 
     private static Object toPlainValue(Scalar plain, Scalar placeholder) {
