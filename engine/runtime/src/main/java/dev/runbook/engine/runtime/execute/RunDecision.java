@@ -12,11 +12,9 @@ import dev.runbook.engine.runtime.journal.RunState.RunPhase;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Decides what a process does next with a run. The decision is a pure function of the journal, the observations of the
@@ -36,11 +34,6 @@ record RunDecision(RunState journal, Observations seen, RunIntent intent) {
         BACKWARD,
         /** See {@link RunIntent.Close}. */
         CLOSING;
-
-        /** Returns the courses that continue with the remaining steps of an earlier process. */
-        static Set<Course> executingSteps() {
-            return EnumSet.of(FORWARD, AFTER_COMMIT, AFTER_STOP, RETRY);
-        }
 
         /** A lost host prevents neither the rollback of the other hosts nor the end of a committed run. */
         boolean needsEveryHost() {
@@ -124,6 +117,16 @@ record RunDecision(RunState journal, Observations seen, RunIntent intent) {
         };
     }
 
+    /** Returns whether a host's record of a failure or a rollback is no news to a process that goes backward. */
+    static boolean knowsOfRollback(RunState journal, RunIntent intent) {
+        return intent instanceof RunIntent.RollBack || journal.cause().isPresent();
+    }
+
+    /** Returns the operator's answers that apply. A retry repeats every step after the checkpoint, whatever they say. */
+    static List<UnknownOutcomeAction.UserDecision> listDecisions(RunState journal, RunIntent intent) {
+        return findCourse(journal, intent).equals(Optional.of(Course.RETRY)) ? List.of() : intent.decisions();
+    }
+
     /** Returns whether the first Ctrl-C cancels the running actions. It cancels neither a rollback nor a commit. */
     static boolean canCancelActions(RunState journal) {
         return journal.phase() == RunPhase.FORWARD;
@@ -164,7 +167,7 @@ record RunDecision(RunState journal, Observations seen, RunIntent intent) {
                         + journal.phase().name().toLowerCase(Locale.ROOT) + ", so it does not accept this command"));
     }
 
-    /** Nothing but the journal and the locks changes until every guard of the course has been observed. */
+    /** No step runs and nothing is undone until every guard of the course has been observed. */
     private Next enter() {
         var course = getCourse();
         var sequence = new ArrayList<Next>();

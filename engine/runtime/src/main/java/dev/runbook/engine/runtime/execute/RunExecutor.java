@@ -27,7 +27,7 @@ import java.util.function.Predicate;
 
 /**
  * Executes a plan, resumes a run, and rolls a run back or stops it if an action fails. {@link RunDecision} decides, and
- * this class acts. An instance serves one command.
+ * this class acts.
  */
 public final class RunExecutor {
     // The guards observe the hosts through these fields.
@@ -36,11 +36,12 @@ public final class RunExecutor {
     final NodeLockRequest claim;
     final RunLockManager locks;
     final StageRunner stages;
+    RunIntent intent = new RunIntent.Resume(List.of());
 
     private final Clock clock;
     private final RunCancellationSignal interrupt;
     private final LoginGuard logins;
-    private RunIntent intent = new RunIntent.Resume(List.of());
+
     private Optional<NewPlan> newPlan = Optional.empty();
     private Optional<Map<String, NodeJournal>> hostJournals = Optional.empty();
 
@@ -208,6 +209,8 @@ public final class RunExecutor {
     /** Stops immediately if another process takes over the locks, or if the local journal cannot be written. */
     private RunOutcome drive(RunIntent requested) {
         intent = requested;
+        newPlan = Optional.empty();
+        hostJournals = Optional.empty();
         var seen = Observations.none(claim.run());
         try {
             return driveFrom(seen);
@@ -324,8 +327,9 @@ public final class RunExecutor {
     private Optional<Result> reconcile() {
         var nodeJournals = reconciler();
         nodeJournals.resolveInDoubtActions(log.state(), clock.instant()).forEach(log::write);
-        recordUserDecisions(intent.decisions(), nodeJournals);
-        stages.setEarlierProgress(nodeJournals, intent.decisions());
+        var decisions = RunDecision.listDecisions(log.state(), intent);
+        recordUserDecisions(decisions, nodeJournals);
+        stages.setEarlierProgress(nodeJournals, decisions);
         return Optional.empty();
     }
 

@@ -84,12 +84,15 @@ record RunGuard(String name, Moment moment, Set<Course> courses, String observes
                     Moment.AFTER_LOCKING,
                     EnumSet.of(Course.RETRY, Course.BACKWARD),
                     "A host has recorded a change that the journal lacks.",
-                    new Refuses(false, (run, state) -> run.findHostsAheadOf(state, true))),
+                    new Refuses(
+                            false,
+                            (run, state) ->
+                                    run.findHostsAheadOf(state, RunDecision.knowsOfRollback(state, run.intent)))),
             new RunGuard(
                     "reboot",
                     Moment.AFTER_RECONCILING,
                     EnumSet.of(Course.FORWARD),
-                    "A host has rebooted during the run, and a rollback is still possible.",
+                    "A host that has something to undo has rebooted during the run, and a rollback is still possible.",
                     new RollsBack((run, state) -> run.reconciler()
                             .findRebootedHost(state)
                             .filter(_ -> new RollbackPrecheck(run.fleet).canRollBack(state)))),
@@ -102,14 +105,14 @@ record RunGuard(String name, Moment moment, Set<Course> courses, String observes
             new RunGuard(
                     "edited-file",
                     Moment.AFTER_RECONCILING,
-                    Course.executingSteps(),
+                    EnumSet.of(Course.FORWARD, Course.AFTER_COMMIT, Course.AFTER_STOP, Course.RETRY),
                     "Somebody has edited a file that the remaining steps rely on.",
                     new Refuses(
                             false, (run, _) -> run.createEditedFileGuard().findEditedFiles(run.listAvailableHosts()))),
             new RunGuard(
                     "released-service",
                     Moment.AFTER_RECONCILING,
-                    Course.executingSteps(),
+                    EnumSet.of(Course.FORWARD, Course.RETRY),
                     "Somebody has started a service that the run had stopped, and stopping it again has failed.",
                     new Interrupts((run, state) -> new ServiceHolds(run.fleet, state, /* rollsBack= */ false)
                             .restore(run.locks.lockFailuresByHost().keySet(), run.claim, run.log).values().stream()
@@ -119,8 +122,8 @@ record RunGuard(String name, Moment moment, Set<Course> courses, String observes
             new RunGuard(
                     "rollback-blocker",
                     Moment.BEFORE_ROLLBACK,
-                    EnumSet.allOf(Course.class),
-                    "A host reports that its earlier state can no longer work.",
+                    EnumSet.complementOf(EnumSet.of(Course.AFTER_COMMIT, Course.CLOSING)),
+                    "When the run first turns back, a host reports that its earlier state can no longer work.",
                     new Interrupts((run, state) -> new RollbackPrecheck(run.fleet)
                             .findRollbackBlocker(state)
                             .map(blocker -> new RunOutcome.InterruptedOutcome(

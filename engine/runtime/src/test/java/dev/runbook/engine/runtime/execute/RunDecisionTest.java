@@ -176,7 +176,10 @@ class RunDecisionTest {
             required.addAll(List.of("later-conflict-with-undo", "host-ahead-of-undo"));
         }
         if (next == Task.RUN_STEPS) {
-            required.addAll(List.of("edited-file", "released-service"));
+            required.add("edited-file");
+            if (start.phase() != RunPhase.COMMITTED && !start.isStopped()) {
+                required.add("released-service");
+            }
             // The steps after the checkpoint of a paused run have been undone.
             if (start.phase() != RunPhase.PAUSED) {
                 required.add("unknown-outcome");
@@ -347,7 +350,7 @@ class RunDecisionTest {
             var courses = guard.courses().stream().map(RunDecisionTest::toWords).collect(Collectors.joining(", "));
             var consequence = switch (guard.check()) {
                 case RunGuard.Refuses(var releasesLocks, var _) ->
-                    "The command changes nothing" + (releasesLocks ? ", and releases the locks." : ".");
+                    "The command executes nothing" + (releasesLocks ? ", and releases the locks." : ".");
                 case RunGuard.Asks _ -> "The command asks for `--assume-done` or `--assume-not-done`.";
                 case RunGuard.Interrupts _ -> "The command ends, and the run stays unfinished.";
                 case RunGuard.RollsBack _ -> "The run rolls back.";
