@@ -320,7 +320,8 @@ class RunDecisionTest {
 
     private static RunPlan createPlan(String letters) {
         var steps = new ArrayList<RunPlan.Step>();
-        for (char letter : letters.toCharArray()) {
+        for (int index = 0; index < letters.length(); index++) {
+            char letter = letters.charAt(index);
             var actions = new LinkedHashMap<String, List<Action>>();
             if (letter == 'u' || letter == 'x') {
                 var command = new MinimalSteps.CommandParameters(List.of("do"), List.of("undo"), letter == 'x');
@@ -330,15 +331,7 @@ class RunDecisionTest {
             }
             var roles = letter == 'k' ? Set.of(StepExecutionRole.CHECKPOINT) : Set.<StepExecutionRole>of();
             steps.add(new RunPlan.Step(
-                    steps.size(),
-                    "step",
-                    "command",
-                    roles,
-                    actions,
-                    letter == 'c',
-                    true,
-                    Optional.empty(),
-                    Optional.empty()));
+                    index, "step", "command", roles, actions, letter == 'c', true, Optional.empty(), Optional.empty()));
         }
         return new RunPlan(steps);
     }
