@@ -6,6 +6,7 @@ import static dev.runbook.etcd.doctor.diagnosis.Premise.ObservationSource.PEERS;
 import dev.runbook.api.model.Severity;
 import dev.runbook.etcd.cluster.datadir.RecoverySource;
 import dev.runbook.etcd.cluster.facts.HostFacts;
+import dev.runbook.etcd.cluster.facts.MemberLineage;
 import dev.runbook.etcd.cluster.facts.MemberStatusResult.ReachableMemberStatus;
 import dev.runbook.etcd.core.copies.DataFingerprint.KvHash;
 import dev.runbook.etcd.doctor.evidence.LatestBackup;
@@ -42,7 +43,7 @@ record SeparatedHostChecks(ClusterView cluster, ShellCommandBuilder commands) {
     }
 
     Optional<Cause> findCause() {
-        if (separated().isEmpty()) {
+        if (separated().isEmpty() || hasMemberThatCanRejoin()) {
             return Optional.empty();
         }
         var premise = Premise.of(String.join(", ", ClusterView.toNames(separated())) + " do not replicate their data")
@@ -69,6 +70,22 @@ record SeparatedHostChecks(ClusterView cluster, ShellCommandBuilder commands) {
                 "the hosts form separate clusters, and each accepts writes that the others never receive",
                 describeEvidence(complete),
                 all));
+    }
+
+    /**
+     * Returns whether one of two members has started without any data, as a wiped first host of kubeadm does. {@link
+     * SideChecks} then offers a rejoin, which needs no downtime and keeps every write of the chosen side.
+     */
+    private boolean hasMemberThatCanRejoin() {
+        var hosts = separated();
+        return hosts.size() == 2
+                && !statusOf(hosts.getFirst())
+                        .memberId()
+                        .equals(statusOf(hosts.getLast()).memberId())
+                && hosts.stream()
+                        .anyMatch(host -> host.lineage()
+                                .filter(MemberLineage::startedEmpty)
+                                .isPresent());
     }
 
     private static ReachableMemberStatus statusOf(HostFacts host) {

@@ -78,6 +78,17 @@ class MembershipFaultsTest {
     }
 
     @Test
+    void offersRejoinIfOneOfTwoSeparatedHostsHasStartedEmpty() {
+        var cluster =
+                stacked().runAlone("cp1", "c1", 300).runAlone("cp3", "c1", 800).markAsStartedEmpty("cp1");
+        cluster.editFacts("cp3", FactEdits.editLiveStatus(status -> FactEdits.copy(status, Map.of("memberId", "b3"))))
+                .powerOff("cp2");
+
+        assertThat(listLastCommands(cluster.diagnose().causes().getFirst()))
+                .contains("runbook apply rejoin -i prod.yml -e member=cp1 -e survivor=cp3 --unreachable cp2");
+    }
+
+    @Test
     void asksForUnreachableHostBeforeRestoringSeparatedHosts() {
         var cause = findOnlyCause(separateTwoHosts().powerOff("etcd3"), CauseKind.SPLIT_CLUSTER);
 
