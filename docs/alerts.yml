@@ -41,7 +41,7 @@ groups:
 
       - alert: RunbookBackupUnreadableByKubernetes
         expr: runbook_backup_drill_api_server_passed == 0
-        labels: {severity: critical}
+        labels: {severity: warning}
         annotations:
           summary: "{{ $labels.cluster }}: the trial API server of the last drill could not read every object"
           description: The output of the drill names the keys. Repair them in the cluster, then take a new backup and repeat the drill.

@@ -18,6 +18,7 @@ import dev.runbook.etcd.cluster.components.SystemdUnitManager;
 import dev.runbook.etcd.cluster.datadir.DataConflict;
 import dev.runbook.etcd.cluster.datadir.DefragTempFileCheck;
 import dev.runbook.etcd.cluster.discovery.UnreachableMemberCheck;
+import dev.runbook.etcd.cluster.facts.ApiServerFacts;
 import dev.runbook.etcd.cluster.facts.ClusterFactRequest;
 import dev.runbook.etcd.cluster.facts.ControlPlaneComponent;
 import dev.runbook.etcd.cluster.facts.EncryptionConfigFile;
@@ -479,7 +480,11 @@ public final class PreflightStep extends ControlPlaneStep<PreflightStep.Paramete
         }
         List<String> missing;
         try {
-            missing = context.snapshots().findMissingEncryptionKeys(snapshot, text);
+            missing = context.snapshots()
+                    .findMissingEncryptionKeys(
+                            snapshot,
+                            text,
+                            facts.apiServer().map(ApiServerFacts::keyPrefix).orElse("/registry/"));
         } catch (IllegalArgumentException unreadable) {
             return Optional.of(Problem.onHost(
                     context.host(),

@@ -177,11 +177,13 @@ public final class CachingSnapshotReader implements SnapshotReader {
     }
 
     @Override
-    public List<String> findMissingEncryptionKeys(Path path, Optional<SensitiveString> configuration) {
+    public List<String> findMissingEncryptionKeys(
+            Path path, Optional<SensitiveString> configuration, String keyPrefix) {
         try {
 
             return readEncryptedObjects(path)
-                    .findMissingKeys(configuration.map(text -> EncryptionConfiguration.parse(text.reveal())));
+                    .findMissingKeys(
+                            configuration.map(text -> EncryptionConfiguration.parse(text.reveal())), keyPrefix);
         } catch (InvalidSnapshotException unreadable) {
             // Ignore an unreadable snapshot here. The error is reported by read(), or by the restore itself if the
             // snapshot is not downloaded.

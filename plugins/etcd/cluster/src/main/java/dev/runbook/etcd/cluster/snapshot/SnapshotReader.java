@@ -57,7 +57,7 @@ public interface SnapshotReader {
      *
      * @param configuration the text of an EncryptionConfiguration, or empty if there is none
      */
-    List<String> findMissingEncryptionKeys(Path path, Optional<SensitiveString> configuration);
+    List<String> findMissingEncryptionKeys(Path path, Optional<SensitiveString> configuration, String keyPrefix);
 
     SpaceUsageSummary analyzeSpaceUsage(Path path);
 

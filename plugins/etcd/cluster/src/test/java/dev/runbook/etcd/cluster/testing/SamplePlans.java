@@ -326,8 +326,9 @@ public final class SamplePlans {
         }
 
         @Override
-        public List<String> findMissingEncryptionKeys(Path path, Optional<SensitiveString> configuration) {
-            return library.findMissingEncryptionKeys(path, configuration);
+        public List<String> findMissingEncryptionKeys(
+                Path path, Optional<SensitiveString> configuration, String keyPrefix) {
+            return library.findMissingEncryptionKeys(path, configuration, keyPrefix);
         }
     }
 }

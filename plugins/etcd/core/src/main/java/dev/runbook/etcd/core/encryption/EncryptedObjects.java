@@ -6,12 +6,12 @@ import dev.runbook.etcd.core.snapshot.KeyspaceView;
 import dev.runbook.etcd.core.store.MvccKeyValue;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** The encrypted objects in a snapshot, grouped by encryption key, with one sample value for each key. */
@@ -34,7 +34,9 @@ public final class EncryptedObjects {
     private static final class EncryptedValueSample {
         private final byte[] path;
         private final byte[] value;
-        private final Set<String> resources = new TreeSet<>();
+        /** The key prefixes, such as {@code /registry/secrets/}, of the essential resources that use the key. */
+        private final Set<String> directories = new HashSet<>();
+
         private long count;
 
         EncryptedValueSample(MvccKeyValue key) {
@@ -67,17 +69,16 @@ public final class EncryptedObjects {
                     var sample = samples.computeIfAbsent(prefix, _ -> new EncryptedValueSample(key));
                     sample.count++;
                     var name = key.keyAsString();
-                    ESSENTIAL_RESOURCES.stream()
-                            .filter(resource -> name.startsWith(getKeyPrefix(resource)))
-                            .forEach(sample.resources::add);
+                    for (var resource : ESSENTIAL_RESOURCES) {
+                        int position = name.indexOf("/" + resource + "/");
+                        if (position >= 0) {
+                            sample.directories.add(name.substring(0, position) + "/" + resource + "/");
+                        }
+                    }
                     if (prefix.isKms()) {
                         KmsEnvelope.parse(key.valueBytes()).ifPresent(envelope -> recordKmsObject(key, envelope));
                     }
                 });
-    }
-
-    private static String getKeyPrefix(String resource) {
-        return "/registry/" + resource + "/";
     }
 
     private void recordKmsObject(MvccKeyValue key, KmsEnvelope envelope) {
@@ -98,8 +99,9 @@ public final class EncryptedObjects {
      * it. Unencrypted objects need the provider {@code identity}. The snapshot must still be open.
      *
      * @param configuration the API server's EncryptionConfiguration, or empty if the API server has none
+     * @param keyPrefix the value of {@code --etcd-prefix}, with a leading and a final slash
      */
-    public List<String> findMissingKeys(Optional<EncryptionConfiguration> configuration)
+    public List<String> findMissingKeys(Optional<EncryptionConfiguration> configuration, String keyPrefix)
             throws InvalidSnapshotException {
         var missing = new ArrayList<String>();
         samples.forEach((name, sample) -> {
@@ -110,7 +112,8 @@ public final class EncryptedObjects {
             } else if (!configuration.get().canRead(sample.path, sample.value)) {
                 missing.add(description + "; the configuration has a different key with the same name)");
             } else {
-                sample.resources.stream()
+                ESSENTIAL_RESOURCES.stream()
+                        .filter(resource -> sample.directories.contains(keyPrefix + resource + "/"))
                         .filter(resource -> !configuration.get().appliesTo(resource, Optional.of(name)))
                         .forEach(resource -> missing.add(
                                 description + "; the configuration does not list this key for " + resource + ")"));
@@ -120,7 +123,7 @@ public final class EncryptedObjects {
             if (configuration.isPresent() && !configuration.get().appliesTo(resource, Optional.empty())) {
                 var count = new AtomicLong();
                 snapshot.forEachUnencryptedKeyIn(
-                        directory -> directory.startsWith(getKeyPrefix(resource)), _ -> count.incrementAndGet());
+                        directory -> directory.startsWith(keyPrefix + resource + "/"), _ -> count.incrementAndGet());
                 if (count.get() > 0) {
                     missing.add("identity (the provider for unencrypted " + resource + ", " + count
                             + (count.get() == 1 ? " object)" : " objects)"));

@@ -103,18 +103,21 @@ class EncryptionConfigurationTest {
             var view = KeyspaceView.openAtLatestRevision(opened);
             var objects = EncryptedObjects.collectFromSnapshot(view);
             var other = Base64.getEncoder().encodeToString(new byte[32]);
-            assertThat(objects.findMissingKeys(Optional.empty()))
+            assertThat(objects.findMissingKeys(Optional.empty(), "/registry/"))
                     .containsExactlyInAnyOrder(
                             "key1 (aescbc, 1 object)", "key1 (aesgcm, 1 object)", "key1 (secretbox, 1 object)");
-            assertThat(objects.findMissingKeys(Optional.of(configurationWithKey("aesgcm", "key1", SECRET))))
+            assertThat(objects.findMissingKeys(
+                            Optional.of(configurationWithKey("aesgcm", "key1", SECRET)), "/registry/"))
                     .containsExactlyInAnyOrder("key1 (aescbc, 1 object)", "key1 (secretbox, 1 object)");
-            assertThat(objects.findMissingKeys(Optional.of(configurationWithKey("aesgcm", "key1", other))))
+            assertThat(objects.findMissingKeys(
+                            Optional.of(configurationWithKey("aesgcm", "key1", other)), "/registry/"))
                     .contains("key1 (aesgcm, 1 object; the configuration has a different key with the same name)");
-            assertThat(objects.findMissingKeys(Optional.of(EncryptionConfiguration.parse("""
+            assertThat(objects.findMissingKeys(
+                            Optional.of(EncryptionConfiguration.parse("""
                 resources:
                 - {resources: [pods], providers: [aesgcm: {keys: [{name: key1, secret: %s}]}]}
                 - {resources: ['*.'], providers: [kms: {name: vault}]}
-                """.formatted(SECRET)))))
+                """.formatted(SECRET))), "/registry/"))
                     .contains("key1 (aesgcm, 1 object; the configuration does not list this key for secrets)");
         }
     }
@@ -133,10 +136,15 @@ class EncryptionConfigurationTest {
         try (var opened = SnapshotFile.open(directory.resolve("plain.db"))) {
             var objects = EncryptedObjects.collectFromSnapshot(KeyspaceView.openAtLatestRevision(opened));
 
-            assertThat(objects.findMissingKeys(Optional.of(EncryptionConfiguration.parse(configuration.formatted("")))))
+            assertThat(objects.findMissingKeys(
+                            Optional.of(EncryptionConfiguration.parse(configuration.formatted(""))), "/registry/"))
                     .containsExactly("identity (the provider for unencrypted secrets, 1 object)");
             assertThat(objects.findMissingKeys(
-                            Optional.of(EncryptionConfiguration.parse(configuration.formatted(", identity: {}")))))
+                            Optional.of(EncryptionConfiguration.parse(configuration.formatted(""))), "/other/"))
+                    .isEmpty();
+            assertThat(objects.findMissingKeys(
+                            Optional.of(EncryptionConfiguration.parse(configuration.formatted(", identity: {}"))),
+                            "/registry/"))
                     .isEmpty();
         }
     }

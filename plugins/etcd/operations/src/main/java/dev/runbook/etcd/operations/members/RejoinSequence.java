@@ -6,6 +6,7 @@ import dev.runbook.api.step.RunIdentity;
 import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.controller.planning.PlanResult;
 import dev.runbook.engine.controller.sequence.RunSequence;
+import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.language.inventory.InventoryHost;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.plan.Plan;
@@ -189,6 +190,11 @@ public final class RejoinSequence {
     private Attempt stopOnReachedHosts() throws UsageException, IOException {
         logins.drainPermits();
         var request = Rejoin.createStopRequest(rejoin.request(), reached);
+        if (rejoin.patience().isPositive()) {
+            // A named member that already serves the current cluster is not awaited, and gets its full time to answer.
+            request = request.with(
+                    new RunbookLoadRequest.InputArgument("member=" + String.join(",", rejoin.members()), "-e"));
+        }
         var listener = new Rejoin.DeferredProblems(_ -> {});
         var planned = runs.engine().plan(request, selectIdentity(), /* strict= */ false, listener);
         if (!(planned instanceof PlanResult.PreparedPlan plan)) {

@@ -1,5 +1,6 @@
 package dev.runbook.etcd.operations.restore;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.common.net.UrlEscapers;
 import dev.runbook.api.action.Execution;
@@ -13,6 +14,7 @@ import dev.runbook.etcd.core.snapshot.SnapshotFile;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,6 +48,7 @@ final class TrialExaminer {
     private static final long PAGE_BYTES = 16L << 20;
     private static final int MAX_NAMED_KEYS = 200;
     private static final int MAX_EMPTY_RESOURCES = 50;
+    private static final int MAX_SCALED_OBJECTS = 1000;
     private static final Pattern MISSING_SERVICE = Pattern.compile("conversion webhook for .*service \\S+ not found");
 
     sealed interface Verdict {}
@@ -81,6 +84,7 @@ final class TrialExaminer {
     private final VerifyTrialApiServer trial;
     private final Execution.Context context;
     private final List<String> findings = new ArrayList<>();
+    private final Set<String> failedResources = new HashSet<>();
     private final Optional<StoredResources> stored;
     private Deadline deadline;
     private String goal = "become ready";
@@ -224,15 +228,35 @@ final class TrialExaminer {
                 findings.add("the API server does not serve " + directory + nameKeys(findKeys(directory)));
             }
         }
-        int emptyResources = 0;
+        var emptyDefinitions = new ArrayList<List<Resource>>();
         for (var versions : served.entrySet()) {
-            var directory = versions.getKey();
-            // A definition can be unusable without any object, but each definition costs the server time and memory.
-            if (stored.isEmpty()
-                    || isStored(directory)
-                    || (directory.contains("/") && ++emptyResources <= MAX_EMPTY_RESOURCES)) {
+            if (stored.isEmpty() || isStored(versions.getKey())) {
                 listWithoutWebhook(versions.getValue());
+            } else if (versions.getKey().contains("/")) {
+                emptyDefinitions.add(versions.getValue());
             }
+        }
+        // The rest finds rare faults, and must not use up the time of the lists on a large cluster.
+        for (var versions : Iterables.limit(emptyDefinitions, MAX_EMPTY_RESOURCES)) {
+            listWithoutWebhook(versions);
+        }
+        for (var directory : List.of("deployments", "statefulsets")) {
+            for (var resource : Iterables.limit(served.getOrDefault(directory, List.of()), 1)) {
+                if (!failedResources.contains(directory)) {
+                    checkScale(resource);
+                }
+            }
+        }
+    }
+
+    /** The server does not validate what it reads, but it parses the selector for an autoscaler. */
+    private void checkScale(Resource resource) throws NodeUnreachableException, InconclusiveException {
+        var keys = findKeys(resource.directory()).stream()
+                .limit(MAX_SCALED_OBJECTS)
+                .toList();
+        var invalid = findUnreadableKeys(resource, keys, "/scale");
+        if (!invalid.isEmpty()) {
+            findings.add("cannot get the scale of " + resource.plural() + nameKeys(invalid));
         }
     }
 
@@ -261,6 +285,7 @@ final class TrialExaminer {
                 // A real API server waits for these objects, but the trial runs without the webhook plugins.
                 hasUnreadableWebhook |= resource.directory().matches("(mutating|validating)webhookconfigurations");
                 findings.add(describeError(resource, error.get()));
+                failedResources.add(resource.directory());
                 return;
             }
         }
@@ -284,12 +309,6 @@ final class TrialExaminer {
                     findings.add("cannot list " + other.plural() + " in " + other.base()
                             + ", because the Service of the conversion webhook does not exist");
                 }
-            }
-        } else if (resource.directory().matches("deployments|statefulsets")) {
-            // The server does not validate what it reads, but it parses the selector for an autoscaler.
-            var invalid = findUnreadableKeys(resource, findKeys(resource.directory()), "/scale");
-            if (!invalid.isEmpty()) {
-                findings.add("cannot get the scale of " + resource.plural() + nameKeys(invalid));
             }
         }
     }
