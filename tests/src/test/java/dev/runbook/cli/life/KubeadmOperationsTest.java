@@ -18,7 +18,6 @@ import dev.runbook.cli.testing.FleetGuard;
 import dev.runbook.cli.testing.KernelParameters;
 import dev.runbook.cli.testing.MemberExitRecorder;
 import dev.runbook.cli.testing.WatchedNamespace;
-import dev.runbook.etcd.operations.restore.VerifyTrialApiServer;
 import dev.runbook.fleet.LoginAccount;
 import dev.runbook.fleet.Poller;
 import dev.runbook.fleet.TestCluster;
@@ -143,8 +142,10 @@ class KubeadmOperationsTest {
         var restored = observed.result();
         assertThat(restored.stdout())
                 .containsOnlyOnce("change the data directory from /var/lib/etcd to /var/lib/etcd-restored")
-                .contains(VerifyTrialApiServer.PASSED)
+                .contains("Test the snapshot with a trial API server")
                 .doesNotContain("mountPath:", "dataDir:");
+        // A trial that has not passed ends with a warning.
+        assertThat(restored.stderr()).doesNotContain("[trial-");
         assertDataDirectory("/var/lib/etcd-restored");
 
         // Routine commands must work with the new directory, and must keep the data that the revert needs.

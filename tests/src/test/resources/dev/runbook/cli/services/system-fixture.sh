@@ -109,7 +109,8 @@ describe() {
     apt-mark showauto
     rpm -qa | sort
     sysctl net 2>/dev/null | grep -v conntrack_count
-    find / -xdev -regextype posix-extended \( -name __pycache__ -o -path /usr/lib/python3 -o -path /usr/share/locale -o -path /opt/ansible -o -path /root \
+    # systemd-hostnamed exits by itself when it is idle, and its private directory disappears.
+    find / -xdev -regextype posix-extended \( -name __pycache__ -o -path '/var/tmp/systemd-private-*-systemd-*' -o -path /usr/lib/python3 -o -path /usr/share/locale -o -path /opt/ansible -o -path /root \
         -o -regex '/var/(lib|cache|log)/(runbook|apt|dpkg.*|rpm|dnf.*|hawkey.log|journal|ldconfig|systemd/timers|wtmp.*|alternatives.log)' \) -prune \
         -o -printf '%p %y %m %U:%G %l\n' | sort
     find /etc /home /usr/bin/demo* /var/lib/demo /var/lib/etcd -type f ! -name '*-' -exec md5sum {} + 2>/dev/null | sort -k 2

@@ -272,6 +272,9 @@ class ArchivedWeekTest {
         a.archive(now.plusSeconds(60), "--now");
         long revision = put("after", "the restore");
         a.archive(now.plusSeconds(120), "");
+        // A write that is forwarded to the killed leader would be lost, and a linearizable read waits for the next
+        // leader.
+        readAllKeys(b.member());
         b.member().etcdctl("put", "obsolete", "1");
         b.member().etcdctl("put", "obsolete", "2");
         b.archive(now.plusSeconds(180), "");
