@@ -20,7 +20,7 @@ record RunGuard(String name, Moment moment, Set<Course> courses, String observes
     /** The guards of one moment are observed in this order. */
     static final List<RunGuard> TABLE = List.of(
             new RunGuard(
-                    "remaining-stages",
+                    "remaining stages",
                     Moment.BEFORE_LOCKING,
                     EnumSet.of(Course.FORWARD),
                     "This controller cannot plan the remaining tasks.",
@@ -33,20 +33,20 @@ record RunGuard(String name, Moment moment, Set<Course> courses, String observes
                                     .flatMap(reason -> RunOutcome.NotStartedOutcome.ofResume(reason).reasons().stream())
                                     .toList())),
             new RunGuard(
-                    "stale-plan",
+                    "stale plan",
                     Moment.AFTER_LOCKING,
                     EnumSet.of(Course.NEW_RUN),
                     "A host no longer matches the plan.",
                     new Refuses(true, (run, _) -> run.findDifferencesFromPlan())),
             new RunGuard(
-                    "other-controller",
+                    "other controller",
                     Moment.AFTER_LOCKING,
                     EnumSet.complementOf(EnumSet.of(Course.NEW_RUN)),
                     "Another controller has continued the run.",
                     new Refuses(true, (run, _) -> run.locks.findHostsWithNewerEpoch(run.readJournals()))),
             // A committed run is exempt, because it releases its locks on purpose and has no other way to finish.
             new RunGuard(
-                    "later-conflict",
+                    "later conflict",
                     Moment.AFTER_LOCKING,
                     EnumSet.of(Course.FORWARD, Course.RETRY),
                     "A later run has changed a path of this run.",
@@ -55,7 +55,7 @@ record RunGuard(String name, Moment moment, Set<Course> courses, String observes
                             (run, state) -> run.createLaterRunGuard(state)
                                     .findConflicts(run.readJournals().keySet(), false))),
             new RunGuard(
-                    "later-conflict-with-undo",
+                    "later conflict with undo",
                     Moment.AFTER_LOCKING,
                     EnumSet.of(Course.BACKWARD),
                     "A later run has changed a path that the rollback would restore.",
@@ -64,7 +64,7 @@ record RunGuard(String name, Moment moment, Set<Course> courses, String observes
                             (run, state) ->
                                     run.createLaterRunGuard(state).findConflicts(run.listHostsToUndo(state), true))),
             new RunGuard(
-                    "later-change",
+                    "later change",
                     Moment.AFTER_LOCKING,
                     EnumSet.of(Course.AFTER_STOP),
                     "A later run has changed a host in any way, or the files of this run are gone.",
@@ -74,13 +74,13 @@ record RunGuard(String name, Moment moment, Set<Course> courses, String observes
                                     .findLaterChanges(run.readJournals().keySet()))),
             // A committed run goes only forward, and a host does not repeat an action that it has recorded.
             new RunGuard(
-                    "host-ahead",
+                    "host ahead",
                     Moment.AFTER_LOCKING,
                     EnumSet.of(Course.FORWARD),
                     "A host has recorded a step or a failure that the journal lacks.",
                     new Refuses(false, (run, state) -> run.findHostsAheadOf(state, false))),
             new RunGuard(
-                    "host-ahead-of-undo",
+                    "host ahead of undo",
                     Moment.AFTER_LOCKING,
                     EnumSet.of(Course.RETRY, Course.BACKWARD),
                     "A host has recorded a change that the journal lacks.",
@@ -97,20 +97,20 @@ record RunGuard(String name, Moment moment, Set<Course> courses, String observes
                             .findRebootedHost(state)
                             .filter(_ -> new RollbackPrecheck(run.fleet).canRollBack(state)))),
             new RunGuard(
-                    "unknown-outcome",
+                    "unknown outcome",
                     Moment.AFTER_RECONCILING,
                     EnumSet.of(Course.FORWARD, Course.AFTER_COMMIT, Course.AFTER_STOP),
                     "Nobody knows whether a command has completed, and it is not safe to repeat.",
                     new Asks((run, _) -> run.stages.findUndecidedCommands())),
             new RunGuard(
-                    "edited-file",
+                    "edited file",
                     Moment.AFTER_RECONCILING,
                     EnumSet.of(Course.FORWARD, Course.AFTER_COMMIT, Course.AFTER_STOP, Course.RETRY),
                     "Somebody has edited a file that the remaining steps rely on.",
                     new Refuses(
                             false, (run, _) -> run.createEditedFileGuard().findEditedFiles(run.listAvailableHosts()))),
             new RunGuard(
-                    "released-service",
+                    "released service",
                     Moment.AFTER_RECONCILING,
                     EnumSet.of(Course.FORWARD, Course.RETRY),
                     "Somebody has started a service that the run had stopped, and stopping it again has failed.",
@@ -120,7 +120,7 @@ record RunGuard(String name, Moment moment, Set<Course> courses, String observes
                                     .map(RunOutcome.InterruptedOutcome::new))),
             // The failure stays out of the journal, because only going forward can end such a run.
             new RunGuard(
-                    "rollback-blocker",
+                    "rollback blocker",
                     Moment.BEFORE_ROLLBACK,
                     EnumSet.complementOf(EnumSet.of(Course.AFTER_COMMIT, Course.CLOSING)),
                     "When the run first turns back, a host reports that its earlier state can no longer work.",

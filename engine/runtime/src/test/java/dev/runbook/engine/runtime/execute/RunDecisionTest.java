@@ -158,7 +158,7 @@ class RunDecisionTest {
 
     /** No host changes before this process has locked the hosts and looked at them. */
     private static void checkFreshObservations(RunState start, Observations seen, RunIntent intent, Next next) {
-        var required = new ArrayList<>(List.of("other-controller"));
+        var required = new ArrayList<>(List.of("other controller"));
         boolean goesForward = intent.equals(RESUME)
                 && start.plan().isPresent()
                 && start.phase() != RunPhase.FAILED
@@ -167,26 +167,26 @@ class RunDecisionTest {
             required.addAll(
                     switch (start.phase()) {
                         case NEW, FORWARD, COMMITTING ->
-                            List.of("remaining-stages", "later-conflict", "host-ahead", "reboot");
-                        case PAUSED -> List.of("later-conflict", "host-ahead-of-undo");
-                        case ENDED -> List.of("later-change");
+                            List.of("remaining stages", "later conflict", "host ahead", "reboot");
+                        case PAUSED -> List.of("later conflict", "host ahead of undo");
+                        case ENDED -> List.of("later change");
                         case COMMITTED, FAILED, BACKWARD -> List.of();
                     });
         } else if (start.phase() != RunPhase.COMMITTED) {
-            required.addAll(List.of("later-conflict-with-undo", "host-ahead-of-undo"));
+            required.addAll(List.of("later conflict with undo", "host ahead of undo"));
         }
         if (next == Task.RUN_STEPS) {
-            required.add("edited-file");
+            required.add("edited file");
             if (start.phase() != RunPhase.COMMITTED && !start.isStopped()) {
-                required.add("released-service");
+                required.add("released service");
             }
             // The steps after the checkpoint of a paused run have been undone.
             if (start.phase() != RunPhase.PAUSED) {
-                required.add("unknown-outcome");
+                required.add("unknown outcome");
             }
         }
         if (next instanceof RunDecision.Undo && seen.latest() instanceof Observations.Failed) {
-            required.add("rollback-blocker");
+            required.add("rollback blocker");
         }
         assertThat(seen.done()).contains(Task.LOCK, Task.RECONCILE);
         assertThat(seen.done().stream()
@@ -348,7 +348,7 @@ class RunDecisionTest {
                 case RunGuard.Interrupts _ -> "The command ends, and the run stays unfinished.";
                 case RunGuard.RollsBack _ -> "The run rolls back.";
             };
-            table.append("| `%s` | %s | %s | %s | %s |\n"
+            table.append("| %s | %s | %s | %s | %s |\n"
                     .formatted(guard.name(), toWords(guard.moment()), courses, guard.observes(), consequence));
         }
 
