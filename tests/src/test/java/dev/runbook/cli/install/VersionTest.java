@@ -28,7 +28,9 @@ class VersionTest {
     }
 
     private String version() throws IOException, InterruptedException {
-        return StubArchive.run(directory, ISOLATED_GIT_ENVIRONMENT, "src/dist/version")
+        // A process that another test has just forked can still hold the copy open for writing, which would fail an
+        // exec.
+        return StubArchive.run(directory, ISOLATED_GIT_ENVIRONMENT, "sh", "src/dist/version")
                 .output()
                 .strip();
     }
