@@ -106,7 +106,7 @@ public sealed interface PlanResult {
         }
     }
 
-    /** The reason why there is no plan. */
+    /** A result without a plan, with the problems that prevented planning. */
     sealed interface Refusal extends PlanResult {
         List<Problem> problems();
     }

@@ -21,7 +21,7 @@ import java.util.Optional;
  * process and the operator's intent. {@link RunExecutor} carries out each answer, and then asks again.
  */
 record RunDecision(RunState journal, Observations seen, RunIntent intent) {
-    /** The way on which a process takes a run, if no guard objects and no step fails. */
+    /** What a process does with a run if every guard passes and no step fails. */
     enum Course {
         NEW_RUN,
         /** Continues a run that an earlier process has left before the commit. */
@@ -117,7 +117,7 @@ record RunDecision(RunState journal, Observations seen, RunIntent intent) {
         };
     }
 
-    /** Returns whether a host's record of a failure or a rollback is no news to a process that goes backward. */
+    /** Returns whether the journal or the command already implies a rollback, so that a host may have recorded one. */
     static boolean knowsOfRollback(RunState journal, RunIntent intent) {
         return intent instanceof RunIntent.RollBack || journal.cause().isPresent();
     }
@@ -338,7 +338,7 @@ record RunDecision(RunState journal, Observations seen, RunIntent intent) {
     }
 
     private Next end(RunOutcome outcome) {
-        // The hosts have heard of a resume that has not taken place.
+        // The hosts have recorded a resume, but the run is still stopped.
         var stillStopped = new Note(RunProgressJournalEntries.STOPPED);
         if (journal.isStopped()
                 && seen.done().contains(Task.ANNOUNCE_RESUME)

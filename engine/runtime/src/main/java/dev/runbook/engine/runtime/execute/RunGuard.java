@@ -17,7 +17,7 @@ import java.util.function.BiFunction;
  * @param observes the objection, as a sentence for the reference
  */
 record RunGuard(String name, Moment moment, Set<Course> courses, String observes, Check check) {
-    /** The guards of one moment are observed in this order. */
+    /** All guards. Guards with the same {@link Moment} are checked in the order of this list. */
     static final List<RunGuard> TABLE = List.of(
             new RunGuard(
                     "remaining stages",
@@ -118,7 +118,7 @@ record RunGuard(String name, Moment moment, Set<Course> courses, String observes
                             .restore(run.locks.lockFailuresByHost().keySet(), run.claim, run.log).values().stream()
                                     .findFirst()
                                     .map(RunOutcome.InterruptedOutcome::new))),
-            // The failure stays out of the journal, because only going forward can end such a run.
+            // A run that cannot roll back must be resumed, so its failure is not written to the journal.
             new RunGuard(
                     "rollback blocker",
                     Moment.BEFORE_ROLLBACK,
@@ -138,7 +138,7 @@ record RunGuard(String name, Moment moment, Set<Course> courses, String observes
         BEFORE_ROLLBACK
     }
 
-    /** What a guard observes. The type says what follows from an objection. */
+    /** The check that a guard performs. Its type determines what happens if the check fails. */
     sealed interface Check {}
 
     /** The process changes nothing. */

@@ -86,7 +86,7 @@ public final class StopObsoleteStep extends ControlPlaneStep<StopObsoleteStep.Pa
                 StepExecutionRole.DECLARES_OUTAGE);
     }
 
-    /** Returns the hosts whose return a runbook awaits, if stopping their members is all that the runbook does. */
+    /** Returns the hosts that a rejoin is waiting for, or an empty set unless this step is the only step of the runbook. */
     public static Set<String> listAwaitedHosts(RunbookLoadResult.LoadedRunbook loaded) {
         var steps = loaded.selectedSteps();
         if (steps.size() != 1 || !(steps.getFirst().call().type() instanceof StopObsoleteStep)) {

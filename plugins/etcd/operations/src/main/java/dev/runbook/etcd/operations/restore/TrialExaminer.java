@@ -236,7 +236,7 @@ final class TrialExaminer {
                 emptyDefinitions.add(versions.getValue());
             }
         }
-        // The rest finds rare faults, and must not use up the time of the lists on a large cluster.
+        // The following checks find rare faults. They run last, so that they cannot make the lists time out.
         for (var versions : Iterables.limit(emptyDefinitions, MAX_EMPTY_RESOURCES)) {
             listWithoutWebhook(versions);
         }
