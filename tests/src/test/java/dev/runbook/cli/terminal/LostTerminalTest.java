@@ -104,6 +104,9 @@ class LostTerminalTest {
             // The command must end after the controller, so that the host cannot deliver its result.
             terminal.await("the controller exits", () -> !terminal.cli().isAlive());
             Files.createFile(onHost("go"));
+            // A resume would terminate a command that is still running.
+            var status = onHost("runbook/runs/" + findRun() + "/program-0.status");
+            terminal.await("the host records the exit status", () -> Files.exists(status));
 
             assertThat(watch().expect(ExitCode.INTERRUPTED).stdout())
                     .contains("no process on this machine is executing it", "runbook resume " + findRun());
