@@ -71,8 +71,22 @@ final class LoginGuard {
         newestVerdicts = verdicts;
     }
 
+    Optional<StopCause> checkIfDueBefore(RunPlan.Step step, Set<String> activeHosts) {
+        return isDueBefore(step) ? checkBefore(step.index(), activeHosts, new TreeMap<>()) : Optional.empty();
+    }
+
+    /** A committed run is resumed even without some hosts, but must not succeed while one of them may be locked out. */
+    Optional<StopCause> checkAtEnd(Set<String> activeHosts, Map<String, RunOutcome.UnresolvedAction> lostHosts) {
+        var reasons = new TreeMap<String, String>();
+        if (!lostHosts.isEmpty() && !policy.allowsClosedLogin()) {
+            lostHosts.forEach((host, lost) -> reasons.put(host, lost.failure().summary()));
+            reasons.keySet().retainAll(findChangedHosts(0, countSteps()));
+        }
+        return checkBefore(countSteps(), activeHosts, reasons);
+    }
+
     /** Returns whether a step passes the earlier changes on to further hosts, or ends a session. */
-    boolean isDueBefore(RunPlan.Step step) {
+    private boolean isDueBefore(RunPlan.Step step) {
         boolean reboots = step.actions().values().stream()
                 .flatMap(List::stream)
                 .anyMatch(action -> action.hasEffect(Effect.RebootsHost.class));
@@ -102,14 +116,14 @@ final class LoginGuard {
      * Checks those of the given hosts that the run has changed since the last check.
      *
      * @param nextStep the index of the next step, or the number of steps at the end of the run
+     * @param reasons the failures that are already known, by host
      * @return the cause, if the run must not continue
      */
-    Optional<StopCause.LoginFailed> checkBefore(int nextStep, Set<String> activeHosts) {
+    private Optional<StopCause> checkBefore(int nextStep, Set<String> activeHosts, Map<String, String> reasons) {
         var hosts = findHostsToCheck(firstUnprovenStep, nextStep);
         hosts.retainAll(activeHosts);
-        boolean isCommitted = log.state().phase() == RunState.RunPhase.COMMITTED;
+        boolean isCommitted = RunDecision.findStepMode(log.state()) == RunDecision.StepMode.COMMITTED;
         check(hosts, 2, () -> isCommitted ? isStopForced() : interrupt.requestedMode() != CancellationMode.NONE);
-        var reasons = new TreeMap<String, String>();
         failures.forEach((host, result) -> {
             if (isError(result)) {
                 reasons.put(host, result.reason());
@@ -119,8 +133,8 @@ final class LoginGuard {
             firstUnprovenStep = nextStep;
             return Optional.empty();
         }
-        hasFailedRun = true;
-        return Optional.of(new StopCause.LoginFailed(reasons, findObstacle()));
+        hasFailedRun = failures.values().stream().anyMatch(this::isError);
+        return Optional.of(new StopCause.LoginFailed(reasons, hasFailedRun ? findObstacle() : Optional.empty()));
     }
 
     /** Returns why a rollback cannot be expected to reopen the logins that have failed. */
@@ -177,11 +191,6 @@ final class LoginGuard {
         });
         failures.putAll(results);
         failures.values().removeIf(result -> result.kind() == Kind.ACCEPTED);
-    }
-
-    /** Returns whether the run has ever made a change on a host after which a login must be checked. */
-    boolean hasChanged(String host) {
-        return !policy.allowsClosedLogin() && findChangedHosts(0, countSteps()).contains(host);
     }
 
     /**

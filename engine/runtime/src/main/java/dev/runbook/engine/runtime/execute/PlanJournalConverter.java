@@ -35,7 +35,7 @@ public final class PlanJournalConverter {
     /** Converts the next stage of a run that is in the given state. */
     static RunEvent.RunPlanned toJournalRecord(StageSource.NextStage next, RunState state, Instant at) {
         int firstStep = state.plan().map(earlier -> earlier.steps().size()).orElse(0);
-        boolean isCleanup = state.phase() == RunState.RunPhase.FAILED;
+        boolean isCleanup = RunDecision.findStepMode(state) == RunDecision.StepMode.CLEANUP;
         var plan = next.plan();
         var steps = new ArrayList<RunPlan.Step>();
         // Hosts that run steps independently all stop at the first failure, which these steps must outlive.

@@ -6,13 +6,11 @@ import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.action.Probe;
 import dev.runbook.api.action.ProbeResult;
 import dev.runbook.api.model.ActionResult;
-import dev.runbook.api.model.ConfirmationPrompt;
 import dev.runbook.api.model.OperationFailure;
-import dev.runbook.api.step.StepExecutionRole;
+import dev.runbook.engine.runtime.execute.RunDecision.StepMode;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunEvent.StopCause;
 import dev.runbook.engine.runtime.journal.RunPlan;
-import dev.runbook.engine.runtime.journal.RunState;
 import dev.runbook.engine.runtime.journal.RunState.ActionStatus;
 import dev.runbook.engine.runtime.journal.StepState;
 import dev.runbook.engine.runtime.plan.RollbackLimits;
@@ -42,7 +40,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Executes the steps of a plan in order, continuing each step from its status in the journal. */
+/** Executes the steps that {@link StepDecision} chooses, continuing each step from its status in the journal. */
 final class PlanStepExecutor {
     /** The interval at which to check for an interrupt while waiting for the user's confirmation. */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
@@ -57,10 +55,9 @@ final class PlanStepExecutor {
     private final NodeJournalReconciler nodeJournals;
     private final StepRunner runner;
     private final StageResultCollector collector;
-    private final ConfirmationPrompter operator;
+
     private final EditedFileGuard files;
-    private final LoginGuard logins;
-    private final OutageGuard outageGuard;
+
     private final Map<String, RunOutcome.UnresolvedAction> unclaimedHosts;
     private final Set<String> droppedHosts;
     private final List<RunOutcome.UnresolvedAction> unresolvedActions = new ArrayList<>();
@@ -76,16 +73,11 @@ final class PlanStepExecutor {
             RunCancellationSignal interrupt,
             NodeLockRequest claim,
             NodeJournalReconciler nodeJournals,
-            ConfirmationPrompter operator,
             EditedFileGuard files,
-            LoginGuard logins,
-            OutageGuard outageGuard,
             StageResultCollector collector,
             Map<String, RunOutcome.UnresolvedAction> unclaimedHosts) {
         this.files = files;
-        this.logins = logins;
-        this.outageGuard = outageGuard;
-        this.operator = operator;
+
         this.unclaimedHosts = new LinkedHashMap<>(unclaimedHosts);
         this.droppedHosts = new LinkedHashSet<>(unclaimedHosts.keySet());
         this.fleet = fleet;
@@ -98,202 +90,32 @@ final class PlanStepExecutor {
         this.collector = collector;
     }
 
-    /**
-     * The result of executing the steps of a plan, which is either the run's final outcome or a failure that ends it.
-     */
-    sealed interface ExecutionResult {
-        record FinishedResult(RunOutcome outcome) implements ExecutionResult {}
-
-        record FailedResult(StopCause cause) implements ExecutionResult {}
-    }
-
-    /** Executes the remaining steps when a process starts, after the checks that a pause has made stale. */
-    ExecutionResult run(RunPlan plan) {
-        files.recordInitialVersions(listActiveHosts());
-        return run(plan, 0, StaleCheckFinder.findStaleSteps(plan, log.state()));
-    }
-
-    /** Executes the unfinished steps that end the outage, and omits all other steps. */
-    ExecutionResult endOutage(RunPlan plan) {
-        for (var step : plan.steps()) {
-            if (step.roles().contains(StepExecutionRole.ENDS_OUTAGE)
-                    && !log.state().finished().contains(step.index())) {
-                var earlyResult = runStepGroup(plan, List.of(step));
-                if (earlyResult.isPresent()) {
-                    return earlyResult.get();
-                }
-            }
-        }
-        return finish();
-    }
-
-    /** Executes the remaining steps of the newest stage. */
-    ExecutionResult runNewestStage(RunPlan plan) {
-        return run(plan, plan.stages().getLast().firstStep(), List.of());
-    }
-
-    private ExecutionResult run(RunPlan plan, int firstStep, List<RunPlan.Step> stepsToRepeat) {
-        for (int at = firstStep; at < plan.steps().size(); ) {
-            var steps = findNextStepGroup(plan, at);
-            at += steps.size();
-            var step = steps.getFirst();
-            if (plan.isSuperseded(step.index())
-                    || (log.state().finished().contains(step.index()) && !stepsToRepeat.contains(step))) {
-                continue;
-            }
-            var earlyResult = logins.isDueBefore(step) ? checkLogins(step.index()) : Optional.<ExecutionResult>empty();
-            if (earlyResult.isEmpty()) {
-                earlyResult = checkOutageGuard(steps);
-            }
-            if (earlyResult.isEmpty()) {
-                earlyResult = runStepGroup(plan, steps);
-            }
-            if (earlyResult.isPresent()) {
-                return earlyResult.get();
-            }
-            if (step.roles().contains(StepExecutionRole.SERIAL) && firstFailure.isPresent() && !isCleanup()) {
-                // Stop after a failure in a serial block even if the run is committed, so that the failure is not
-                // repeated on more hosts.
-                break;
-            }
-        }
-        if (plan.hasLastStage() && firstFailure.isEmpty()) {
-            reportChangedHostsWithoutLogin();
-        }
-        return plan.hasLastStage() && firstFailure.isEmpty()
-                ? checkLogins(plan.steps().size()).orElseGet(this::finish)
-                : finish();
-    }
-
-    private Optional<ExecutionResult> checkOutageGuard(List<RunPlan.Step> steps) {
-        // An interrupted run does not start the steps, so it has nothing to wait for.
-        if (isForwardOnly()
-                || interrupt.requestedMode() != RunCancellationSignal.CancellationMode.NONE
-                || !OutageGuard.isDueBefore(steps, log.state())) {
-            return Optional.empty();
-        }
-        return outageGuard.findObstacle().map(ExecutionResult.FailedResult::new);
-    }
-
-    private ExecutionResult finish() {
-        return new ExecutionResult.FinishedResult(firstFailure
-                .<RunOutcome>map(
-                        cause -> new RunOutcome.ManualInterventionOutcome(cause, true, unresolvedActions, Set.of()))
-                .orElse(new RunOutcome.SuccessOutcome()));
-    }
-
-    /** Returns empty if the hosts that the run has changed before the given step accept a new login. */
-    Optional<ExecutionResult> checkLogins(int nextStep) {
-        var failure =
-                isCleanup() ? Optional.<StopCause.LoginFailed>empty() : logins.checkBefore(nextStep, listActiveHosts());
-        if (failure.isEmpty()) {
-            return Optional.empty();
-        }
-        var interrupted = new StopCause.StopRequested("interrupted during the check of a new login");
-        if (interrupt.requestedMode() == RunCancellationSignal.CancellationMode.STOP_NOW) {
-            return Optional.of(new ExecutionResult.FinishedResult(new RunOutcome.InterruptedOutcome(interrupted)));
-        }
-        if (!isForwardOnly()) {
-            return Optional.of(new ExecutionResult.FailedResult(
-                    interrupt.requestedMode() == RunCancellationSignal.CancellationMode.NONE
-                            ? failure.get()
-                            : interrupted));
-        }
-        recordAfterCommit(failure.get());
-        return Optional.of(finish());
-    }
-
-    /** A committed run is resumed even without some hosts, but must not succeed while one of them may be locked out. */
-    private void reportChangedHostsWithoutLogin() {
-        var reasons = new TreeMap<String, String>();
-        unclaimedHosts.forEach((host, lost) -> {
-            if (logins.hasChanged(host)) {
-                reasons.put(host, lost.failure().summary());
-            }
-        });
-        if (!reasons.isEmpty()) {
-            recordAfterCommit(new StopCause.LoginFailed(reasons, Optional.empty()));
-        }
-    }
-
-    private void recordAfterCommit(StopCause.LoginFailed failure) {
-        firstFailure = firstFailure.or(() -> Optional.of(failure));
-        failure.reasons()
-                .forEach((host, reason) -> unresolvedActions.add(new RunOutcome.UnresolvedAction(
-                        host, "login check", "open a new login", OperationFailure.of(reason))));
-    }
-
-    /**
-     * Returns the step at the given index, plus the following steps that hosts can run without waiting for each other.
-     * Steps that were already started are resumed one at a time.
-     */
-    private List<RunPlan.Step> findNextStepGroup(RunPlan plan, int from) {
-        int to = from + 1;
-        while (to < plan.steps().size() && plan.steps().get(to).barrier().isPresent()) {
-            to++;
-        }
-        var steps = plan.steps().subList(from, to);
-        boolean fresh = steps.stream().noneMatch(step -> log.state().steps().containsKey(step.index()));
-        return fresh && !isForwardOnly() ? steps : steps.subList(0, 1);
-    }
-
-    private Set<String> listActiveHosts() {
+    Set<String> listActiveHosts() {
         var hosts = new LinkedHashSet<>(fleet.nodes().keySet());
         hosts.removeAll(droppedHosts);
         return hosts;
     }
 
-    /** Returns whether a failure only drops its host, because the steps cannot start a rollback. */
-    private boolean isForwardOnly() {
-        return log.state().phase() == RunState.RunPhase.COMMITTED || isCleanup();
-    }
-
-    private boolean isCleanup() {
-        return log.state().phase() == RunState.RunPhase.FAILED;
-    }
-
-    private Optional<ExecutionResult> runStepGroup(RunPlan plan, List<RunPlan.Step> steps) {
+    Observations.Performed perform(List<RunPlan.Step> steps, StepMode mode) {
         var step = steps.getFirst();
-        boolean forwardOnly = isForwardOnly();
-        var before = "interrupted before " + step.describePosition();
-        if (interrupt.requestedMode() == RunCancellationSignal.CancellationMode.STOP_NOW) {
-            return Optional.of(new ExecutionResult.FinishedResult(
-                    new RunOutcome.InterruptedOutcome(new StopCause.StopRequested(before))));
-        }
-        if (interrupt.requestedMode() == RunCancellationSignal.CancellationMode.ROLL_BACK && !forwardOnly) {
-            return Optional.of(new ExecutionResult.FailedResult(new StopCause.StopRequested(before)));
-        }
-        var unconfirmed = step.question().flatMap(question -> confirmStep(plan, step, question));
-        if (unconfirmed.isPresent()) {
-            return unconfirmed;
-        }
         ReconstructedJournal.createDowntimeStartEntry(step, clock.instant())
                 .ifPresent(note -> appendToHostJournals(step.actions().keySet(), note));
         var failures = step.commits()
                 ? commitRun(step)
-                : steps.size() > 1 ? executeStepsIndependentlyPerHost(steps) : executeStep(step);
-        if (failures.isEmpty()) {
-            return Optional.empty();
+                : steps.size() > 1 ? executeStepsIndependentlyPerHost(steps) : executeStep(step, mode);
+        var failure = failures.values().stream().findFirst();
+        if (mode != StepMode.REVERSIBLE) {
+            firstFailure = firstFailure.or(() -> failure);
+            failures.forEach((host, cause) -> unresolvedActions.add(toUnresolvedAction(host, step, cause)));
+            droppedHosts.addAll(failures.keySet());
+        } else if (failure.isPresent() && step.rollsBack()) {
+            finishFailedTask(log.state().plan().orElseThrow(), failures);
         }
-        if (!forwardOnly) {
-            if (step.rollsBack()) {
-                finishFailedTask(plan, failures);
-            }
-            var cause = interrupt.requestedMode() == RunCancellationSignal.CancellationMode.NONE
-                    ? failures.values().iterator().next()
-                    : new StopCause.StopRequested("interrupted during " + step.describe());
-            return Optional.of(stopOrRollBack(step, cause, false));
-        }
-        if (interrupt.requestedMode() == RunCancellationSignal.CancellationMode.STOP_NOW) {
-            // The user cancelled the actions, so do not report them as failures that need manual repair.
-            return Optional.of(new ExecutionResult.FinishedResult(new RunOutcome.InterruptedOutcome(
-                    new StopCause.StopRequested("interrupted during " + step.describe()))));
-        }
-        // After the commit step and in a cleanup stage, the run continues on the remaining hosts.
-        firstFailure = firstFailure.or(() -> failures.values().stream().findFirst());
-        failures.forEach((host, cause) -> unresolvedActions.add(toUnresolvedAction(host, step, cause)));
-        droppedHosts.addAll(failures.keySet());
-        return Optional.empty();
+        return new Observations.Performed(
+                step,
+                failure,
+                firstFailure.map(
+                        cause -> new RunOutcome.ManualInterventionOutcome(cause, true, unresolvedActions, Set.of())));
     }
 
     /**
@@ -309,7 +131,8 @@ final class PlanStepExecutor {
             if (!step.roles().contains(RollbackLimits.CONTINUES_TASK)
                     || step.question().isPresent()
                     || interrupt.requestedMode() != RunCancellationSignal.CancellationMode.NONE
-                    || (!log.state().finished().contains(step.index()) && !recordFailedHosts(executeStep(step)))) {
+                    || (!log.state().finished().contains(step.index())
+                            && !recordFailedHosts(executeStep(step, StepMode.REVERSIBLE)))) {
                 return;
             }
         }
@@ -328,36 +151,20 @@ final class PlanStepExecutor {
         return true;
     }
 
-    /** Prompts the user, and repeats the checks that went stale meanwhile. Returns empty if the run may continue. */
-    private Optional<ExecutionResult> confirmStep(RunPlan plan, RunPlan.Step step, ConfirmationPrompt question) {
+    Observations.Result confirm(RunPlan.Step step, ConfirmationPrompter operator) {
+        var question = step.question().orElseThrow();
         var response = operator.confirm(question);
-        boolean isAnsweredInAdvance = response.isDone();
-        if (!awaitConfirmation(response, question.limit())) {
-            return Optional.of(handleDeclinedConfirmation(step, isForwardOnly()));
-        }
-        if (isAnsweredInAdvance || isCleanup()) {
-            return Optional.empty();
-        }
-        // Stop instead of rolling back, because the user must decide whether to keep the edit.
+        boolean hasWaited = !response.isDone();
+        return awaitConfirmation(response, question.limit())
+                ? new Observations.Confirmed(hasWaited)
+                : new Observations.Declined(step);
+    }
+
+    Optional<StopCause> findEditedFile(RunPlan.Step step) {
         return files.findEditedFiles(listActiveHosts()).stream()
                 .findFirst()
                 .map(edit -> new StopCause.ActionFailed(
-                        step.index(), step.name(), edit.host(), edit.action(), edit.failure()))
-                .<ExecutionResult>map(
-                        cause -> new ExecutionResult.FinishedResult(new RunOutcome.InterruptedOutcome(cause)))
-                .or(() -> repeatStaleChecks(plan, step));
-    }
-
-    private Optional<ExecutionResult> repeatStaleChecks(RunPlan plan, RunPlan.Step prompt) {
-        for (var check : StaleCheckFinder.findStaleSteps(plan, log.state())) {
-            var earlyResult = check.index() < prompt.index()
-                    ? runStepGroup(plan, List.of(check))
-                    : Optional.<ExecutionResult>empty();
-            if (earlyResult.isPresent()) {
-                return earlyResult;
-            }
-        }
-        return Optional.empty();
+                        step.index(), step.name(), edit.host(), edit.action(), edit.failure()));
     }
 
     /** Returns whether the user confirmed before an interrupt or the timeout. */
@@ -386,23 +193,6 @@ final class PlanStepExecutor {
         }
     }
 
-    private ExecutionResult handleDeclinedConfirmation(RunPlan.Step step, boolean forwardOnly) {
-        var cause = new StopCause.StopRequested(
-                interrupt.requestedMode() == RunCancellationSignal.CancellationMode.NONE
-                        ? step.describe() + " was not confirmed"
-                        : "interrupted during " + step.describe());
-        return stopOrRollBack(step, cause, forwardOnly);
-    }
-
-    private ExecutionResult stopOrRollBack(RunPlan.Step step, StopCause cause, boolean forwardOnly) {
-        boolean stop = interrupt.requestedMode() == RunCancellationSignal.CancellationMode.STOP_NOW
-                || forwardOnly
-                || !step.rollsBack();
-        return stop
-                ? new ExecutionResult.FinishedResult(new RunOutcome.InterruptedOutcome(cause))
-                : new ExecutionResult.FailedResult(cause);
-    }
-
     /** Returns the hosts that do not run a step, with the result that their actions get. */
     private Map<String, ActionResult> findSkippedHosts(RunPlan.Step step) {
         var skipped = new HashMap<String, ActionResult>();
@@ -422,9 +212,11 @@ final class PlanStepExecutor {
         return skipped;
     }
 
-    private Map<String, StopCause> executeStep(RunPlan.Step step) {
-        var pending = beginStep(step, findSkippedHosts(step));
-        recordStepStartOnHosts(List.of(step));
+    private Map<String, StopCause> executeStep(RunPlan.Step step, StepMode mode) {
+        var pending = beginStep(step, findSkippedHosts(step), mode);
+        if (mode != StepMode.CLEANUP) {
+            recordStepStartOnHosts(List.of(step));
+        }
         droppedHosts.forEach(host -> {
             var left = pending.remove(host);
             if (left != null) {
@@ -433,9 +225,11 @@ final class PlanStepExecutor {
             }
         });
         boolean isJudged = step.roles().contains(RunPlan.JUDGED);
-        var scope = isForwardOnly() || isJudged ? StepRunner.FailureScope.PER_HOST : chooseFailureScope(List.of(step));
+        var scope = mode != StepMode.REVERSIBLE || isJudged
+                ? StepRunner.FailureScope.PER_HOST
+                : chooseFailureScope(List.of(step));
         var failures = runner.execute(pending, scope, log::write);
-        if (isJudged && !mayHaveCancelledActions()) {
+        if (isJudged && !mayHaveCancelledActions(mode)) {
             failures.keySet().removeIf(host -> collector.hasKnownOutcome(step, host));
         }
         files.recordVersionsAfter(List.of(step), listActiveHosts());
@@ -459,10 +253,10 @@ final class PlanStepExecutor {
                 : StepRunner.FailureScope.ALL_HOSTS;
     }
 
-    private boolean mayHaveCancelledActions() {
+    private boolean mayHaveCancelledActions(StepMode mode) {
         return switch (interrupt.requestedMode()) {
             case NONE -> false;
-            case ROLL_BACK -> !isForwardOnly();
+            case ROLL_BACK -> mode == StepMode.REVERSIBLE;
             case STOP_NOW -> true;
         };
     }
@@ -473,8 +267,7 @@ final class PlanStepExecutor {
      */
     private void recordStepStartOnHosts(List<RunPlan.Step> steps) {
         var step = steps.getLast();
-        if (isCleanup()
-                || ReconstructedJournal.isAnnouncedByItsStage(log.state().plan().orElseThrow(), step)) {
+        if (ReconstructedJournal.isAnnouncedByItsStage(log.state().plan().orElseThrow(), step)) {
             return;
         }
         boolean changes = steps.stream()
@@ -547,7 +340,8 @@ final class PlanStepExecutor {
     }
 
     /** Writes the actions that a step is about to execute to the journal, and returns the pending actions by host. */
-    private Map<String, List<PendingAction>> beginStep(RunPlan.Step step, Map<String, ActionResult> skipped) {
+    private Map<String, List<PendingAction>> beginStep(
+            RunPlan.Step step, Map<String, ActionResult> skipped, StepMode mode) {
         var before = Optional.ofNullable(log.state().steps().get(step.index()));
         if (before.isEmpty()) {
             log.write(step.toWriteAheadEvent(clock.instant()));
@@ -583,7 +377,7 @@ final class PlanStepExecutor {
             if (!hostActions.isEmpty()) {
                 pending.put(host, hostActions);
                 // A failure in a cleanup stage is final, so the action must keep its status.
-                if (!(isCleanup() && droppedHosts.contains(host))) {
+                if (!(mode == StepMode.CLEANUP && droppedHosts.contains(host))) {
                     indexes.put(
                             host, hostActions.stream().map(PendingAction::index).toList());
                 }

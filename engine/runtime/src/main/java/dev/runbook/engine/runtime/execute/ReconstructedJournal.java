@@ -290,7 +290,7 @@ final class ReconstructedJournal {
     List<RunEvent> reconstructStop(RunState state) {
         if (!hasCurrentNote(RunProgressJournalEntries.STOPPED)
                 || hasRollbackStarted()
-                || state.phase() == RunState.RunPhase.COMMITTED) {
+                || RunDecision.findStepMode(state) == RunDecision.StepMode.COMMITTED) {
             return List.of();
         }
         var failure = createFailureEvent(/* awaitsCleanup= */ false);

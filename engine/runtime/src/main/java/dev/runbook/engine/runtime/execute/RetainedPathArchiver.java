@@ -42,7 +42,7 @@ final class RetainedPathArchiver {
 
     /** The resume of a stopped run continues such a write from its upload and its record, which must stay in place. */
     private static boolean hasUnfinishedWrite(RunState state, String host) {
-        if (state.phase() != RunState.RunPhase.FAILED
+        if (RunDecision.findStepMode(state) != RunDecision.StepMode.CLEANUP
                 || !state.plan().orElseThrow().hasLastStage()) {
             return false;
         }

@@ -44,7 +44,27 @@ record RunDecision(RunState journal, Observations seen, RunIntent intent) {
         }
     }
 
-    sealed interface Next {}
+    /** What a failure of a step leads to. */
+    enum StepMode {
+        /** The run rolls back, or stops if it cannot. */
+        REVERSIBLE,
+        /** The run goes on without the host. A resume repeats the step there. */
+        COMMITTED,
+        /** The tasks of {@code always} go on without the host, and the failure is final. */
+        CLEANUP
+    }
+
+    sealed interface Next
+            permits Task,
+                    Observe,
+                    ReportFailure,
+                    RecordFailure,
+                    Undo,
+                    CheckLogins,
+                    Archive,
+                    Note,
+                    End,
+                    StepDecision.Answer {}
 
     enum Task implements Next {
         /** Writes the first record of the journal. */
@@ -56,13 +76,10 @@ record RunDecision(RunState journal, Observations seen, RunIntent intent) {
         RECONCILE,
         ANNOUNCE_RESUME,
         ANNOUNCE_RETRY,
-        /** Executes the remaining steps and stages, up to the first failure that is not handled. */
-        RUN_STEPS,
-        END_OUTAGE,
+        /** Records the versions of the files that the remaining steps rely on. */
+        RECORD_VERSIONS,
         /** Records the files that somebody has edited, which a retry from the checkpoint must know. */
-        REMEMBER_EDITS,
-        /** Executes the tasks of {@code always}. */
-        CLEAN_UP
+        REMEMBER_EDITS
     }
 
     record Observe(RunGuard guard) implements Next {}
@@ -127,6 +144,14 @@ record RunDecision(RunState journal, Observations seen, RunIntent intent) {
         return findCourse(journal, intent).equals(Optional.of(Course.RETRY)) ? List.of() : intent.decisions();
     }
 
+    static StepMode findStepMode(RunState journal) {
+        return switch (journal.phase()) {
+            case NEW, FORWARD, COMMITTING, BACKWARD, PAUSED, ENDED -> StepMode.REVERSIBLE;
+            case COMMITTED -> StepMode.COMMITTED;
+            case FAILED -> StepMode.CLEANUP;
+        };
+    }
+
     /** Returns whether the first Ctrl-C cancels the running actions. It cancels neither a rollback nor a commit. */
     static boolean canCancelActions(RunState journal) {
         return journal.phase() == RunPhase.FORWARD;
@@ -142,7 +167,7 @@ record RunDecision(RunState journal, Observations seen, RunIntent intent) {
             case Observations.Nothing _ -> enter();
             case Observations.Locked locked -> refuseWithoutLocks(locked).orElseGet(this::enter);
             case Observations.Refused(var reasons, var releasesLocks) -> refuse(reasons, releasesLocks);
-            case Observations.Ready _ -> Task.RUN_STEPS;
+            case Observations.StepResult result -> createStepDecision().decide(result);
             case Observations.RetryRefused(var failure) -> {
                 int checkpoint = journal.findLastCheckpoint().orElseThrow();
                 var step = listSteps().get(checkpoint).name();
@@ -150,7 +175,7 @@ record RunDecision(RunState journal, Observations seen, RunIntent intent) {
                         checkpoint, step, failure.host(), failure.failure().summary()));
             }
             case Observations.RollbackDue(var cause) -> turnBack(cause);
-            case Observations.Failed(var event) -> handleFailure(event);
+            case Observations.Failed(var event, var isVerdict) -> handleFailure(event, isVerdict);
             case Observations.FailureRecorded _ -> rollBackOrStop();
             case Observations.Undone undone -> finishRollback(undone);
             case Observations.AtCheckpoint at -> pauseOrEnd(at);
@@ -161,7 +186,11 @@ record RunDecision(RunState journal, Observations seen, RunIntent intent) {
         };
     }
 
-    private Course getCourse() {
+    private StepDecision createStepDecision() {
+        return new StepDecision(this, journal, seen, findStepMode(journal));
+    }
+
+    Course getCourse() {
         return findCourse(journal, intent)
                 .orElseThrow(() -> new IllegalStateException("run " + seen.run() + " is "
                         + journal.phase().name().toLowerCase(Locale.ROOT) + ", so it does not accept this command"));
@@ -183,10 +212,10 @@ record RunDecision(RunState journal, Observations seen, RunIntent intent) {
         sequence.addAll(listGuards(RunGuard.Moment.AFTER_RECONCILING, course));
         return findUndone(sequence).orElseGet(() -> switch (course) {
             case NEW_RUN -> Task.STORE_PLAN;
-            case FORWARD, AFTER_COMMIT -> Task.RUN_STEPS;
+            case FORWARD, AFTER_COMMIT -> createStepDecision().beginPass();
             case AFTER_STOP -> Task.ANNOUNCE_RESUME;
             case RETRY -> Task.ANNOUNCE_RETRY;
-            case CLOSING -> Task.END_OUTAGE;
+            case CLOSING -> new StepDecision.BeginPass(0, List.of());
             case BACKWARD ->
                 turnBack(
                         intent instanceof RunIntent.RollBack requested
@@ -199,10 +228,7 @@ record RunDecision(RunState journal, Observations seen, RunIntent intent) {
     }
 
     private static List<Next> listGuards(RunGuard.Moment moment, Course course) {
-        return RunGuard.TABLE.stream()
-                .filter(guard -> guard.moment() == moment && guard.courses().contains(course))
-                .<Next>map(Observe::new)
-                .toList();
+        return RunGuard.list(moment, course).stream().<Next>map(Observe::new).toList();
     }
 
     private Optional<Next> findUndone(List<Next> sequence) {
@@ -273,7 +299,12 @@ record RunDecision(RunState journal, Observations seen, RunIntent intent) {
         return !(intent instanceof RunIntent.RollBack);
     }
 
-    private Next handleFailure(RunEvent.RunFailed event) {
+    private Next handleFailure(RunEvent.RunFailed event, boolean isVerdict) {
+        boolean staysUnfinished = seen.interrupt() == RunCancellationSignal.CancellationMode.STOP_NOW
+                || (!listSteps().isEmpty() && !listSteps().getLast().rollsBack());
+        if (isVerdict && staysUnfinished && !journal.isStopped()) {
+            return end(new RunOutcome.InterruptedOutcome(event.cause()));
+        }
         if (RollbackObstacle.find(journal.applyEvent(event)).isPresent()) {
             return new RecordFailure(event);
         }
@@ -284,8 +315,12 @@ record RunDecision(RunState journal, Observations seen, RunIntent intent) {
 
     /** Runs {@code always}, and then makes the one decision of a failed run. */
     private Next rollBackOrStop() {
-        if (!seen.done().contains(Task.CLEAN_UP)) {
-            return Task.CLEAN_UP;
+        if (journal.failures().current().getLast().report().awaitsCleanup()) {
+            // Without the note, a takeover would take a cleanup stage that only some hosts have for tampering.
+            return findUndone(List.of(new Note(RunProgressJournalEntries.FAILED)))
+                    .orElseGet(() -> journal.isInCleanupStage()
+                            ? createStepDecision().beginPass()
+                            : new StepDecision.PlanCleanup(Optional.empty()));
         }
         if (RollbackObstacle.find(journal).isEmpty()) {
             return undo(journal.cause().orElseThrow());
@@ -337,7 +372,7 @@ record RunDecision(RunState journal, Observations seen, RunIntent intent) {
                 .orElseGet(() -> end(RunOutcome.CheckpointOutcome.of(at.cause(), journal, pauses)));
     }
 
-    private Next end(RunOutcome outcome) {
+    Next end(RunOutcome outcome) {
         // The hosts have recorded a resume, but the run is still stopped.
         var stillStopped = new Note(RunProgressJournalEntries.STOPPED);
         if (journal.isStopped()

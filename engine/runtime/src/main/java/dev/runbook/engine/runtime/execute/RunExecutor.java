@@ -36,11 +36,13 @@ public final class RunExecutor {
     final NodeLockRequest claim;
     final RunLockManager locks;
     final StageRunner stages;
+    final LoginGuard logins;
+    OutageGuard outageGuard = OutageGuard.NONE;
     RunIntent intent = new RunIntent.Resume(List.of());
 
     private final Clock clock;
     private final RunCancellationSignal interrupt;
-    private final LoginGuard logins;
+    private final ConfirmationPrompter operator;
 
     private Optional<NewPlan> newPlan = Optional.empty();
     private Optional<Map<String, NodeJournal>> hostJournals = Optional.empty();
@@ -79,7 +81,8 @@ public final class RunExecutor {
         this.claim = claim;
         this.locks = new RunLockManager(fleet, claim, hasRunEnded);
         this.logins = new LoginGuard(fleet, log, interrupt);
-        this.stages = new StageRunner(fleet, log, clock, interrupt, claim, locks, logins, operator);
+        this.stages = new StageRunner(fleet, log, clock, interrupt, claim, locks, logins);
+        this.operator = operator;
         state.plan().ifPresent(locks::requireActions);
         interrupt.addListener(this::cancelInterruptibleActions);
     }
@@ -119,7 +122,7 @@ public final class RunExecutor {
     }
 
     public void setOutageGuard(OutageGuard guard) {
-        stages.setOutageGuard(guard);
+        outageGuard = guard;
     }
 
     public void setLoginPolicy(LoginPolicy policy) {
@@ -226,16 +229,13 @@ public final class RunExecutor {
     private RunOutcome driveFrom(Observations initial) {
         var seen = initial;
         while (true) {
-            var next = RunDecision.decide(log.state(), seen, intent);
+            var next = RunDecision.decide(log.state(), seen.with(interrupt.requestedMode()), intent);
             Optional<Result> result = Optional.empty();
             switch (next) {
                 case RunDecision.Task task -> result = perform(task);
+                case StepDecision.Answer answer -> result = perform(answer);
                 case RunDecision.Observe(var guard) ->
-                    result = guard.observe(
-                            this,
-                            seen.latest() instanceof Observations.Failed(var event)
-                                    ? log.state().applyEvent(event)
-                                    : log.state());
+                    result = guard.observe(this, seen.includeFailure(log.state()), List.of());
                 case RunDecision.ReportFailure(var cause) -> result = Optional.of(stages.fail(cause));
                 case RunDecision.RecordFailure(var event) -> {
                     log.write(event);
@@ -270,17 +270,28 @@ public final class RunExecutor {
             case RECONCILE -> reconcile();
             case ANNOUNCE_RESUME -> Optional.of(announceResume());
             case ANNOUNCE_RETRY -> Optional.of(announceRetry());
-            case RUN_STEPS -> Optional.of(stages.runForward());
-            case END_OUTAGE -> Optional.of(stages.endOutage());
+            case RECORD_VERSIONS -> {
+                stages.createFileGuard().recordInitialVersions(listAvailableHosts());
+                yield Optional.empty();
+            }
             case REMEMBER_EDITS -> {
                 createEditedFileGuard().rememberEdits(listAvailableHosts());
                 yield Optional.empty();
             }
-            case CLEAN_UP ->
-                stages.runCleanup()
-                        ? Optional.empty()
-                        : Optional.of(new Observations.Finished(new RunOutcome.InterruptedOutcome(
-                                log.state().cause().orElseThrow())));
+        };
+    }
+
+    private Optional<Result> perform(StepDecision.Answer answer) {
+        return switch (answer) {
+            case StepDecision.BeginPass _ -> Optional.of(stages.beginPass());
+            case StepDecision.ObserveBefore(var guard, var steps) -> guard.observe(this, log.state(), steps);
+            case StepDecision.Confirm(var step, var _) ->
+                Optional.of(stages.getSteps().confirm(step, operator));
+            case StepDecision.Perform(var steps, var mode) ->
+                Optional.of(stages.getSteps().perform(steps, mode));
+            case StepDecision.PlanStage _ -> Optional.of(stages.planStage());
+            case StepDecision.BeginStage(var stage) -> Optional.of(stages.beginStage(stage));
+            case StepDecision.PlanCleanup(var latest) -> Optional.of(stages.planCleanup(latest));
         };
     }
 
@@ -466,6 +477,16 @@ public final class RunExecutor {
         return reconciler().findHostsAheadOf(state, isRollback).stream()
                 .map(locks::describeUnknownProgress)
                 .toList();
+    }
+
+    /** The steps of a last stage attach to a command that is still running. */
+    List<RunOutcome.UnresolvedAction> findRunningCommands(RunState state) {
+        var hosts = reconciler().listHostsWithRunningCommand();
+        return hosts.isEmpty() || state.plan().orElseThrow().hasLastStage()
+                ? List.of()
+                : RunOutcome.NotStartedOutcome.ofResume("a command of the run is still running on "
+                                + String.join(", ", hosts) + ". Resume the run when it has ended")
+                        .reasons();
     }
 
     EditedFileGuard createEditedFileGuard() {

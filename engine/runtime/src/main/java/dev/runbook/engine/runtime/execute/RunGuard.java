@@ -3,6 +3,7 @@ package dev.runbook.engine.runtime.execute;
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.engine.runtime.execute.RunDecision.Course;
 import dev.runbook.engine.runtime.journal.RunEvent.StopCause;
+import dev.runbook.engine.runtime.journal.RunPlan;
 import dev.runbook.engine.runtime.journal.RunState;
 import java.util.EnumSet;
 import java.util.List;
@@ -118,6 +119,48 @@ record RunGuard(String name, Moment moment, Set<Course> courses, String observes
                             .restore(run.locks.lockFailuresByHost().keySet(), run.claim, run.log).values().stream()
                                     .findFirst()
                                     .map(RunOutcome.InterruptedOutcome::new))),
+            // A new stage cannot attach to that command, and would start it a second time.
+            new RunGuard(
+                    "running command",
+                    Moment.AFTER_RECONCILING,
+                    EnumSet.of(Course.AFTER_STOP),
+                    "A command of the failed task is still running.",
+                    new Refuses(true, RunExecutor::findRunningCommands)),
+            new RunGuard(
+                    "new login",
+                    Moment.BEFORE_STEP,
+                    EnumSet.range(Course.NEW_RUN, Course.RETRY),
+                    "Before a reboot or the next batch, a host that the run has changed accepts no new login.",
+                    new Fails(
+                            true,
+                            (run, steps) -> run.logins.checkIfDueBefore(
+                                    steps.getFirst(), run.stages.getSteps().listActiveHosts()))),
+            new RunGuard(
+                    "outage",
+                    Moment.BEFORE_REVERSIBLE_STEP,
+                    EnumSet.range(Course.NEW_RUN, Course.RETRY),
+                    "The preparation is complete, and a check that was running next to it has failed.",
+                    new Fails(
+                            true,
+                            (run, steps) -> OutageGuard.isDueBefore(steps, run.log.state())
+                                    ? run.outageGuard.findObstacle()
+                                    : Optional.empty())),
+            // The run does not roll back, because the operator must decide whether to keep the edit.
+            new RunGuard(
+                    "edit during prompt",
+                    Moment.AFTER_PROMPT,
+                    EnumSet.range(Course.NEW_RUN, Course.RETRY),
+                    "Somebody has edited a file that the remaining steps rely on.",
+                    new Fails(false, (run, steps) -> run.stages.getSteps().findEditedFile(steps.getFirst()))),
+            new RunGuard(
+                    "last login",
+                    Moment.AFTER_LAST_STEP,
+                    EnumSet.range(Course.NEW_RUN, Course.RETRY),
+                    "A host that the run has changed accepts no new login.",
+                    new Fails(
+                            true,
+                            (run, _) -> run.logins.checkAtEnd(
+                                    run.stages.getSteps().listActiveHosts(), run.locks.lockFailuresByHost()))),
             // A run that cannot roll back must be resumed, so its failure is not written to the journal.
             new RunGuard(
                     "rollback blocker",
@@ -134,6 +177,14 @@ record RunGuard(String name, Moment moment, Set<Course> courses, String observes
         AFTER_LOCKING,
         /** The journal has received the results that only the hosts had. */
         AFTER_RECONCILING,
+        /** Also before a further stage is stored. The tasks of {@code always} after a failure have no guards. */
+        BEFORE_STEP,
+        /** The run is neither committed nor interrupted. */
+        BEFORE_REVERSIBLE_STEP,
+        /** The operator has confirmed a step, and not in advance. The stale checks of the plan follow. */
+        AFTER_PROMPT,
+        /** No step has failed. */
+        AFTER_LAST_STEP,
         /** A failure has occurred that a rollback could take back. The guard sees the state with that failure. */
         BEFORE_ROLLBACK
     }
@@ -154,9 +205,24 @@ record RunGuard(String name, Moment moment, Set<Course> courses, String observes
 
     record RollsBack(BiFunction<RunExecutor, RunState, Optional<StopCause>> find) implements Check {}
 
+    /** The run fails before the given steps. Unless {@code mayRollBack} is set, it stays unfinished. */
+    record Fails(boolean mayRollBack, BiFunction<RunExecutor, List<RunPlan.Step>, Optional<StopCause>> find)
+            implements Check {}
+
+    static List<RunGuard> list(Moment moment, Course course) {
+        return TABLE.stream()
+                .filter(guard -> guard.moment == moment && guard.courses.contains(course))
+                .toList();
+    }
+
     /** Returns the objection, or empty if the run may go on. */
-    Optional<Observations.Result> observe(RunExecutor run, RunState state) {
+    Optional<Observations.Result> observe(RunExecutor run, RunState state, List<RunPlan.Step> steps) {
         return switch (check) {
+            case Fails(var mayRollBack, var find) ->
+                find.apply(run, steps)
+                        .map(cause -> mayRollBack
+                                ? new Observations.Obstructed(cause)
+                                : new Observations.Finished(new RunOutcome.InterruptedOutcome(cause)));
             case Refuses(var releasesLocks, var find) ->
                 Optional.of(find.apply(run, state))
                         .filter(reasons -> !reasons.isEmpty())

@@ -9,7 +9,6 @@ import dev.runbook.engine.runtime.journal.HostPlanFile;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunEvent.StopCause;
 import dev.runbook.engine.runtime.journal.RunPlan;
-import dev.runbook.engine.runtime.journal.RunState;
 import dev.runbook.engine.runtime.journal.StepState;
 import dev.runbook.engine.transport.LockLostException;
 import dev.runbook.engine.transport.NodeLockRequest;
@@ -25,7 +24,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Executes the stages of a run, and asks a {@link StageSource} what follows each of them. */
+/** Asks a {@link StageSource} what follows each stage of a run, and stores the answer. */
 final class StageRunner {
 
     private static final String LOST_OUTPUT = "the output of a command was lost";
@@ -37,10 +36,10 @@ final class StageRunner {
     private final NodeLockRequest claim;
     private final RunLockManager locks;
     private final LoginGuard logins;
-    private final ConfirmationPrompter operator;
+
     private final StageResultCollector collector;
     private StageSource source = StageSource.NONE;
-    private OutageGuard outageGuard = OutageGuard.NONE;
+    private Optional<PlanStepExecutor> steps = Optional.empty();
     private NodeJournalReconciler nodeJournals = new NodeJournalReconciler(Map.of(), 1);
     private List<UnknownOutcomeAction.UserDecision> decisions = List.of();
 
@@ -57,8 +56,7 @@ final class StageRunner {
             RunCancellationSignal interrupt,
             NodeLockRequest claim,
             RunLockManager locks,
-            LoginGuard logins,
-            ConfirmationPrompter operator) {
+            LoginGuard logins) {
         this.fleet = fleet;
         this.log = log;
         this.clock = clock;
@@ -66,16 +64,12 @@ final class StageRunner {
         this.claim = claim;
         this.locks = locks;
         this.logins = logins;
-        this.operator = operator;
+
         this.collector = new StageResultCollector(fleet, claim.run());
     }
 
     void setSource(StageSource source) {
         this.source = source;
-    }
-
-    void setOutageGuard(OutageGuard guard) {
-        outageGuard = guard;
     }
 
     /** Sets what the hosts and the operator know about the work of earlier processes. */
@@ -102,113 +96,69 @@ final class StageRunner {
         return commands;
     }
 
-    /** Executes the remaining steps and all further stages. For a stopped run, begins with a new stage. */
-    Observations.Result runForward() {
-        if (log.state().isStopped()
-                && !nodeJournals.listHostsWithRunningCommand().isEmpty()) {
-            // A new stage cannot attach to that command, and would start it a second time.
-            return leaveRun("a command of the run is still running on "
-                    + String.join(", ", nodeJournals.listHostsWithRunningCommand())
-                    + ". Resume the run when it has ended");
-        }
-        while (log.state().isStopped()) {
-            var ending = advanceForward();
-            if (ending.isPresent()) {
-                return ending.get();
-            }
-        }
-        var result = createStepExecutor(locks.lockFailuresByHost()).run(getPlan());
-        while (true) {
-            switch (result) {
-                case PlanStepExecutor.ExecutionResult.FailedResult(var cause) -> {
-                    return fail(cause);
-                }
-                case PlanStepExecutor.ExecutionResult.FinishedResult(var outcome) -> {
-                    if (getPlan().hasLastStage() || !(outcome instanceof RunOutcome.SuccessOutcome)) {
-                        return new Observations.Finished(outcome);
-                    }
-                }
-            }
-            var ending = advanceForward();
-            if (ending.isPresent()) {
-                return ending.get();
-            }
-            result = createStepExecutor(Map.of()).runNewestStage(getPlan());
-        }
+    /** Returns the executor of the current pass through the steps. */
+    PlanStepExecutor getSteps() {
+        return steps.orElseThrow();
     }
 
-    /** Starts the services that a committed run still keeps stopped, and omits its other steps. */
-    Observations.Result endOutage() {
-        return switch (createStepExecutor(locks.lockFailuresByHost()).endOutage(getPlan())) {
-            case PlanStepExecutor.ExecutionResult.FinishedResult(var outcome) -> new Observations.Finished(outcome);
-            case PlanStepExecutor.ExecutionResult.FailedResult(var cause) -> fail(cause);
-        };
+    /** Chooses the hosts that take part in the next steps. Nothing in a cleanup stage may hold up the end of the run. */
+    Observations.Result beginPass() {
+        var dropped = new TreeMap<>(locks.lockFailuresByHost());
+        if (isCleanup()) {
+            // The remaining steps may need secrets from the results file.
+            if (source.findObstacle().isPresent()) {
+                return advanceCleanup(
+                        new StageSource.Unavailable(source.findObstacle().get()));
+            }
+            excludedHosts.forEach(dropped::putIfAbsent);
+            for (var command : findUndecidedCommands()) {
+                if (command.step() >= getPlan().stages().getLast().firstStep()) {
+                    dropped.putIfAbsent(
+                            command.host(),
+                            new RunOutcome.UnresolvedAction(
+                                    command.host(),
+                                    command.stepName(),
+                                    command.program().describe(),
+                                    OperationFailure.of("the command has not succeeded, and is not repeated")));
+                }
+            }
+        }
+        steps = Optional.of(new PlanStepExecutor(
+                fleet, log, clock, interrupt, claim, nodeJournals, createFileGuard(), collector, dropped));
+        return new Observations.PassBegun();
     }
 
-    /** Acts on the answer to a finished stage. Returns empty if there are more steps to execute. */
-    private Optional<Observations.Result> advanceForward() {
+    /** Gives the results of the newest stage to the source. */
+    Observations.Result planStage() {
         var results = collector.collect(log.state(), Optional.empty(), Set.of());
         if (results.failure().isPresent()) {
-            return Optional.of(fail(results.failure().get()));
+            return new Observations.Obstructed(results.failure().get());
         }
         return switch (source.continueAfter(log.state(), results)) {
             case StageSource.NextStage next -> {
-                var planned = PlanJournalConverter.toJournalRecord(next, log.state(), clock.instant());
                 logins.setNewestVerdicts(next.verdicts());
-                yield checkLoginsBefore(planned.plan())
-                        .or(() -> beginStage(planned).map(this::fail));
+                yield new Observations.StagePlanned(
+                        PlanJournalConverter.toJournalRecord(next, log.state(), clock.instant()));
             }
-            case StageSource.Failure(var found, var report) -> {
-                var cause = found.orElseThrow();
-                var steps = getPlan().steps();
-                boolean isInterrupted = !log.state().isStopped()
-                        && (isStopRequested()
-                                || (!steps.isEmpty() && !steps.getLast().rollsBack()));
-                yield Optional.of(
-                        isInterrupted
-                                ? new Observations.Finished(new RunOutcome.InterruptedOutcome(cause))
-                                : new Observations.Failed(createEvent(cause, report, List.of())));
-            }
-            case StageSource.LostResults lost -> scheduleRepetition(lost).map(this::leaveRun);
-            case StageSource.Unavailable(var reason) -> Optional.of(leaveRun(reason));
+            case StageSource.Failure(var found, var report) ->
+                new Observations.Failed(createEvent(found.orElseThrow(), report, List.of()), /* isVerdict= */ true);
+            case StageSource.LostResults lost ->
+                scheduleRepetition(lost)
+                        .<Observations.Result>map(Observations.CannotContinue::new)
+                        .orElse(new Observations.Ready());
+            case StageSource.Unavailable(var reason) -> new Observations.CannotContinue(reason);
         };
-    }
-
-    /**
-     * Makes a check that is due before the first step of a stage while the stage is not yet part of the run. A failure
-     * within the stage would run the {@code always} section of a batch that has not begun.
-     */
-    private Optional<Observations.Result> checkLoginsBefore(RunPlan stage) {
-        if (log.state().isStopped()
-                || stage.steps().isEmpty()
-                || !logins.isDueBefore(stage.steps().getFirst())) {
-            return Optional.empty();
-        }
-        return createStepExecutor(Map.of())
-                .checkLogins(stage.steps().getFirst().index())
-                .map(result -> switch (result) {
-                    case PlanStepExecutor.ExecutionResult.FailedResult(var cause) -> fail(cause);
-                    case PlanStepExecutor.ExecutionResult.FinishedResult(var outcome) ->
-                        new Observations.Finished(outcome);
-                });
-    }
-
-    /** Ends this process without a change to the run, which stays stopped or unfinished. */
-    private Observations.Result leaveRun(String reason) {
-        return new Observations.Finished(
-                log.state().isStopped()
-                        ? RunOutcome.NotStartedOutcome.ofResume(reason)
-                        : new RunOutcome.InterruptedOutcome(new StopCause.StopRequested(reason)));
     }
 
     /** Tells the source that the run has failed or that the operator has ended it. */
     Observations.Result fail(StopCause cause) {
         var state = log.state();
         if (state.isStopped()) {
-            return leaveRun(describe(cause));
+            return new Observations.CannotContinue(describe(cause));
         }
         if (state.resultsLength() == 0) {
-            return new Observations.Failed(createEvent(cause, FailureReport.withoutInterpreter(state), List.of()));
+            return new Observations.Failed(
+                    createEvent(cause, FailureReport.withoutInterpreter(state), List.of()), /* isVerdict= */ false);
         }
         var results = collector.collect(
                 state, Optional.of(cause), listUnavailableHosts().keySet());
@@ -218,51 +168,23 @@ final class StageRunner {
                     case StageSource.LostResults _ -> giveUpCleanup(cause, LOST_OUTPUT);
                     case StageSource.Unavailable(var reason) -> giveUpCleanup(cause, reason);
                     case StageSource.NextStage _ -> throw new IllegalStateException("a stage cannot follow a failure");
-                });
+                },
+                /* isVerdict= */ false);
     }
 
-    /**
-     * Executes the remaining tasks of {@code always} after a failure.
-     *
-     * @return false if the operator has forced an exit
-     */
-    boolean runCleanup() {
+    /** Asks the source for the next tasks of {@code always}, and records its answer. */
+    Observations.Result planCleanup(Optional<RunOutcome> latest) {
+        var unavailable = listUnavailableHosts().keySet();
+        return advanceCleanup(
+                latest.isEmpty()
+                        ? source.beginCleanup(log.state(), unavailable)
+                        : source.continueAfter(
+                                log.state(),
+                                collector.collect(log.state(), findFailure(latest.get(), unavailable), unavailable)));
+    }
+
+    private Observations.Result advanceCleanup(StageSource.Answer answer) {
         var cause = log.state().cause().orElseThrow();
-        if (awaitsCleanup()) {
-            // Otherwise, a takeover would take a cleanup stage that only some hosts have for tampering.
-            var _ = locks.appendNoteOnAllHosts(RunProgressJournalEntries.FAILED);
-        }
-        while (awaitsCleanup()) {
-            StageSource.Answer answer;
-            if (!log.state().isInCleanupStage()) {
-                answer = source.beginCleanup(log.state(), listUnavailableHosts().keySet());
-            } else if (source.findObstacle().isPresent()) {
-                // The remaining steps may need secrets from the results file.
-                answer = new StageSource.Unavailable(source.findObstacle().get());
-            } else {
-                var failure = runCleanupStage();
-                if (isStopRequested()) {
-                    return false;
-                }
-                answer = source.continueAfter(
-                        log.state(),
-                        collector.collect(
-                                log.state(), failure, listUnavailableHosts().keySet()));
-            }
-            advanceCleanup(cause, answer);
-        }
-        return true;
-    }
-
-    private boolean awaitsCleanup() {
-        return log.state().failures().current().getLast().report().awaitsCleanup();
-    }
-
-    private boolean isStopRequested() {
-        return interrupt.requestedMode() == RunCancellationSignal.CancellationMode.STOP_NOW;
-    }
-
-    private void advanceCleanup(StopCause cause, StageSource.Answer answer) {
         switch (answer) {
             case StageSource.NextStage next -> {
                 var _ = beginStage(PlanJournalConverter.toJournalRecord(next, log.state(), clock.instant()));
@@ -283,30 +205,14 @@ final class StageRunner {
             }
             case StageSource.Unavailable(var reason) -> log.write(giveUpCleanup(cause, reason));
         }
+        return new Observations.FailureRecorded();
     }
 
-    /** Returns the first failure on an available host. Nothing in a cleanup stage may hold up the end of the run. */
-    private Optional<StopCause> runCleanupStage() {
-        var unavailable = listUnavailableHosts();
-        var dropped = new TreeMap<>(unavailable);
-        for (var command : findUndecidedCommands()) {
-            if (command.step() >= getPlan().stages().getLast().firstStep()) {
-                dropped.putIfAbsent(
-                        command.host(),
-                        new RunOutcome.UnresolvedAction(
-                                command.host(),
-                                command.stepName(),
-                                command.program().describe(),
-                                OperationFailure.of("the command has not succeeded, and is not repeated")));
-            }
-        }
-        if (!(createStepExecutor(dropped).runNewestStage(getPlan())
-                instanceof PlanStepExecutor.ExecutionResult.FinishedResult(var outcome))) {
-            throw new IllegalStateException("a cleanup stage cannot start a rollback");
-        }
+    /** Returns the first failure of a cleanup stage on an available host. */
+    private static Optional<StopCause> findFailure(RunOutcome outcome, Set<String> unavailable) {
         if (outcome instanceof RunOutcome.ManualInterventionOutcome failed) {
             for (var action : failed.unresolvedActions()) {
-                if (!unavailable.containsKey(action.host())) {
+                if (!unavailable.contains(action.host())) {
                     return Optional.of(new StopCause.TaskFailed(
                             action.step(),
                             Optional.of(action.host()),
@@ -341,8 +247,7 @@ final class StageRunner {
 
     /** Returns the event with which a failed run goes on to its end without the help of the source. */
     private RunEvent.RunFailed giveUpCleanup(StopCause cause, String reason) {
-        boolean hasCleanup =
-                getPlan().stages().getLast().insideAlways() || log.state().phase() == RunState.RunPhase.FAILED;
+        boolean hasCleanup = getPlan().stages().getLast().insideAlways() || isCleanup();
         return createEvent(
                 cause,
                 FailureReport.withoutInterpreter(log.state()),
@@ -353,9 +258,9 @@ final class StageRunner {
      * Stores a stage on the hosts, and then in the journal. In this order, every host has each forward stage that the
      * journal has, and a stage that only some hosts have has never started.
      *
-     * @return the failure of a host, if it keeps a forward stage from beginning
+     * <p>A host that cannot store a cleanup stage takes no part in it.
      */
-    private Optional<StopCause> beginStage(RunEvent.RunPlanned planned) {
+    Observations.Result beginStage(RunEvent.RunPlanned planned) {
         var plan = getPlan();
         if (!plan.canAppend(planned.plan())) {
             throw new IllegalStateException("stage " + (plan.stages().size() + 1) + " does not continue the plan");
@@ -364,8 +269,8 @@ final class StageRunner {
         hosts.removeAll(listUnavailableHosts().keySet());
         new EditedFileGuard(fleet, claim, log, planned.plan()).recordInitialVersions(hosts);
         for (var failure : storeOnHosts(planned, hosts)) {
-            if (log.state().phase() != RunState.RunPhase.FAILED) {
-                return Optional.of(new StopCause.TaskFailed(
+            if (!isCleanup()) {
+                return new Observations.Obstructed(new StopCause.TaskFailed(
                         failure.step(),
                         Optional.of(failure.host()),
                         failure.failure().summary()));
@@ -374,7 +279,7 @@ final class StageRunner {
         }
         log.write(new RunEvent.StagePlanned(planned.at(), planned.plan(), planned.review()));
         collector.clear();
-        return Optional.empty();
+        return new Observations.Ready();
     }
 
     private List<RunOutcome.UnresolvedAction> storeOnHosts(RunEvent.RunPlanned planned, Set<String> hosts) {
@@ -482,21 +387,12 @@ final class StageRunner {
                 .allMatch(Effect.RunsCommand::isRepeatable);
     }
 
-    private PlanStepExecutor createStepExecutor(Map<String, RunOutcome.UnresolvedAction> droppedHosts) {
-        var files = new EditedFileGuard(fleet, claim, log, new RunPlan(getPlan().listNewestSteps()));
-        return new PlanStepExecutor(
-                fleet,
-                log,
-                clock,
-                interrupt,
-                claim,
-                nodeJournals,
-                operator,
-                files,
-                logins,
-                outageGuard,
-                collector,
-                droppedHosts);
+    EditedFileGuard createFileGuard() {
+        return new EditedFileGuard(fleet, claim, log, new RunPlan(getPlan().listNewestSteps()));
+    }
+
+    private boolean isCleanup() {
+        return RunDecision.findStepMode(log.state()) == RunDecision.StepMode.CLEANUP;
     }
 
     private Map<String, RunOutcome.UnresolvedAction> listUnavailableHosts() {

@@ -9,7 +9,6 @@ import dev.runbook.api.model.OperationFailure;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunEvent.StopCause;
-import dev.runbook.engine.runtime.journal.RunState;
 import dev.runbook.engine.transport.ActionBatch;
 import dev.runbook.engine.transport.NodeJournal;
 import dev.runbook.engine.transport.NodeSet;
@@ -106,7 +105,8 @@ record StepRunner(
         log.observer().onWaiting(host, RECONNECTING_MESSAGE);
         try {
             var journal = fleet.node(host).awaitPendingActions(remaining);
-            boolean canRollBack = scope == FailureScope.ALL_HOSTS || log.state().phase() == RunState.RunPhase.FORWARD;
+            boolean canRollBack = scope == FailureScope.ALL_HOSTS
+                    || RunDecision.findStepMode(log.state()) == RunDecision.StepMode.REVERSIBLE;
             return canRollBack && journal.rebooted() ? Optional.empty() : Optional.of(journal);
         } catch (NodeUnreachableException e) {
             // The host did not reconnect in time, so the lost connection is reported as the failure.

@@ -4,11 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.GoldenFiles;
 import dev.runbook.api.action.Action;
+import dev.runbook.api.action.RunCommandAction;
+import dev.runbook.api.action.RunCommandAction.CommandSideEffect;
 import dev.runbook.api.model.ActionResult;
+import dev.runbook.api.model.ConfirmationPrompt;
 import dev.runbook.api.model.OperationFailure;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.engine.runtime.execute.Observations.Result;
+import dev.runbook.engine.runtime.execute.RunCancellationSignal.CancellationMode;
 import dev.runbook.engine.runtime.execute.RunDecision.Next;
+import dev.runbook.engine.runtime.execute.RunDecision.StepMode;
 import dev.runbook.engine.runtime.execute.RunDecision.Task;
 import dev.runbook.engine.runtime.journal.FailureReport;
 import dev.runbook.engine.runtime.journal.RollbackObstacle;
@@ -16,8 +21,10 @@ import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunEvent.ExitState;
 import dev.runbook.engine.runtime.journal.RunEvent.StopCause;
 import dev.runbook.engine.runtime.journal.RunPlan;
+import dev.runbook.engine.runtime.journal.RunPlan.StageKind;
 import dev.runbook.engine.runtime.journal.RunState;
 import dev.runbook.engine.runtime.journal.RunState.RunPhase;
+import dev.runbook.engine.runtime.plan.Plan;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -25,6 +32,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -62,29 +70,62 @@ class RunDecisionTest {
         }
     }
 
+    /**
+     * What a process has done since its last step, which the test tracks for itself.
+     *
+     * @param guards the names of the guards that it has observed
+     * @param hasFreshCheck whether it has run the plan's check since it started or waited for the operator
+     */
+    private record Trail(Set<String> guards, boolean hasFreshCheck, boolean hasWaited) {
+        Trail after(Next next, Happening happening) {
+            if (next instanceof StepDecision.ObserveBefore(var guard, var _)) {
+                var names = new HashSet<>(guards);
+                names.add(guard.name());
+                return new Trail(names, hasFreshCheck, hasWaited);
+            }
+            if (next instanceof StepDecision.Perform(var steps, var _)) {
+                return isLetter(steps.getFirst(), 'v')
+                        ? new Trail(guards, true, hasWaited)
+                        : new Trail(Set.of(), hasFreshCheck, false);
+            }
+            return happening.result().equals(Optional.of(new Observations.Confirmed(true)))
+                    ? new Trail(guards, false, true)
+                    : this;
+        }
+    }
+
+    private record Situation(RunState journal, Observations seen, Trail trail) {}
+
     private final Set<RunState> found = new HashSet<>();
     private final Deque<RunState> unexplored = new ArrayDeque<>();
+    private final Map<Situation, RunState> explored = new HashMap<>();
     private final Set<ExitState> endings = EnumSet.noneOf(ExitState.class);
+    private List<String> stages = List.of();
 
-    /** Each letter is a step: with an undo, without one (x), a checkpoint (k) or the commit (c). */
+    /**
+     * Each letter is a step: with an undo (u), without one (x), a check (v), a prompt (p), a checkpoint (k) or the commit
+     * (c). A slash begins another stage, and the first of two stages has an {@code always} section.
+     */
     @ParameterizedTest
-    @ValueSource(strings = {"uucu", "ukucu", "uxu", "ukxu", "xkuc"})
+    @ValueSource(strings = {"vpucu", "ukucu", "uxu", "ukxu", "xkuc", "u/x", "x/u"})
     void keepsThePrinciplesInEveryReachableState(String letters) {
-        var plan = createPlan(letters);
-        var began = RunState.initial()
-                .applyEvent(new RunEvent.RunBegan(AT, "run", "test", HOSTS, 1, LocalHostsRun.CALL, Optional.empty()));
-        note(began);
-        note(began.applyEvent(new RunEvent.RunPlanned(AT, plan, Optional.empty())));
+        stages = List.of(letters.split("/"));
+        var plan = new Plan(LocalHostsRun.RUN, "test", List.of(), LocalHostsRun.createFacts(HOSTS), List.of());
+        var apply = new RunIntent.Apply(StageSource.NextStage.only(plan), LocalHostsRun.CALL, List::of);
+        assertThat(explore(RunState.initial(), apply).finished())
+                .hasSize(letters.replace("/", "").length());
 
         while (!unexplored.isEmpty()) {
             var start = unexplored.remove();
             boolean isCommitted = start.phase() == RunPhase.COMMITTED;
             boolean isUnfinished = start.phase() != RunPhase.ENDED;
-            assertThat(RunDecision.findCourse(start, RESUME).isPresent()).isEqualTo(isUnfinished || start.isStopped());
+            assertThat(RunDecision.findCourse(start, RESUME).isPresent())
+                    .isEqualTo(isUnfinished
+                            || (start.isStopped() && start.plan().orElseThrow().hasLastStage()));
             assertThat(RunDecision.findCourse(start, ROLL_BACK).isPresent()).isEqualTo(isUnfinished && !isCommitted);
             for (var intent : List.of(RESUME, ROLL_BACK, new RunIntent.Close())) {
                 if (RunDecision.findCourse(start, intent).isPresent()) {
-                    var last = explore(start, start, Observations.none("run"), intent);
+                    var last = explore(start, intent);
                     // A resume of a failed run may pause at its checkpoint, from where the next resume finishes it.
                     assertThat(last.phase())
                             .as("%s without further faults", intent)
@@ -109,36 +150,96 @@ class RunDecisionTest {
     }
 
     /** Follows every path of one process, and returns the state at the end of the path without faults. */
-    private RunState explore(RunState start, RunState journal, Observations seen, RunIntent intent) {
+    private RunState explore(RunState start, RunIntent intent) {
+        explored.clear();
+        return explore(
+                start, intent, new Situation(start, Observations.none("run"), new Trail(Set.of(), false, false)));
+    }
+
+    private RunState explore(RunState start, RunIntent intent, Situation now) {
+        var known = explored.get(now);
+        if (known != null) {
+            return known;
+        }
+        var journal = now.journal();
+        var seen = now.seen();
         var next = RunDecision.decide(journal, seen, intent);
         assertThat(seen.done()).as("a process repeats nothing").doesNotContain(next);
         if (next instanceof RunDecision.End end) {
-            return checkEnd(journal, end);
+            if (end.outcome() instanceof RunOutcome.SuccessOutcome && !(intent instanceof RunIntent.Close)) {
+                assertThat(journal.findNextStep()).isEmpty();
+                assertThat(journal.plan().orElseThrow().hasLastStage()).isTrue();
+                assertThat(now.trail().guards()).contains("last login");
+            }
+            return checkEnd(journal, end, intent instanceof RunIntent.Apply);
         }
         if (next instanceof RunDecision.Undo) {
             assertThat(start.phase()).isNotEqualTo(RunPhase.COMMITTED);
             assertThat(journal.phase()).isNotEqualTo(RunPhase.COMMITTED);
             assertThat(RollbackObstacle.find(journal)).isEmpty();
+            assertThat(journal.failures().current().stream()
+                            .map(event -> event.report().awaitsCleanup())
+                            .reduce((_, last) -> last))
+                    .as("`always` precedes the rollback")
+                    .isNotEqualTo(Optional.of(true));
+        }
+        if (next instanceof StepDecision.Perform(var steps, var _) && journal.phase() != RunPhase.FAILED) {
+            checkStep(now, steps.getFirst());
         }
         if (!(next instanceof RunDecision.Observe
+                || next == Task.BEGIN
                 || next == Task.LOCK
-                || next == Task.RECONCILE
-                || seen.latest() instanceof Observations.RollbackDue)) {
-            checkFreshObservations(start, seen, intent, next);
+                || next == Task.RECONCILE)) {
+            checkFreshObservations(start, now, intent, next);
         }
         var results = new ArrayList<RunState>();
-        for (var happening : listHappenings(journal, next)) {
+        for (var happening : listHappenings(journal, seen, next)) {
             var state = journal;
             for (var event : happening.events()) {
                 state = state.applyEvent(event);
                 note(state);
             }
-            results.add(explore(start, state, seen.after(next, happening.result()), intent));
+            var after = seen.after(next, happening.result());
+            var trail = now.trail().after(next, happening);
+            results.add(explore(start, intent, new Situation(state, after, trail)));
+            if (next instanceof StepDecision.Perform && seen.interrupt() == CancellationMode.NONE) {
+                for (var interrupt : List.of(CancellationMode.ROLL_BACK, CancellationMode.STOP_NOW)) {
+                    results.add(explore(start, intent, new Situation(state, after.with(interrupt), trail)));
+                }
+            }
         }
+        explored.put(now, results.getFirst());
         return results.getFirst();
     }
 
-    private RunState checkEnd(RunState journal, RunDecision.End end) {
+    /** Steps run in order and once, and only after observations that no pause has made stale. */
+    private void checkStep(Situation now, RunPlan.Step step) {
+        var journal = now.journal();
+        var trail = now.trail();
+        assertThat(journal.phase()).isIn(RunPhase.FORWARD, RunPhase.COMMITTING, RunPhase.COMMITTED);
+        assertThat(now.seen().interrupt()).isNotEqualTo(CancellationMode.STOP_NOW);
+        if (isLetter(step, 'v')) {
+            return;
+        }
+        assertThat(journal.finished()).doesNotContain(step.index());
+        assertThat(trail.guards()).contains("new login");
+        if (journal.phase() != RunPhase.COMMITTED) {
+            assertThat(journal.findNextStep()).contains(step);
+            assertThat(now.seen().interrupt()).isEqualTo(CancellationMode.NONE);
+            assertThat(trail.guards()).contains("outage");
+        }
+        if (trail.hasWaited()) {
+            assertThat(trail.guards()).contains("edit during prompt");
+        }
+        if (stages.getFirst().startsWith("v")
+                && journal.steps().values().stream().noneMatch(StaleCheckFinder::hasBegunChange)) {
+            assertThat(trail.hasFreshCheck())
+                    .as("the check precedes the first change")
+                    .isTrue();
+        }
+    }
+
+    private RunState checkEnd(RunState journal, RunDecision.End end, boolean isNewRun) {
         var last = end.ending()
                 .map(ending -> journal.applyEvent(new RunEvent.RunEnded(AT, ending)))
                 .orElse(journal);
@@ -146,10 +247,10 @@ class RunDecisionTest {
         note(last);
         boolean mayRunOthers = last.phase() == RunPhase.ENDED || last.phase() == RunPhase.COMMITTED;
         // After a refusal, the hosts may belong to another controller or to a later run.
-        if (mayRunOthers || !(end.outcome() instanceof RunOutcome.NotStartedOutcome)) {
+        if ((mayRunOthers && !isNewRun) || !(end.outcome() instanceof RunOutcome.NotStartedOutcome)) {
             assertThat(end.releasesLocks()).as("%s", end).isEqualTo(mayRunOthers);
         }
-        if (end.outcome() instanceof RunOutcome.NotStartedOutcome) {
+        if (end.outcome() instanceof RunOutcome.NotStartedOutcome && !isNewRun) {
             assertThat(last.phase()).isEqualTo(journal.phase());
             assertThat(last.isStopped()).isEqualTo(journal.isStopped());
         }
@@ -157,8 +258,10 @@ class RunDecisionTest {
     }
 
     /** No host changes before this process has locked the hosts and looked at them. */
-    private static void checkFreshObservations(RunState start, Observations seen, RunIntent intent, Next next) {
-        var required = new ArrayList<>(List.of("other controller"));
+    private static void checkFreshObservations(RunState start, Situation now, RunIntent intent, Next next) {
+        var seen = now.seen();
+        boolean isNewRun = intent instanceof RunIntent.Apply;
+        var required = new ArrayList<>(List.of(isNewRun ? "stale plan" : "other controller"));
         boolean goesForward = intent.equals(RESUME)
                 && start.plan().isPresent()
                 && start.phase() != RunPhase.FAILED
@@ -172,11 +275,14 @@ class RunDecisionTest {
                         case ENDED -> List.of("later change");
                         case COMMITTED, FAILED, BACKWARD -> List.of();
                     });
-        } else if (start.phase() != RunPhase.COMMITTED) {
+        } else if (start.phase() != RunPhase.COMMITTED && !isNewRun) {
             required.addAll(List.of("later conflict with undo", "host ahead of undo"));
         }
-        if (next == Task.RUN_STEPS) {
+        if (next instanceof StepDecision.Perform && goesForward && now.journal().phase() != RunPhase.FAILED) {
             required.add("edited file");
+            if (start.isStopped()) {
+                required.add("running command");
+            }
             if (start.phase() != RunPhase.COMMITTED && !start.isStopped()) {
                 required.add("released service");
             }
@@ -188,7 +294,7 @@ class RunDecisionTest {
         if (next instanceof RunDecision.Undo && seen.latest() instanceof Observations.Failed) {
             required.add("rollback blocker");
         }
-        assertThat(seen.done()).contains(Task.LOCK, Task.RECONCILE);
+        assertThat(seen.done()).contains(Task.LOCK, isNewRun ? Task.BEGIN : Task.RECONCILE);
         assertThat(seen.done().stream()
                         .flatMap(done -> done instanceof RunDecision.Observe(var guard)
                                 ? Stream.of(guard.name())
@@ -198,18 +304,31 @@ class RunDecisionTest {
     }
 
     /** The first entry has no fault. */
-    private static List<Happening> listHappenings(RunState journal, Next next) {
+    private List<Happening> listHappenings(RunState journal, Observations seen, Next next) {
         return switch (next) {
             case Task task ->
                 switch (task) {
-                    case BEGIN, STORE_PLAN -> throw new AssertionError("the run has begun");
+                    case BEGIN ->
+                        List.of(new Happening(
+                                List.of(new RunEvent.RunBegan(
+                                        AT, "run", "test", HOSTS, 1, LocalHostsRun.CALL, Optional.empty())),
+                                Optional.empty()));
+                    case STORE_PLAN ->
+                        List.of(
+                                Happening.of(
+                                        new Observations.Ready(),
+                                        planStage(
+                                                0,
+                                                stages.getFirst(),
+                                                stages.size() == 1 ? StageKind.LAST : StageKind.INTERMEDIATE)),
+                                Happening.of(new Observations.Refused(List.of(LOST), true)));
                     case LOCK ->
                         List.of(
                                 lock(List.of(), List.of()),
                                 lock(List.of(), List.of(LOST)),
                                 lock(List.of(LOST), List.of()),
                                 lock(List.of(), List.of(LOST, LOST, LOST)));
-                    case RECONCILE, REMEMBER_EDITS -> List.of(Happening.NOTHING);
+                    case RECONCILE, REMEMBER_EDITS, RECORD_VERSIONS -> List.of(Happening.NOTHING);
                     case ANNOUNCE_RESUME ->
                         List.of(
                                 Happening.of(new Observations.Ready(), new RunEvent.RunResumed(AT)),
@@ -218,26 +337,11 @@ class RunDecisionTest {
                         List.of(
                                 Happening.of(new Observations.Ready(), new RunEvent.RetryBegan(AT, 2)),
                                 Happening.of(new Observations.RetryRefused(LOST)));
-                    case RUN_STEPS, END_OUTAGE -> runSteps(journal);
-                    case CLEAN_UP ->
-                        List.of(
-                                Happening.NOTHING,
-                                Happening.of(new Observations.Finished(new RunOutcome.InterruptedOutcome(CAUSE))));
                 };
-            case RunDecision.Observe(var guard) ->
-                List.of(
-                        Happening.NOTHING,
-                        Happening.of(
-                                switch (guard.check()) {
-                                    case RunGuard.Refuses(var releasesLocks, var _) ->
-                                        new Observations.Refused(List.of(LOST), releasesLocks);
-                                    case RunGuard.Asks _ ->
-                                        new Observations.Finished(new RunOutcome.DecisionRequiredOutcome(List.of()));
-                                    case RunGuard.Interrupts _ ->
-                                        new Observations.Finished(new RunOutcome.InterruptedOutcome(CAUSE));
-                                    case RunGuard.RollsBack _ -> new Observations.RollbackDue(CAUSE);
-                                }));
-            case RunDecision.ReportFailure _ -> List.of(Happening.of(fail(journal, 0)), Happening.of(fail(journal, 1)));
+            case StepDecision.Answer answer -> listStepHappenings(journal, seen, answer);
+            case RunDecision.Observe(var guard) -> observe(guard);
+            case RunDecision.ReportFailure _ ->
+                List.of(Happening.of(fail(journal, 0, false)), Happening.of(fail(journal, 1, false)));
             case RunDecision.RecordFailure(var event) ->
                 List.of(Happening.of(new Observations.FailureRecorded(), event));
             case RunDecision.Undo _ ->
@@ -259,50 +363,110 @@ class RunDecisionTest {
                 new Observations.Locked(new RunLockManager.LockAcquisitionResult(rejected, unavailable), HOSTS.size()));
     }
 
-    /** A run with an interpreter has results, and records its failure before the rollback. */
-    private static Result fail(RunState journal, long resultsLength) {
-        if (journal.phase() == RunPhase.COMMITTED) {
-            return new Observations.Finished(
-                    new RunOutcome.ManualInterventionOutcome(CAUSE, true, List.of(LOST), Set.of()));
-        }
-        var report = new FailureReport(List.of(), resultsLength, false, false, Map.of(), Optional.empty());
-        return new Observations.Failed(new RunEvent.RunFailed(AT, CAUSE, 1, report, List.of()));
+    private static List<Happening> observe(RunGuard guard) {
+        var interrupted = new Observations.Finished(new RunOutcome.InterruptedOutcome(CAUSE));
+        Result objection = switch (guard.check()) {
+            case RunGuard.Refuses(var releasesLocks, var _) -> new Observations.Refused(List.of(LOST), releasesLocks);
+            case RunGuard.Asks _ -> new Observations.Finished(new RunOutcome.DecisionRequiredOutcome(List.of()));
+            case RunGuard.Interrupts _ -> interrupted;
+            case RunGuard.RollsBack _ -> new Observations.RollbackDue(CAUSE);
+            case RunGuard.Fails(var mayRollBack, var _) ->
+                mayRollBack
+                        ? new Observations.Obstructed(
+                                guard.name().endsWith("login")
+                                        ? new StopCause.LoginFailed(Map.of("c", "refused"), Optional.empty())
+                                        : CAUSE)
+                        : interrupted;
+        };
+        return List.of(Happening.NOTHING, Happening.of(objection));
     }
 
-    private static List<Happening> runSteps(RunState journal) {
+    /** A run with an interpreter has results, and records its failure before the rollback. */
+    private Result fail(RunState journal, long resultsLength, boolean isVerdict) {
+        boolean awaitsCleanup = resultsLength > 0
+                && journal.plan().filter(plan -> !plan.hasLastStage()).isPresent();
+        return new Observations.Failed(createFailure(journal, resultsLength, awaitsCleanup), isVerdict);
+    }
+
+    private static RunEvent.RunFailed createFailure(RunState journal, long resultsLength, boolean awaitsCleanup) {
+        var report = new FailureReport(List.of(), resultsLength, awaitsCleanup, false, Map.of(), Optional.empty());
+        return new RunEvent.RunFailed(
+                AT, CAUSE, journal.plan().map(plan -> plan.stages().size()).orElse(0), report, List.of());
+    }
+
+    private List<Happening> listStepHappenings(RunState journal, Observations seen, StepDecision.Answer answer) {
+        int stepCount = journal.plan().orElseThrow().steps().size();
+        return switch (answer) {
+            case StepDecision.BeginPass _ -> List.of(Happening.of(new Observations.PassBegun()));
+            case StepDecision.ObserveBefore(var guard, var _) -> observe(guard);
+            case StepDecision.Confirm(var step, var _) ->
+                List.of(Happening.of(new Observations.Confirmed(true)), Happening.of(new Observations.Declined(step)));
+            case StepDecision.Perform(var steps, var mode) ->
+                perform(
+                        journal,
+                        steps.getFirst(),
+                        mode,
+                        seen.pass().orElseThrow().repairs());
+            case StepDecision.PlanStage _ ->
+                List.of(
+                        Happening.of(
+                                new Observations.StagePlanned(planStage(stepCount, stages.getLast(), StageKind.LAST))),
+                        Happening.of(fail(journal, 1, true)),
+                        Happening.of(new Observations.CannotContinue("the playbook has changed")));
+            case StepDecision.BeginStage(var stage) ->
+                List.of(
+                        Happening.of(
+                                new Observations.Ready(),
+                                new RunEvent.StagePlanned(AT, stage.plan(), Optional.empty())),
+                        Happening.of(new Observations.Obstructed(CAUSE)));
+            case StepDecision.PlanCleanup(var latest) ->
+                List.of(Happening.of(
+                        new Observations.FailureRecorded(),
+                        latest.isPresent()
+                                ? createFailure(journal, 1, false)
+                                : new RunEvent.StagePlanned(
+                                        AT,
+                                        planStage(stepCount, "u", StageKind.CLEANUP)
+                                                .plan(),
+                                        Optional.empty())));
+        };
+    }
+
+    /** The step succeeds, or fails or loses the connection on one host after the earlier hosts have succeeded. */
+    private static List<Happening> perform(
+            RunState journal,
+            RunPlan.Step step,
+            StepMode mode,
+            Optional<RunOutcome.ManualInterventionOutcome> repairs) {
+        int index = step.index();
+        var failed = new Observations.Performed(
+                step,
+                Optional.of(CAUSE),
+                mode == StepMode.REVERSIBLE
+                        ? repairs
+                        : Optional.of(new RunOutcome.ManualInterventionOutcome(CAUSE, true, List.of(LOST), Set.of())));
         var happenings = new ArrayList<Happening>();
         var events = new ArrayList<RunEvent>();
-        for (var step : journal.plan().orElseThrow().steps()) {
-            int index = step.index();
-            if (journal.finished().contains(index)) {
-                continue;
-            }
+        if (journal.finished().contains(index)) {
+            events.add(new RunEvent.StepResumed(AT, index, Map.of()));
+        } else {
             events.add(step.commits() ? new RunEvent.CommitBegan(AT, index) : step.toWriteAheadEvent(AT));
-            for (var host : step.actionsOn("a").isEmpty() ? List.<String>of() : HOSTS) {
-                for (var fault : List.of(
-                        new ActionResult.FailedResult(FAILURE, Duration.ZERO),
-                        new ActionResult.UnknownOutcomeResult(FAILURE, Duration.ZERO))) {
-                    var failing = new ArrayList<>(events);
-                    failing.add(new RunEvent.ActionEnded(AT, index, host, 0, fault));
-                    addFailures(happenings, journal, failing);
-                }
-                events.add(new RunEvent.ActionEnded(AT, index, host, 0, SUCCESS));
+        }
+        for (var host : step.actionsOn("a").isEmpty() || isLetter(step, 'v') ? List.<String>of() : HOSTS) {
+            for (var fault : List.of(
+                    new ActionResult.FailedResult(FAILURE, Duration.ZERO),
+                    new ActionResult.UnknownOutcomeResult(FAILURE, Duration.ZERO))) {
+                var failing = new ArrayList<>(events);
+                failing.add(new RunEvent.ActionEnded(AT, index, host, 0, fault));
+                happenings.add(new Happening(failing, Optional.of(failed)));
             }
-            addFailures(happenings, journal, events);
-            events.add(step.commits() ? new RunEvent.RunCommitted(AT, index) : new RunEvent.StepEnded(AT, index));
+            events.add(new RunEvent.ActionEnded(AT, index, host, 0, SUCCESS));
         }
+        happenings.add(new Happening(List.copyOf(events), Optional.of(failed)));
+        events.add(step.commits() ? new RunEvent.RunCommitted(AT, index) : new RunEvent.StepEnded(AT, index));
         happenings.addFirst(
-                new Happening(events, Optional.of(new Observations.Finished(new RunOutcome.SuccessOutcome()))));
+                new Happening(events, Optional.of(new Observations.Performed(step, Optional.empty(), repairs))));
         return happenings;
-    }
-
-    private static void addFailures(List<Happening> happenings, RunState journal, List<RunEvent> events) {
-        var state = journal;
-        for (var event : events) {
-            state = state.applyEvent(event);
-        }
-        happenings.add(new Happening(List.copyOf(events), Optional.of(fail(state, 0))));
-        happenings.add(new Happening(List.copyOf(events), Optional.of(fail(state, 1))));
     }
 
     private static Happening undo(RunState journal, List<String> hosts, boolean isForced) {
@@ -318,7 +482,11 @@ class RunDecisionTest {
         return new Happening(events, Optional.of(new Observations.Undone(CAUSE, result, isForced)));
     }
 
-    private static RunPlan createPlan(String letters) {
+    private static boolean isLetter(RunPlan.Step step, char letter) {
+        return step.name().charAt(0) == letter;
+    }
+
+    private static RunEvent.RunPlanned planStage(int firstStep, String letters, StageKind kind) {
         var steps = new ArrayList<RunPlan.Step>();
         for (int index = 0; index < letters.length(); index++) {
             char letter = letters.charAt(index);
@@ -326,14 +494,33 @@ class RunDecisionTest {
             if (letter == 'u' || letter == 'x') {
                 var command = new MinimalSteps.CommandParameters(List.of("do"), List.of("undo"), letter == 'x');
                 HOSTS.forEach(host -> actions.put(host, List.of(command.toAction())));
+            } else if (letter == 'v') {
+                actions.put(
+                        "a",
+                        List.of(new RunCommandAction(
+                                List.of("true"),
+                                Optional.empty(),
+                                Duration.ofMinutes(1),
+                                new CommandSideEffect.NoSideEffect())));
             } else if (letter == 'k') {
                 HOSTS.forEach(host -> actions.put(host, List.of()));
             }
             var roles = letter == 'k' ? Set.of(StepExecutionRole.CHECKPOINT) : Set.<StepExecutionRole>of();
+            var question = Optional.of(new ConfirmationPrompt("Go on?", Duration.ofMinutes(1)))
+                    .filter(_ -> letter == 'p');
             steps.add(new RunPlan.Step(
-                    index, "step", "command", roles, actions, letter == 'c', true, Optional.empty(), Optional.empty()));
+                    firstStep + index,
+                    String.valueOf(letter),
+                    "command",
+                    kind == StageKind.CLEANUP ? Set.of(RunPlan.CLEANUP) : roles,
+                    actions,
+                    letter == 'c',
+                    true,
+                    question,
+                    Optional.empty()));
         }
-        return new RunPlan(steps);
+        var stage = new RunPlan.Stage(firstStep, kind, false, List.of(), 0, Optional.empty());
+        return new RunEvent.RunPlanned(AT, new RunPlan(steps, List.of(stage)), Optional.empty());
     }
 
     @Test
@@ -347,6 +534,10 @@ class RunDecisionTest {
                 case RunGuard.Asks _ -> "The command asks for `--assume-done` or `--assume-not-done`.";
                 case RunGuard.Interrupts _ -> "The command ends, and the run stays unfinished.";
                 case RunGuard.RollsBack _ -> "The run rolls back.";
+                case RunGuard.Fails(var mayRollBack, var _) ->
+                    mayRollBack
+                            ? "The run fails, as if a step had failed."
+                            : "The command ends, and the run stays unfinished.";
             };
             table.append("| %s | %s | %s | %s | %s |\n"
                     .formatted(guard.name(), toWords(guard.moment()), courses, guard.observes(), consequence));
