@@ -1,6 +1,8 @@
 package dev.runbook;
 
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
+import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
@@ -20,6 +22,7 @@ import dev.runbook.api.action.RevertAction;
 import dev.runbook.engine.controller.reports.json.JsonLinesWriter;
 import dev.runbook.engine.controller.reports.json.JsonOutputRecord;
 import dev.runbook.engine.language.catalog.Catalog;
+import dev.runbook.engine.runtime.journal.RunState;
 import dev.runbook.engine.transport.shell.wire.RemoteProcessChannel;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
@@ -155,6 +158,23 @@ class ArchitectureTest {
                         "SimulatedCluster.changeLeader",
                         "SimulatedCluster.formsQuorum",
                         "TemporaryClusterSimulator.findLeader");
+    }
+
+    /** Other classes ask {@code RunDecision} which commands a run accepts, so that each answer exists once. */
+    @Test
+    void allowsOnlyDecisionAndReportsToLookAtPhaseOfRun() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackages(listPackages("engine.runtime.execute", "engine.controller.reports"))
+                .and(not(belongToAnyOf(RunState.class)))
+                .should()
+                .dependOnClassesThat(belongToAnyOf(RunState.RunPhase.class))
+                .orShould()
+                .accessTargetWhere(describe(
+                        "reads the phase",
+                        access -> access.getTargetOwner().isEquivalentTo(RunState.class)
+                                && access.getName().equals("phase")))
+                .check(ALL);
     }
 
     @Test

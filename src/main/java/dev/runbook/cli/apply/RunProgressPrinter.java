@@ -18,6 +18,7 @@ import dev.runbook.engine.controller.reports.FailureFormatter;
 import dev.runbook.engine.controller.reports.FollowUpCommandSuggester;
 import dev.runbook.engine.controller.reports.RunProgressFormatter;
 import dev.runbook.engine.controller.reports.RunRecap;
+import dev.runbook.engine.controller.reports.RunStatusFormatter;
 import dev.runbook.engine.controller.reports.json.RunJsonOutputMapper;
 import dev.runbook.engine.controller.reports.live.LiveRunTracker;
 import dev.runbook.engine.controller.runs.PreviousRun;
@@ -26,11 +27,11 @@ import dev.runbook.engine.controller.store.RunStore;
 import dev.runbook.engine.language.catalog.Catalog;
 import dev.runbook.engine.runtime.execute.RevertPlanBuilder;
 import dev.runbook.engine.runtime.execute.RunCancellationSignal;
+import dev.runbook.engine.runtime.execute.RunDecision;
 import dev.runbook.engine.runtime.execute.RunOutcome;
 import dev.runbook.engine.runtime.execute.RunOwnershipTransfer;
 import dev.runbook.engine.runtime.journal.JournalFile;
 import dev.runbook.engine.runtime.journal.RunEvent;
-import dev.runbook.engine.runtime.journal.RunState;
 import dev.runbook.engine.transport.NodeSet;
 import dev.runbook.etcd.cluster.components.UnreleasedHolds;
 import dev.runbook.etcd.cluster.downtime.ApiDowntimeCalculator;
@@ -102,7 +103,8 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
      */
     @Override
     public ProgressTracker onRunStarted(NodeSet fleet, RunCancellationSignal interrupt) {
-        signals = Optional.of(SignalWatcher.startWatching(interrupt, terminal, this::currentRunPhase));
+        signals = Optional.of(SignalWatcher.startWatching(
+                interrupt, terminal, () -> RunStatusFormatter.describeResponseToSignal(events())));
         terminal.environment().hosts().markChanged();
         if (fleet.isSimulated()) {
             return ProgressTracker.NONE;
@@ -227,10 +229,6 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
         return List.copyOf(events);
     }
 
-    private RunState.RunPhase currentRunPhase() {
-        return JournalFile.replayEvents(events()).phase();
-    }
-
     /**
      * Shows the result of a rollback that the user requested. If a later run has replaced the cluster, also explains
      * how to rejoin the hosts.
@@ -323,14 +321,12 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
         RunRecap.of(events(), outcome)
                 .filter(recap -> needsRecap || !recap.failed().isEmpty())
                 .ifPresent(recap -> terminal.printLines(recap.render()));
-        var code = showOutcome(next, outcome, lockedHosts);
+        showOutcome(next, outcome, lockedHosts);
         showRetainedData(next, outcome);
         showHeldComponents(next, outcome);
         terminal.printProblems(heldByOtherRuns);
         terminal.printProblems(result.logins().problems());
-        if (result.logins().hasErrors() || !heldByOtherRuns.isEmpty()) {
-            code = ExitCode.STUCK;
-        }
+        var code = leavesWorkToUser(result, next) ? ExitCode.STUCK : ExitCode.of(outcome);
         var label = "  next: ";
         for (var step : next.suggestCommandsFor(outcome)) {
             terminal.println(label + (step.condition().isEmpty() ? "" : step.condition() + ": ") + step.command()
@@ -340,7 +336,7 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
         // Do not warn about the host locks of a run that stopped before its commit step, because such a run keeps its
         // locks intentionally. Also do not warn if another runbook process has taken over the run, because the locks
         // then belong to that process.
-        if ((next.isRunCommitted() || currentRunPhase() == RunState.RunPhase.ENDED)
+        if (!RunDecision.acceptsRollback(JournalFile.replayEvents(events()))
                 && !(outcome instanceof RunOutcome.LockLostOutcome)) {
             warnAboutUnreleasedLocks(lockedHosts);
         }
@@ -350,6 +346,16 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
         terminal.emitJson(
                 RunJsonOutputMapper.of(next, outcome, code.number(), verification.describePassedChecks(), lockedHosts));
         return code;
+    }
+
+    /** Returns whether the user must act for a reason that the outcome of the run does not show. */
+    private boolean leavesWorkToUser(RunResult result, FollowUpCommandSuggester run) {
+        if (result.logins().hasErrors() || !heldByOtherRuns.isEmpty()) {
+            return true;
+        }
+        return result.outcome() instanceof RunOutcome.SuccessOutcome
+                && (RevertPlanBuilder.isPartialRevert(run.events())
+                        || EtcdRunSummary.explainMissingBackup(run).isPresent());
     }
 
     /** Names the components that stay stopped if a committed run is left unfinished. */
@@ -478,18 +484,17 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
         RunRecap.of(events(), outcome).ifPresent(recap -> terminal.printLines(recap.render()));
     }
 
-    private ExitCode showOutcome(FollowUpCommandSuggester next, RunOutcome outcome, List<String> lockedHosts) {
+    private void showOutcome(FollowUpCommandSuggester next, RunOutcome outcome, List<String> lockedHosts) {
         var run = next.run();
         var style = terminal.style();
         var failures = FailureFormatter.of(style, events());
-        return switch (outcome) {
+        switch (outcome) {
             case RunOutcome.SuccessOutcome _
             when RevertPlanBuilder.isPartialRevert(events()) -> {
                 terminal.println(style.yellow("Partly reverted.") + " Run " + run
                         + " has taken back the steps that have an undo.");
                 terminal.println(
                         "  The changes of the commands without an undo remain. Take them back by hand. The warnings of the plan name the commands.");
-                yield ExitCode.STUCK;
             }
             case RunOutcome.SuccessOutcome _
             when EtcdRunSummary.explainMissingBackup(next).isPresent() -> {
@@ -501,7 +506,6 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
                 terminal.println("  next: "
                         + SuggestedCommand.of("doctor").withInventory().inBackticks()
                         + " shows the evidence for each side");
-                yield ExitCode.STUCK;
             }
             case RunOutcome.SuccessOutcome _ -> {
                 terminal.println(style.green("Done.") + " Run " + run + " succeeded.");
@@ -509,7 +513,6 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
                         .map(line -> "  " + line)
                         .toList());
                 verification.activeAlarmHint().ifPresent(advice -> terminal.println("  next: " + advice));
-                yield ExitCode.DONE;
             }
             case RunOutcome.RolledBackOutcome rolledBack -> {
                 terminal.println(style.yellow("Rolled back.") + " "
@@ -517,27 +520,23 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
                         + "). Cause:");
                 failures.renderOutcome(outcome).forEach(terminal::println);
                 verification.retainedArtifacts().forEach(line -> terminal.println("  " + line));
-                yield ExitCode.ROLLED_BACK;
+            }
+            case RunOutcome.CheckpointOutcome stopped
+            when !stopped.paused() -> {
+                terminal.println(style.yellow("Rolled back.") + " Run " + run + " has ended, and "
+                        + failures.describeChangesNotRolledBack(stopped) + ". Cause:");
+                failures.renderOutcome(outcome).forEach(terminal::println);
+                verification.retainedArtifacts().forEach(line -> terminal.println("  " + line));
             }
             case RunOutcome.CheckpointOutcome stopped -> {
-                var kept = failures.describeChangesNotRolledBack(stopped);
-                if (!stopped.paused()) {
-                    terminal.println(
-                            style.yellow("Rolled back.") + " Run " + run + " has ended, and " + kept + ". Cause:");
-                    failures.renderOutcome(outcome).forEach(terminal::println);
-                    verification.retainedArtifacts().forEach(line -> terminal.println("  " + line));
-                    yield ExitCode.ROLLED_BACK;
-                }
                 terminal.println(style.yellow("Paused.") + " Run " + run
                         + " was rolled back to its last checkpoint and still holds the host locks. Cause:");
                 failures.renderOutcome(outcome).forEach(terminal::println);
-                terminal.println("  kept: " + kept);
-                yield ExitCode.INTERRUPTED;
+                terminal.println("  kept: " + failures.describeChangesNotRolledBack(stopped));
             }
             case RunOutcome.StoppedOutcome _ -> {
                 terminal.println(style.red("Stopped.") + " Run " + run + " has failed, and nothing was undone. Cause:");
                 failures.renderOutcome(outcome).forEach(terminal::println);
-                yield ExitCode.STUCK;
             }
             case RunOutcome.InterruptedOutcome(var cause, var onlyForward) -> {
                 terminal.println(style.yellow("Interrupted.") + " Run " + run
@@ -549,13 +548,11 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
                                 : " Locked hosts: " + String.join(", ", lockedHosts) + "."));
                 failures.renderStopCause(cause).forEach(terminal::println);
                 onlyForward.ifPresent(reason -> terminal.println("  The run cannot be rolled back: " + reason));
-                yield ExitCode.INTERRUPTED;
             }
             case RunOutcome.LockLostOutcome(var by) -> {
                 terminal.println(style.yellow("Taken over.") + " This process is no longer executing run " + run
                         + ". It has stopped and will not write to the journal or roll anything back.");
                 terminal.println("  " + by);
-                yield ExitCode.INTERRUPTED;
             }
             case RunOutcome.ManualInterventionOutcome stuck -> {
                 terminal.println(style.red("Manual intervention required.") + " Run " + run
@@ -563,20 +560,17 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
                                 ? " is committed and cannot be rolled back. Remaining actions:"
                                 : " could not be rolled back completely. Remaining undo actions:"));
                 failures.renderOutcome(outcome).forEach(terminal::println);
-                yield ExitCode.STUCK;
             }
             case RunOutcome.DecisionRequiredOutcome(var inDoubt) -> {
                 terminal.println(style.red("Decision required.")
                         + " The run cannot continue, because it is unknown whether the following actions completed:");
                 inDoubt.forEach(action ->
                         failures.renderCommandWithUnknownOutcome(action).forEach(terminal::println));
-                yield ExitCode.STUCK;
             }
             case RunOutcome.NotStartedOutcome(var reasons) -> {
                 terminal.println(style.red("Not started.") + " Nothing was changed:");
                 failures.renderFailedActions(reasons).forEach(terminal::println);
-                yield ExitCode.PREFLIGHT;
             }
-        };
+        }
     }
 }

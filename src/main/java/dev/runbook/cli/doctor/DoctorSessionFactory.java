@@ -11,8 +11,8 @@ import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.controller.hosts.LockOwnerName;
 import dev.runbook.engine.formats.ssh.HostConnectionConfig;
 import dev.runbook.engine.language.inventory.source.SudoPasswordAvailability;
+import dev.runbook.engine.runtime.execute.RunDecision;
 import dev.runbook.engine.runtime.journal.JournalFile;
-import dev.runbook.engine.runtime.journal.RunState;
 import dev.runbook.etcd.cluster.lineage.Lineage;
 import dev.runbook.etcd.doctor.diagnosis.ShellCommandBuilder;
 import dev.runbook.etcd.doctor.evidence.EvidenceCollector;
@@ -61,9 +61,7 @@ final class DoctorSessionFactory {
         var localRuns = new LocalRunRecords(
                 Set.copyOf(store.listRuns()),
                 LockOwnerName::hasExited,
-                run -> JournalFile.replayEvents(store.readEventsBeforeCorruption(run))
-                                .phase()
-                        == RunState.RunPhase.COMMITTED);
+                run -> RunDecision.mustGoForward(JournalFile.replayEvents(store.readEventsBeforeCorruption(run))));
 
         var connector = new CliHostConnector(connections.withoutReconnecting());
         var nodes = connector.open(selected.get().hosts());

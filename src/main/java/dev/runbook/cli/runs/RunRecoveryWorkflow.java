@@ -18,10 +18,10 @@ import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.runtime.execute.ChangedHostFinder;
 import dev.runbook.engine.runtime.execute.PendingRollbackHostFinder;
 import dev.runbook.engine.runtime.execute.RemainingChanges;
+import dev.runbook.engine.runtime.execute.RunDecision;
 import dev.runbook.engine.runtime.execute.RunOutcome;
 import dev.runbook.engine.runtime.execute.ServiceHolds;
 import dev.runbook.engine.runtime.execute.UnknownOutcomeAction;
-import dev.runbook.engine.runtime.journal.RollbackObstacle;
 import dev.runbook.engine.runtime.journal.RunState;
 import dev.runbook.engine.transport.NodeSet;
 import java.io.IOException;
@@ -63,7 +63,7 @@ record RunRecoveryWorkflow(
                     .forEach(risk -> terminal.printNote("warning: " + risk + "."));
         }
         var hosts = String.join(", ", run.startEvent().hosts());
-        var question = run.state().phase() == RunState.RunPhase.BACKWARD
+        var question = RunDecision.resumesRollback(run.state())
                 ? "Run " + run.runId() + " was rolling back. Continue the rollback on " + hosts + "?"
                 : "Resume run " + run.runId() + " on " + hosts + describeNextStep(run.state()) + "?";
         return confirmAndExecute(
@@ -127,9 +127,7 @@ record RunRecoveryWorkflow(
                         + " will be rolled back without waiting for any service to become ready. A running kubelet"
                         + " starts the old member and API server as soon as their manifests are back. They are not part of"
                         + " the new cluster, so keep clients away from each host until it rejoins."));
-        var obstacle = run.state().phase() == RunState.RunPhase.BACKWARD
-                ? Optional.<RollbackObstacle>empty()
-                : RollbackObstacle.find(run.state());
+        var obstacle = RunDecision.findReasonToStop(run.state());
         return confirmAndExecute(
                 run,
                 RecoveryRequest.Purpose.ROLLBACK,

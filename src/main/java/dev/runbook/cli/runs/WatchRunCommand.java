@@ -108,23 +108,23 @@ final class WatchRunCommand implements Callable<Integer> {
                         run, RunOutcome.StoppedOutcome.of(JournalFile.replayEvents(events)), List.of(), List.of()));
             case PARTLY_APPLIED -> {
                 terminal.println(style.yellow("Partly applied.") + " Run " + run + " has ended at a checkpoint.");
-                yield ExitCode.ROLLED_BACK;
+                yield ExitCode.of(ending);
             }
             case PAUSED -> {
                 terminal.println(style.yellow("Paused.") + " Run " + run + " was rolled back to its last checkpoint.");
                 printFailuresAndNextCommands(terminal, next);
-                yield ExitCode.INTERRUPTED;
+                yield ExitCode.of(ending);
             }
             case INTERRUPTED -> {
                 terminal.println(style.yellow("Interrupted.") + " Run " + run
                         + " is unfinished, and no process on this machine is executing it.");
                 printFailuresAndNextCommands(terminal, next);
-                yield ExitCode.INTERRUPTED;
+                yield ExitCode.of(ending);
             }
             case STUCK -> {
                 terminal.println(style.red("Manual intervention required.") + " Run " + run + " has stopped.");
                 printFailuresAndNextCommands(terminal, next);
-                yield ExitCode.STUCK;
+                yield ExitCode.of(ending);
             }
         };
     }

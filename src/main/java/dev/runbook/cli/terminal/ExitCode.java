@@ -1,5 +1,9 @@
 package dev.runbook.cli.terminal;
 
+import dev.runbook.engine.runtime.execute.RunDecision;
+import dev.runbook.engine.runtime.execute.RunOutcome;
+import dev.runbook.engine.runtime.journal.RunEvent;
+
 /** The exit codes of the process, as documented in docs/reference/exit-codes.md. */
 public enum ExitCode {
     /** The command succeeded, or there was nothing to change. */
@@ -23,6 +27,21 @@ public enum ExitCode {
 
     ExitCode(int number) {
         this.number = number;
+    }
+
+    /** Returns the exit code for the outcome of a run. */
+    public static ExitCode of(RunOutcome outcome) {
+        return outcome instanceof RunOutcome.NotStartedOutcome ? PREFLIGHT : of(RunDecision.toExitState(outcome));
+    }
+
+    /** Returns the exit code for the ending that a journal records. */
+    public static ExitCode of(RunEvent.ExitState ending) {
+        return switch (ending) {
+            case SUCCEEDED -> DONE;
+            case ROLLED_BACK, PARTLY_APPLIED -> ROLLED_BACK;
+            case STUCK, STOPPED -> STUCK;
+            case INTERRUPTED, PAUSED -> INTERRUPTED;
+        };
     }
 
     public int number() {

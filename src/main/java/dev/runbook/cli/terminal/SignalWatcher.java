@@ -2,7 +2,6 @@ package dev.runbook.cli.terminal;
 
 import dev.runbook.engine.runtime.execute.RunCancellationSignal;
 import dev.runbook.engine.runtime.execute.RunCancellationSignal.CancellationMode;
-import dev.runbook.engine.runtime.journal.RunState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -18,8 +17,9 @@ public final class SignalWatcher implements AutoCloseable {
 
     private SignalWatcher() {}
 
+    /** @param response says what the run does about a request to stop */
     public static SignalWatcher startWatching(
-            RunCancellationSignal interrupt, Terminal terminal, Supplier<RunState.RunPhase> phase) {
+            RunCancellationSignal interrupt, Terminal terminal, Supplier<String> response) {
         var signals = new SignalWatcher();
         if (!terminal.environment().ownsProcess()) {
             return signals;
@@ -33,8 +33,8 @@ public final class SignalWatcher implements AutoCloseable {
                     terminal.printNote("Stopping immediately.");
                     interrupt.requestStop(CancellationMode.STOP_NOW);
                 } else {
-                    terminal.printNote(describeResponse(phase.get()) + " Press Ctrl-C "
-                            + (hasSeenCtrlC.get() ? "again" : "twice") + " to stop immediately.");
+                    terminal.printNote(response.get() + " Press Ctrl-C " + (hasSeenCtrlC.get() ? "again" : "twice")
+                            + " to stop immediately.");
                     interrupt.requestStop(CancellationMode.ROLL_BACK);
                 }
             });
@@ -49,16 +49,6 @@ public final class SignalWatcher implements AutoCloseable {
             }
         }
         return signals;
-    }
-
-    private static String describeResponse(RunState.RunPhase phase) {
-        return switch (phase) {
-            case NEW, FORWARD, PAUSED -> "Stopping and rolling back the run.";
-            case COMMITTING -> "The run is executing its commit step and will continue if that step succeeds.";
-            case COMMITTED, ENDED -> "The run can no longer be rolled back and will continue until it finishes.";
-            case FAILED -> "The run has failed, and will continue until it has rolled back or stopped.";
-            case BACKWARD -> "The rollback will continue until it finishes.";
-        };
     }
 
     @Override

@@ -23,7 +23,7 @@ final class HintFollower {
             "(?:pass|with|add) `?(--unreachable [\\w,]+|-e allow=[\\w,-]+|-e 'allow=[^']+'|--trust-plan \\w+|--from-node etcd\\d|--force)");
 
     /** The only work that the output may leave to a person, because nothing else is broken: to bring the lost hosts back. */
-    private static final Pattern NEEDS_REPAIR = Pattern.compile("fix the problems listed above|When the host is back");
+    private static final Pattern NEEDS_REPAIR = Pattern.compile("fix the listed problems|When the host is back");
 
     private final IncidentSite site;
     private final Random random;

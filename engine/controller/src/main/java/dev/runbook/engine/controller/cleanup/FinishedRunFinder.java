@@ -8,9 +8,9 @@ import dev.runbook.engine.controller.runs.PreviousRun;
 import dev.runbook.engine.controller.store.RunLock;
 import dev.runbook.engine.controller.store.RunStore;
 import dev.runbook.engine.language.catalog.Catalog;
+import dev.runbook.engine.runtime.execute.RunDecision;
 import dev.runbook.engine.runtime.journal.JournalFile;
 import dev.runbook.engine.runtime.journal.RunEvent;
-import dev.runbook.engine.runtime.journal.RunState;
 import java.io.IOException;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -96,6 +96,6 @@ record FinishedRunFinder(Catalog catalog, RunStore store, Clock clock) {
     }
 
     private static boolean hasEnded(List<RunEvent> events) {
-        return JournalFile.replayEvents(events).phase() == RunState.RunPhase.ENDED;
+        return !RunDecision.isUnfinished(JournalFile.replayEvents(events));
     }
 }

@@ -4,9 +4,9 @@ import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.engine.runtime.execute.PendingRollbackHostFinder;
 import dev.runbook.engine.runtime.execute.RevertScheduler;
+import dev.runbook.engine.runtime.execute.RunDecision;
 import dev.runbook.engine.runtime.execute.RunOutcome;
 import dev.runbook.engine.runtime.journal.JournalFile;
-import dev.runbook.engine.runtime.journal.RollbackObstacle;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunPlan;
 import dev.runbook.engine.runtime.journal.RunState;
@@ -88,100 +88,94 @@ public record FollowUpCommandSuggester(String run, List<RunEvent> events) {
     public String formatResumeOrRollbackCommands(String... options) {
         var resume = SuggestedCommand.of("resume", run).with(options);
         var rollback = SuggestedCommand.of("rollback", run).with(options);
-        return resume.inBackticks() + (isRunCommitted() ? "" : " or " + rollback.inBackticks());
+        return resume.inBackticks()
+                + (RunDecision.acceptsRollback(JournalFile.replayEvents(events))
+                        ? " or " + rollback.inBackticks()
+                        : "");
     }
 
     /** Returns the suggested next commands for the outcome of a run, with the most common command first. */
     public List<FollowUp> suggestCommandsFor(RunOutcome outcome) {
-        var resume = SuggestedCommand.of("resume", run);
-        var steps = new ArrayList<FollowUp>();
-        switch (outcome) {
-            case RunOutcome.SuccessOutcome _, RunOutcome.RolledBackOutcome _, RunOutcome.NotStartedOutcome _ -> {}
-            case RunOutcome.InterruptedOutcome interrupted -> {
-                steps.add(new FollowUp("", resume, isRollingBack() ? "to continue the rollback" : "to continue"));
-                if (interrupted.rollbackBlocker().isEmpty()) {
-                    steps.addAll(suggestRollback());
-                }
-            }
-            case RunOutcome.CheckpointOutcome stopped -> {
-                if (stopped.paused()) {
-                    steps.add(new FollowUp("fix the cause, then", resume, "to retry from the checkpoint"));
-                    steps.addAll(suggestRollback());
-                }
-            }
-            case RunOutcome.StoppedOutcome _ -> steps.addAll(suggestCommandsAfterStop());
-            case RunOutcome.LockLostOutcome _ ->
-                steps.add(new FollowUp(
-                        "wait for the other runbook controller to finish. Use this command only if that controller has"
-                                + " stopped or `runbook unlock` has released its lock",
-                        resume,
-                        "to continue"));
-            case RunOutcome.ManualInterventionOutcome stuck -> {
-                steps.add(new FollowUp(
-                        "fix the problems listed above, then run this command",
-                        resume,
-                        stuck.committed() ? "to complete the run" : "to continue the rollback"));
-                steps.addAll(stuck.committed() ? suggestRevert() : suggestSkippingUnreachableHosts(stuck));
-            }
-            case RunOutcome.DecisionRequiredOutcome(var inDoubt) -> {
-                var decisions = inDoubt.stream()
-                        .map(action -> (action.step() + 1) + ":" + action.host())
-                        .distinct()
-                        .flatMap(action -> Stream.of("--assume-done", action))
-                        .toList();
-                steps.add(new FollowUp(
-                        "check on the hosts whether each action completed. For each action that did not, replace"
-                                + " --assume-done with --assume-not-done in this command",
-                        resume.with(decisions),
-                        "to continue"));
-                steps.addAll(suggestRollback());
-            }
-        }
         // Simulated hosts are lost when the runbook process exits, so a simulated run cannot be resumed.
-        return run.endsWith("-sim") ? List.of() : steps;
+        return run.endsWith("-sim") ? List.of() : suggestCommandsForRealHosts(outcome);
     }
 
-    /** Returns those of the commands {@code resume} and {@code revert} that apply to a stopped run. */
-    public List<FollowUp> suggestCommandsAfterStop() {
+    /** Like {@link #suggestCommandsFor}, but treats a simulated run like any other. */
+    public List<FollowUp> suggestCommandsForRealHosts(RunOutcome outcome) {
+        // The reasons of a refusal name their own next steps.
+        if (outcome instanceof RunOutcome.NotStartedOutcome) {
+            return List.of();
+        }
         var state = JournalFile.replayEvents(events);
         var commands = new ArrayList<FollowUp>();
-        if (state.canResumeAfterStop()) {
-            commands.add(new FollowUp(
-                    "fix the cause, then",
-                    SuggestedCommand.of("resume", run),
-                    "to repeat the failed task and continue"));
+        if (RunDecision.acceptsResume(state)) {
+            commands.add(suggestResume(outcome, state));
         }
-        if (RevertScheduler.findObstacle(run, state).isEmpty()) {
+        // Once a rollback has begun, the suggested resume continues it.
+        if (RunDecision.acceptsRollback(state) && !RunDecision.resumesRollback(state) && !forbidsRollback(outcome)) {
+            commands.add(new FollowUp("", SuggestedCommand.of("rollback", run), describeEffectOfRollback(state)));
+        }
+        if (outcome instanceof RunOutcome.ManualInterventionOutcome stuck) {
+            commands.addAll(stuck.committed() ? suggestRevert() : suggestSkippingUnreachableHosts(stuck));
+        } else if (state.isStopped() && RevertScheduler.findObstacle(run, state).isEmpty()) {
             commands.add(
                     new FollowUp("", SuggestedCommand.of("revert", run), "to take back the steps that have an undo"));
         }
         return commands;
     }
 
+    private FollowUp suggestResume(RunOutcome outcome, RunState state) {
+        var resume = SuggestedCommand.of("resume", run);
+        return switch (outcome) {
+            case RunOutcome.CheckpointOutcome _ ->
+                new FollowUp("fix the cause, then", resume, "to retry from the checkpoint");
+            case RunOutcome.StoppedOutcome _ ->
+                new FollowUp("fix the cause, then", resume, "to repeat the failed task and continue");
+            case RunOutcome.LockLostOutcome _ ->
+                new FollowUp(
+                        "wait for the other runbook controller to finish. Use this command only if that controller has"
+                                + " stopped or `runbook unlock` has released its lock",
+                        resume,
+                        "to continue");
+            case RunOutcome.ManualInterventionOutcome stuck ->
+                new FollowUp(
+                        "fix the listed problems, then run this command",
+                        resume,
+                        stuck.committed() ? "to complete the run" : "to continue the rollback");
+            case RunOutcome.DecisionRequiredOutcome(var inDoubt) -> {
+                var decisions = inDoubt.stream()
+                        .map(action -> (action.step() + 1) + ":" + action.host())
+                        .distinct()
+                        .flatMap(action -> Stream.of("--assume-done", action))
+                        .toList();
+                yield new FollowUp(
+                        "check on the hosts whether each action completed. For each action that did not, replace"
+                                + " --assume-done with --assume-not-done in this command",
+                        resume.with(decisions),
+                        "to continue");
+            }
+            case RunOutcome _ ->
+                new FollowUp(
+                        "", resume, RunDecision.resumesRollback(state) ? "to continue the rollback" : "to continue");
+        };
+    }
+
+    /** Returns whether the process has learned something from the hosts that the journal does not show. */
+    private static boolean forbidsRollback(RunOutcome outcome) {
+        return outcome instanceof RunOutcome.LockLostOutcome
+                || (outcome instanceof RunOutcome.InterruptedOutcome interrupted
+                        && interrupted.rollbackBlocker().isPresent());
+    }
+
     /** Returns a one-line description of an interrupted run, for use in summaries. */
     public static String describeInterruptedRun(RunOutcome.InterruptedOutcome interrupted, List<RunEvent> events) {
-        return new FollowUpCommandSuggester("", events).isRunCommitted()
-                        || interrupted.rollbackBlocker().isPresent()
-                ? "the run can only be resumed"
-                : "the run can be resumed or rolled back";
+        return RunDecision.acceptsRollback(JournalFile.replayEvents(events)) && !forbidsRollback(interrupted)
+                ? "the run can be resumed or rolled back"
+                : "the run can only be resumed";
     }
 
-    private boolean isRollingBack() {
-        return JournalFile.replayEvents(events).phase() == RunState.RunPhase.BACKWARD;
-    }
-
-    private List<FollowUp> suggestRollback() {
-        return isRunCommitted()
-                        || isRollingBack()
-                        || JournalFile.replayEvents(events).isStopped()
-                ? List.of()
-                : List.of(new FollowUp("", SuggestedCommand.of("rollback", run), describeEffectOfRollbackCommand()));
-    }
-
-    /** Describes the effect of {@code runbook rollback} on a run, such as "to roll back all hosts". */
-    public String describeEffectOfRollbackCommand() {
-        var state = JournalFile.replayEvents(events);
-        if (RollbackObstacle.find(state).isPresent()) {
+    private static String describeEffectOfRollback(RunState state) {
+        if (RunDecision.findReasonToStop(state).isPresent()) {
             return "to end the run. Nothing is undone, because a step has no undo";
         }
         return state.findLastCheckpoint()
@@ -202,7 +196,7 @@ public record FollowUpCommandSuggester(String run, List<RunEvent> events) {
     }
 
     /** Returns whether a run with {@code --unreachable} gets the locks, which requires that every reachable host is rolled back. */
-    public boolean canNewRunTakeOver(RunOutcome.ManualInterventionOutcome stuck) {
+    private boolean canNewRunTakeOver(RunOutcome.ManualInterventionOutcome stuck) {
         return stuck.unreachable()
                 .containsAll(PendingRollbackHostFinder.findHostsWithChanges(JournalFile.replayEvents(events)));
     }

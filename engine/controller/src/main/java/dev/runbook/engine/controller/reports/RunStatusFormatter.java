@@ -36,6 +36,17 @@ public final class RunStatusFormatter {
         };
     }
 
+    /** Describes what an active run does about the first Ctrl-C. */
+    public static String describeResponseToSignal(List<RunEvent> events) {
+        return switch (JournalFile.replayEvents(events).phase()) {
+            case NEW, FORWARD, PAUSED -> "Stopping and rolling back the run.";
+            case COMMITTING -> "The run is executing its commit step and will continue if that step succeeds.";
+            case COMMITTED, ENDED -> "The run can no longer be rolled back and will continue until it finishes.";
+            case FAILED -> "The run has failed, and will continue until it has rolled back or stopped.";
+            case BACKWARD -> "The rollback will continue until it finishes.";
+        };
+    }
+
     private static String describeRollbackStep(List<RunEvent> events, RunState state) {
         return RunHistory.findFirst(events.reversed(), RunEvent.StepUndoBegan.class)
                 .map(event ->

@@ -5,10 +5,10 @@ import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.controller.store.RunStore;
 import dev.runbook.engine.runtime.execute.LaterRunGuard;
+import dev.runbook.engine.runtime.execute.RunDecision;
 import dev.runbook.engine.runtime.execute.RunOutcome;
 import dev.runbook.engine.runtime.journal.JournalFile;
 import dev.runbook.engine.runtime.journal.RunEvent;
-import dev.runbook.engine.runtime.journal.RunState;
 import dev.runbook.engine.transport.NodeSet;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -54,7 +54,7 @@ public record AbandonedRunTracker(RunStore store) {
             return false;
         }
         var state = JournalFile.replayEvents(store.readEventsBeforeCorruption(run));
-        if (state.phase() == RunState.RunPhase.ENDED || state.phase() == RunState.RunPhase.COMMITTED) {
+        if (!RunDecision.acceptsRollback(state)) {
             return false;
         }
         var guard = new LaterRunGuard(fleet, run, state);

@@ -19,6 +19,7 @@ import dev.runbook.engine.language.catalog.Catalog;
 import dev.runbook.engine.runtime.execute.LocalPathRewriter;
 import dev.runbook.engine.runtime.execute.RemainingChanges;
 import dev.runbook.engine.runtime.execute.RevertScheduler;
+import dev.runbook.engine.runtime.execute.RunDecision;
 import dev.runbook.engine.runtime.execute.RunOutcome;
 import dev.runbook.engine.runtime.execute.RunOwnershipTransfer;
 import dev.runbook.engine.runtime.execute.StaleCheckFinder;
@@ -279,11 +280,7 @@ public final class PreviousRun {
 
     /** Returns whether a resume would execute further tasks, as opposed to ending a run that has failed. */
     public boolean goesForward() {
-        return switch (state().phase()) {
-            case NEW, FORWARD, COMMITTING, COMMITTED, PAUSED -> true;
-            case FAILED, BACKWARD -> false;
-            case ENDED -> state().canResumeAfterStop();
-        };
+        return RunDecision.resumesForward(state());
     }
 
     /**
@@ -311,7 +308,7 @@ public final class PreviousRun {
     private boolean canContinue() {
         return state().plan().isPresent()
                 && !RunIdentityGenerator.isSimulatedRunId(id)
-                && (!hasEnded() || state().canResumeAfterStop());
+                && RunDecision.acceptsResume(state());
     }
 
     /** Ignores the reads of our own modules, which can be repeated. */
@@ -426,7 +423,7 @@ public final class PreviousRun {
     }
 
     public boolean hasEnded() {
-        return state().phase() == RunState.RunPhase.ENDED;
+        return !RunDecision.isUnfinished(state());
     }
 
     /** Returns whether the run has finished, and the records on its hosts are enough to take its changes back. */

@@ -3,9 +3,9 @@ package dev.runbook.engine.controller.runs;
 import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.controller.store.RunStore;
 import dev.runbook.engine.runtime.execute.PendingRollbackHostFinder;
+import dev.runbook.engine.runtime.execute.RunDecision;
 import dev.runbook.engine.runtime.journal.JournalFile;
 import dev.runbook.engine.runtime.journal.RunEvent;
-import dev.runbook.engine.runtime.journal.RunState;
 import dev.runbook.engine.transport.NodeLockRequest;
 import java.io.IOException;
 import java.util.List;
@@ -46,7 +46,7 @@ public final class SupersededRunTracker {
             var state = JournalFile.replayEvents(events);
             return !events.isEmpty()
                     && events.getLast() instanceof RunEvent.RunEnded
-                    && state.phase() == RunState.RunPhase.BACKWARD
+                    && RunDecision.resumesRollback(state)
                     && downHosts.containsAll(PendingRollbackHostFinder.findHostsWithChanges(state));
         } catch (UsageException e) {
             // If the journal is unreadable, the unfinished hosts cannot be determined, so keep the lock.

@@ -6,8 +6,8 @@ import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.formats.io.OwnerOnly;
 import dev.runbook.engine.formats.io.TemporaryDirectory;
 import dev.runbook.engine.runtime.execute.LocalPathRewriter;
+import dev.runbook.engine.runtime.execute.RunDecision;
 import dev.runbook.engine.runtime.journal.JournalFile;
-import dev.runbook.engine.runtime.journal.RunState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -187,8 +187,8 @@ public record DecryptedFileCleaner(RunStore store, Clock clock) {
         }
         var state = JournalFile.replayEvents(JournalFile.readRun(store.journalPath(run)));
         boolean canContinue = !store.isAbandoned(run)
-                && state.phase() != RunState.RunPhase.ENDED
-                && (state.phase() != RunState.RunPhase.BACKWARD
+                && RunDecision.isUnfinished(state)
+                && (!RunDecision.resumesRollback(state)
                         || state.findLastCheckpoint().isPresent())
                 && !RunIdentityGenerator.isSimulatedRunId(run);
         if (canContinue && state.plan().filter(plan -> !plan.hasLastStage()).isPresent()) {

@@ -7,6 +7,7 @@ import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.formats.io.DurableFile;
 import dev.runbook.engine.formats.io.OwnerOnly;
 import dev.runbook.engine.runtime.execute.LocalPathRewriter;
+import dev.runbook.engine.runtime.execute.RunDecision;
 import dev.runbook.engine.runtime.journal.JournalFile;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunState;
@@ -225,7 +226,7 @@ public record RunStore(Path directory) {
             // A run with a corrupt journal can still be resumed from its hosts, and then needs the same files.
             var events = readEventsBeforeCorruption(run);
             var state = JournalFile.replayEvents(events);
-            if (state.phase() != RunState.RunPhase.ENDED || state.canResumeAfterStop()) {
+            if (RunDecision.acceptsResume(state)) {
                 for (var source : listPossibleUploads(events, state)) {
                     for (var file : files) {
                         if (Files.exists(file) && Files.exists(source) && Files.isSameFile(file, source)) {
@@ -354,7 +355,7 @@ public record RunStore(Path directory) {
      */
     public boolean hasEnded(NodeLockRequest holder) {
         try {
-            return JournalFile.replayEvents(readEventsOfLockHolder(holder)).phase() == RunState.RunPhase.ENDED;
+            return !RunDecision.isUnfinished(JournalFile.replayEvents(readEventsOfLockHolder(holder)));
         } catch (UsageException e) {
             // An unreadable journal cannot confirm that the run has finished.
             return false;

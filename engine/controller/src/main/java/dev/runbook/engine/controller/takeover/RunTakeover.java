@@ -12,13 +12,12 @@ import dev.runbook.engine.controller.runs.PreviousRunConnector;
 import dev.runbook.engine.controller.store.RunLock;
 import dev.runbook.engine.controller.store.RunStore;
 import dev.runbook.engine.language.inventory.HostListParser;
+import dev.runbook.engine.runtime.execute.RunDecision;
 import dev.runbook.engine.runtime.execute.RunOutcome;
 import dev.runbook.engine.runtime.execute.RunOwnershipTransfer;
 import dev.runbook.engine.runtime.journal.HostPlanFile.StoredPlan;
 import dev.runbook.engine.runtime.journal.JournalFile;
-import dev.runbook.engine.runtime.journal.RollbackObstacle;
 import dev.runbook.engine.runtime.journal.RunEvent;
-import dev.runbook.engine.runtime.journal.RunState;
 import dev.runbook.engine.transport.NodeSet;
 import java.io.IOException;
 import java.time.Clock;
@@ -243,7 +242,7 @@ public final class RunTakeover {
         var events = new ArrayList<>(taken.events());
         var state = JournalFile.replayEvents(events);
         // A run without its last stage can have ended only in a rollback.
-        if (state.phase() != RunState.RunPhase.ENDED
+        if (RunDecision.isUnfinished(state)
                 && (state.cause().isPresent() || state.plan().orElseThrow().hasLastStage())) {
             // Only an unreachable host may have recorded the last steps.
             state.plan().orElseThrow().steps().stream()
@@ -254,8 +253,7 @@ public final class RunTakeover {
             var afterRollback = state.findLastCheckpoint().isPresent()
                     ? RunEvent.ExitState.PARTLY_APPLIED
                     : RunEvent.ExitState.ROLLED_BACK;
-            if (state.phase() == RunState.RunPhase.FAILED
-                    && RollbackObstacle.find(state).isPresent()) {
+            if (RunDecision.findReasonToStop(state).isPresent()) {
                 afterRollback = RunEvent.ExitState.STOPPED;
             }
             events.add(new RunEvent.RunEnded(

@@ -20,7 +20,7 @@ import java.util.Optional;
  * Decides what a process does next with a run. The decision is a pure function of the journal, the observations of the
  * process and the operator's intent. {@link RunExecutor} carries out each answer, and then asks again.
  */
-record RunDecision(RunState journal, Observations seen, RunIntent intent) {
+public record RunDecision(RunState journal, Observations seen, RunIntent intent) {
     /** What a process does with a run if every guard passes and no step fails. */
     enum Course {
         NEW_RUN,
@@ -391,7 +391,7 @@ record RunDecision(RunState journal, Observations seen, RunIntent intent) {
         return new End(outcome, hasFailed, Optional.of(ending), phase == RunPhase.ENDED || phase == RunPhase.COMMITTED);
     }
 
-    private static ExitState toExitState(RunOutcome outcome) {
+    public static ExitState toExitState(RunOutcome outcome) {
         return switch (outcome) {
             case RunOutcome.SuccessOutcome _ -> ExitState.SUCCEEDED;
             case RunOutcome.RolledBackOutcome _, RunOutcome.NotStartedOutcome _ -> ExitState.ROLLED_BACK;
@@ -421,5 +421,51 @@ record RunDecision(RunState journal, Observations seen, RunIntent intent) {
 
     private List<RunPlan.Step> listSteps() {
         return journal.plan().map(RunPlan::steps).orElse(List.of());
+    }
+
+    // Other classes ask the following questions instead of looking at the phase of a run.
+
+    /** Returns whether the run accepts {@code resume}. A guard may still object once it has observed the hosts. */
+    public static boolean acceptsResume(RunState journal) {
+        return findCourseOfResume(journal).isPresent();
+    }
+
+    /** Returns whether the run accepts {@code rollback}. A guard may still object once it has observed the hosts. */
+    public static boolean acceptsRollback(RunState journal) {
+        var rollback = new RunIntent.RollBack(new StopCause.StopRequested("the operator"), List.of(), false);
+        return findCourse(journal, rollback).isPresent();
+    }
+
+    /** Returns whether the run has work left that only a resume can finish, because it has passed its commit. */
+    public static boolean mustGoForward(RunState journal) {
+        return findCourse(journal, new RunIntent.Close()).isPresent();
+    }
+
+    /** Returns whether the run needs a further command, and so may hold locks. A stopped run needs none. */
+    public static boolean isUnfinished(RunState journal) {
+        return acceptsRollback(journal) || mustGoForward(journal);
+    }
+
+    /** Returns whether a resume would execute further tasks. */
+    public static boolean resumesForward(RunState journal) {
+        return findCourseOfResume(journal)
+                .filter(course -> course != Course.BACKWARD)
+                .isPresent();
+    }
+
+    /** Returns whether a resume would continue a rollback that has already begun. */
+    public static boolean resumesRollback(RunState journal) {
+        return journal.phase() == RunPhase.BACKWARD;
+    }
+
+    /** Returns the reason why a rollback would stop the run instead. A rollback that has begun is never questioned. */
+    public static Optional<RollbackObstacle> findReasonToStop(RunState journal) {
+        return resumesRollback(journal) || journal.phase() == RunPhase.PAUSED
+                ? Optional.empty()
+                : RollbackObstacle.find(journal);
+    }
+
+    private static Optional<Course> findCourseOfResume(RunState journal) {
+        return findCourse(journal, new RunIntent.Resume(List.of()));
     }
 }

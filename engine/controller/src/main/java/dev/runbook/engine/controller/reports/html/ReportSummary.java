@@ -7,10 +7,12 @@ import dev.runbook.engine.controller.reports.RunHistoryFormatter;
 import dev.runbook.engine.formats.text.OutputStyle;
 import dev.runbook.engine.runtime.execute.PendingRollbackHostFinder;
 import dev.runbook.engine.runtime.execute.RunOutcome;
+import dev.runbook.engine.runtime.execute.UnknownOutcomeAction;
 import dev.runbook.engine.runtime.journal.JournalFile;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /**
  * The outcome and the recommended next steps, shown at the top of an HTML report.
@@ -56,7 +58,6 @@ public record ReportSummary(
     }
 
     private static ReportSummary summarizeOutcome(RunReportData data) {
-        var run = data.run();
         if (data.outcome().isPresent() && data.outcome().get() instanceof RunOutcome.LockLostOutcome(var by)) {
             return new ReportSummary(
                     Severity.WARNING,
@@ -76,11 +77,10 @@ public record ReportSummary(
                                 "Paused",
                                 describeRollbackCause(data, "") + describeCheckpoint(data)
                                         + " The hosts remain locked.",
-                                addRollbackRecommendation(
+                                recommend(
                                         data,
-                                        new Recommendation(
-                                                "Fix the cause, then retry from the checkpoint:",
-                                                SuggestedCommand.of("resume", run))));
+                                        RunOutcome.CheckpointOutcome.of(
+                                                findCause(data), JournalFile.replayEvents(data.events()), true)));
                     case PARTLY_APPLIED ->
                         new ReportSummary(
                                 Severity.WARNING,
@@ -95,33 +95,28 @@ public record ReportSummary(
                                 data.isCommitted()
                                         ? "The run stopped after the commit, so it can be resumed but not rolled back."
                                         : "The run stopped before it finished, and its hosts remain locked.",
-                                addRollbackRecommendation(
-                                        data,
-                                        new Recommendation("To resume the run:", SuggestedCommand.of("resume", run))));
+                                recommend(data, new RunOutcome.InterruptedOutcome(findCause(data))));
                 })
-                .orElseGet(() -> new ReportSummary(
-                        Severity.WARNING,
-                        "Unfinished",
-                        "The journal does not record the end of the run. Either the run is still active, or the"
-                                + " runbook process terminated unexpectedly.",
-                        addRollbackRecommendation(
-                                data,
-                                new Recommendation("To check whether the run is active:", SuggestedCommand.of("runs")),
-                                new Recommendation(
-                                        "To resume the run if it is not active:",
-                                        SuggestedCommand.of("resume", run)))));
+                .orElseGet(() -> summarizeUnfinishedRun(data));
+    }
+
+    private static ReportSummary summarizeUnfinishedRun(RunReportData data) {
+        var next = recommend(data, new RunOutcome.InterruptedOutcome(findCause(data)));
+        next.addFirst(new Recommendation("First check that the run is not active:", SuggestedCommand.of("runs")));
+        return new ReportSummary(
+                Severity.WARNING,
+                "Unfinished",
+                "The journal does not record the end of the run. Either the run is still active, or the"
+                        + " runbook process terminated unexpectedly.",
+                next);
     }
 
     private static ReportSummary summarizeStoppedRun(RunReportData data) {
         var stopped = RunOutcome.StoppedOutcome.of(JournalFile.replayEvents(data.events()));
-        var next = new ArrayList<Recommendation>();
-        for (var command : new FollowUpCommandSuggester(data.run(), data.events()).suggestCommandsAfterStop()) {
-            next.add(new Recommendation(
-                    (next.isEmpty() ? "Run this command " : "Or, ") + command.purpose() + ":", command.command()));
-        }
+
         var text = describeRollbackCause(data, "") + FailureFormatter.describeStop(stopped) + "."
                 + describeRemainingChanges(stopped.unfinishedWork());
-        return new ReportSummary(Severity.BAD, "Stopped", text, next);
+        return new ReportSummary(Severity.BAD, "Stopped", text, recommend(data, stopped));
     }
 
     private static String describeCheckpoint(RunReportData data) {
@@ -140,30 +135,20 @@ public record ReportSummary(
         return changes.isEmpty() ? "" : " Note: " + String.join("; ", changes) + ".";
     }
 
-    /** Adds {@code runbook rollback} to the recommended commands if the run can be rolled back. */
-    private static List<Recommendation> addRollbackRecommendation(RunReportData data, Recommendation... first) {
-        var next = new ArrayList<>(List.of(first));
-        boolean denied = data.outcome().orElse(null) instanceof RunOutcome.InterruptedOutcome interrupted
-                && interrupted.rollbackBlocker().isPresent();
-        if (!data.isCommitted() && !denied) {
+    /**
+     * Returns the commands that the terminal suggests too.
+     *
+     * @param recorded the outcome as far as the journal shows it, for a report that has no other source
+     */
+    private static List<Recommendation> recommend(RunReportData data, RunOutcome recorded) {
+        var suggester = new FollowUpCommandSuggester(data.run(), data.events());
+        var next = new ArrayList<Recommendation>();
+        for (var followUp : suggester.suggestCommandsForRealHosts(data.outcome().orElse(recorded))) {
+            var text = followUp.purpose() + (followUp.condition().isEmpty() ? "" : ", " + followUp.condition()) + ":";
             next.add(new Recommendation(
-                    "Or, " + new FollowUpCommandSuggester(data.run(), data.events()).describeEffectOfRollbackCommand()
-                            + ":",
-                    SuggestedCommand.of("rollback", data.run())));
+                    next.isEmpty() ? RunReportData.capitalize(text) : "Or, " + text, followUp.command()));
         }
         return next;
-    }
-
-    /** Adds {@code runbook revert} to the recommended commands if the run can be reverted. */
-    private static List<Recommendation> addRevertRecommendation(RunReportData data, Recommendation first) {
-        var steps = new FollowUpCommandSuggester(data.run(), data.events());
-        return steps.canRevert()
-                ? List.of(
-                        first,
-                        new Recommendation(
-                                "Only " + steps.describeEffectOfRevertCommand() + ":",
-                                SuggestedCommand.of("revert", data.run())))
-                : List.of(first);
     }
 
     private static ReportSummary summarizeSuccessfulRun(RunReportData data) {
@@ -172,8 +157,13 @@ public record ReportSummary(
             next.add(new Recommendation(
                     "No action is required. The run was simulated and did not connect to any host."));
         } else {
-            next.addAll(
-                    addRevertRecommendation(data, new Recommendation("No further action is required for this run.")));
+            next.add(new Recommendation("No further action is required for this run."));
+            var run = new FollowUpCommandSuggester(data.run(), data.events());
+            if (run.canRevert()) {
+                next.add(new Recommendation(
+                        "Only " + run.describeEffectOfRevertCommand() + ":",
+                        SuggestedCommand.of("revert", data.run())));
+            }
             if (!RetainedArtifacts.findByHost(data).isEmpty()) {
                 next.add(new Recommendation(
                         "To remove the files that the run kept, when they are no longer needed:",
@@ -220,11 +210,11 @@ public record ReportSummary(
     }
 
     private static ReportSummary summarizeRunNeedingIntervention(RunReportData data) {
-        var run = data.run();
         var hosts = FailedAction.findUnfinishedActions(data).stream()
                 .map(FailedAction::host)
                 .distinct()
                 .toList();
+        var stuck = new RunOutcome.ManualInterventionOutcome(findCause(data), data.isCommitted(), List.of(), Set.of());
         boolean undecided = data.outcome().orElse(null) instanceof RunOutcome.DecisionRequiredOutcome;
         if (data.isCommitted() && !undecided) {
             return new ReportSummary(
@@ -232,37 +222,22 @@ public record ReportSummary(
                     "Manual intervention required",
                     "The run is committed and cannot be rolled back. Some steps are incomplete"
                             + formatHostSuffix(hosts) + ".",
-                    addRevertRecommendation(
-                            data,
-                            new Recommendation(
-                                    "Fix the problems listed below, then complete the run:",
-                                    SuggestedCommand.of("resume", run))));
+                    recommend(data, stuck));
         }
         if (data.cause().isEmpty()) {
+            var inDoubt = UnknownOutcomeAction.findAll(JournalFile.replayEvents(data.events()));
             return new ReportSummary(
                     Severity.BAD,
                     "Decision required",
                     "Commands may have run" + formatHostSuffix(hosts) + ", but their results are unknown.",
-                    addRollbackRecommendation(
-                            data,
-                            new Recommendation(
-                                    "Check the hosts, then specify whether each command completed:",
-                                    SuggestedCommand.of("resume", run, "--assume-done", "STEP:HOST"))));
+                    recommend(data, new RunOutcome.DecisionRequiredOutcome(inDoubt)));
         }
-        // The journal does not record which hosts were unreachable, so a report that is built from the journal shows a
-        // placeholder for the host names.
-        var down = data.outcome().orElse(null) instanceof RunOutcome.ManualInterventionOutcome stuck
-                ? stuck.unreachable().stream().sorted().toList()
-                : List.of("HOST");
-        var next = new ArrayList<Recommendation>();
-        next.add(new Recommendation(
-                "Fix the problems listed below, then continue the rollback:", SuggestedCommand.of("resume", run)));
-        boolean isNewRunRefused = data.outcome().orElse(null) instanceof RunOutcome.ManualInterventionOutcome stuck
-                && !new FollowUpCommandSuggester(run, data.events()).canNewRunTakeOver(stuck);
-        if (!down.isEmpty() && !isNewRunRefused) {
+        var next = recommend(data, stuck);
+        if (data.outcome().isEmpty()) {
+            // The journal does not record which hosts were unreachable.
             next.add(new Recommendation(
-                    "To proceed without " + String.join(", ", down) + " if the connection cannot be restored:",
-                    SuggestedCommand.of("apply", "...", "--unreachable", String.join(",", down))));
+                    "To proceed without HOST if the connection cannot be restored:",
+                    SuggestedCommand.of("apply", "...", "--unreachable", "HOST")));
         }
         return new ReportSummary(
                 Severity.BAD,

@@ -3,10 +3,12 @@ package dev.runbook.engine.controller.reports.json;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.OperationFailure;
+import dev.runbook.engine.controller.reports.FailureFormatter;
 import dev.runbook.engine.controller.reports.FollowUpCommandSuggester;
 import dev.runbook.engine.controller.reports.RunHistory;
 import dev.runbook.engine.controller.reports.RunHistoryFormatter;
 import dev.runbook.engine.runtime.execute.RevertPlanBuilder;
+import dev.runbook.engine.runtime.execute.RunDecision;
 import dev.runbook.engine.runtime.execute.RunOutcome;
 import dev.runbook.engine.runtime.execute.UnknownOutcomeAction;
 import dev.runbook.engine.runtime.journal.RunEvent;
@@ -154,32 +156,20 @@ public final class RunJsonOutputMapper {
 
     public static JsonOutputEnums.RunStatus toRunStatus(RunOutcome outcome, List<RunEvent> events) {
         return switch (outcome) {
-            case RunOutcome.SuccessOutcome _ ->
-                RevertPlanBuilder.isPartialRevert(events)
-                        ? JsonOutputEnums.RunStatus.PARTLY_APPLIED
-                        : JsonOutputEnums.RunStatus.SUCCEEDED;
-            case RunOutcome.RolledBackOutcome _ -> JsonOutputEnums.RunStatus.ROLLED_BACK;
-            case RunOutcome.CheckpointOutcome stopped ->
-                stopped.paused() ? JsonOutputEnums.RunStatus.PAUSED : JsonOutputEnums.RunStatus.PARTLY_APPLIED;
-            case RunOutcome.StoppedOutcome _ -> JsonOutputEnums.RunStatus.STOPPED;
-            case RunOutcome.InterruptedOutcome _ -> JsonOutputEnums.RunStatus.INTERRUPTED;
-            case RunOutcome.ManualInterventionOutcome _ -> JsonOutputEnums.RunStatus.STUCK;
+            case RunOutcome.SuccessOutcome _
+            when RevertPlanBuilder.isPartialRevert(events) -> JsonOutputEnums.RunStatus.PARTLY_APPLIED;
             case RunOutcome.LockLostOutcome _ -> JsonOutputEnums.RunStatus.TAKEN_OVER;
             case RunOutcome.DecisionRequiredOutcome _ -> JsonOutputEnums.RunStatus.UNDECIDED;
             case RunOutcome.NotStartedOutcome _ -> JsonOutputEnums.RunStatus.NOT_BEGUN;
+            case RunOutcome _ -> toRunStatus(RunDecision.toExitState(outcome));
         };
     }
 
     private static Optional<RunEvent.StopCause> toFailureCause(RunOutcome outcome) {
         return switch (outcome) {
-            case RunOutcome.RolledBackOutcome rolledBack -> Optional.of(rolledBack.cause());
-            case RunOutcome.InterruptedOutcome interrupted -> Optional.of(interrupted.cause());
-            case RunOutcome.CheckpointOutcome stopped -> Optional.of(stopped.cause());
-            case RunOutcome.StoppedOutcome stopped -> Optional.of(stopped.cause());
             case RunOutcome.ManualInterventionOutcome stuck -> Optional.of(stuck.cause());
             case RunOutcome.LockLostOutcome(var by) -> Optional.of(new RunEvent.StopCause.StopRequested(by));
-            case RunOutcome.SuccessOutcome _, RunOutcome.DecisionRequiredOutcome _, RunOutcome.NotStartedOutcome _ ->
-                Optional.empty();
+            case RunOutcome _ -> FailureFormatter.findCause(outcome);
         };
     }
 
@@ -210,24 +200,24 @@ public final class RunJsonOutputMapper {
         var began = RunHistoryFormatter.findRunStartEvent(events);
         return new RunJsonOutput.Run(
                 run,
-                toRunStatus(events),
+                RunHistoryFormatter.findFinalRunState(events)
+                        .map(RunJsonOutputMapper::toRunStatus)
+                        .orElse(JsonOutputEnums.RunStatus.UNFINISHED),
                 began.map(RunEvent.RunBegan::at),
                 began.map(RunEvent.RunBegan::runbook),
                 began.map(RunEvent.RunBegan::hosts).orElse(List.of()));
     }
 
-    private static JsonOutputEnums.RunStatus toRunStatus(List<RunEvent> events) {
-        return RunHistoryFormatter.findFinalRunState(events)
-                .map(ending -> switch (ending) {
-                    case SUCCEEDED -> JsonOutputEnums.RunStatus.SUCCEEDED;
-                    case ROLLED_BACK -> JsonOutputEnums.RunStatus.ROLLED_BACK;
-                    case PAUSED -> JsonOutputEnums.RunStatus.PAUSED;
-                    case PARTLY_APPLIED -> JsonOutputEnums.RunStatus.PARTLY_APPLIED;
-                    case STOPPED -> JsonOutputEnums.RunStatus.STOPPED;
-                    case STUCK -> JsonOutputEnums.RunStatus.STUCK;
-                    case INTERRUPTED -> JsonOutputEnums.RunStatus.INTERRUPTED;
-                })
-                .orElse(JsonOutputEnums.RunStatus.UNFINISHED);
+    private static JsonOutputEnums.RunStatus toRunStatus(RunEvent.ExitState ending) {
+        return switch (ending) {
+            case SUCCEEDED -> JsonOutputEnums.RunStatus.SUCCEEDED;
+            case ROLLED_BACK -> JsonOutputEnums.RunStatus.ROLLED_BACK;
+            case PAUSED -> JsonOutputEnums.RunStatus.PAUSED;
+            case PARTLY_APPLIED -> JsonOutputEnums.RunStatus.PARTLY_APPLIED;
+            case STOPPED -> JsonOutputEnums.RunStatus.STOPPED;
+            case STUCK -> JsonOutputEnums.RunStatus.STUCK;
+            case INTERRUPTED -> JsonOutputEnums.RunStatus.INTERRUPTED;
+        };
     }
 
     private static List<RunEventJsonOutput.HostActionNumbers> toActionNumbers(RunEvent.StepResumed resumed) {

@@ -3,6 +3,7 @@ package dev.runbook.engine.runtime.simulator.prove;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.ConfirmationPrompt;
 import dev.runbook.engine.runtime.execute.RunCancellationSignal;
+import dev.runbook.engine.runtime.execute.RunDecision;
 import dev.runbook.engine.runtime.execute.RunExecutor;
 import dev.runbook.engine.runtime.execute.RunOutcome;
 import dev.runbook.engine.runtime.execute.RunOwnershipTransfer;
@@ -272,8 +273,7 @@ public final class FailureScenarioExecution {
 
     private RunOutcome continueRun(RunExecutor executor, FailureScenario.RecoveryCommand next) {
         var state = replayState();
-        var phase = state.phase();
-        if (phase == RunState.RunPhase.ENDED) {
+        if (!RunDecision.isUnfinished(state)) {
             if (!state.isStopped()) {
                 return new RunOutcome.SuccessOutcome();
             }
@@ -284,7 +284,7 @@ public final class FailureScenarioExecution {
                             plan.run().id(), epoch, "prove", plan.run().planned()));
             return RunOutcome.StoppedOutcome.of(state);
         }
-        boolean forward = phase == RunState.RunPhase.COMMITTED || next == FailureScenario.RecoveryCommand.RESUME;
+        boolean forward = RunDecision.mustGoForward(state) || next == FailureScenario.RecoveryCommand.RESUME;
         return forward
                 ? executor.resume(List.of())
                 : executor.rollBack(new RunEvent.StopCause.StopRequested("`prove` requested a rollback"));
