@@ -27,6 +27,7 @@ import dev.runbook.engine.controller.reports.html.PlanReportPage;
 import dev.runbook.engine.controller.reports.json.CliJsonOutput;
 import dev.runbook.engine.controller.reports.json.JsonOutputEnums;
 import dev.runbook.engine.controller.runs.RunSecrets;
+import dev.runbook.engine.controller.sequence.RunSequence;
 import dev.runbook.engine.controller.store.DecryptedFileCleaner;
 import dev.runbook.engine.controller.store.RunIdentityGenerator;
 import dev.runbook.engine.controller.store.RunStore;
@@ -37,7 +38,6 @@ import dev.runbook.engine.runtime.planfile.SavedPlan;
 import dev.runbook.engine.runtime.planfile.SavedPlanFile;
 import dev.runbook.etcd.backup.catalog.BackupDownloadCache;
 import dev.runbook.etcd.cluster.downtime.DowntimeEstimate;
-import dev.runbook.etcd.operations.members.Rejoin;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -137,9 +137,9 @@ public final class PlanCommand implements Callable<Integer> {
         var view = new PlanningProgressPrinter(reporting, runProbes);
         var engine = new Engine(store, hosts, environment.clock());
         var withCredentials = hosts.attachCredentials(request);
-        var rejoin = Rejoin.prepare(engine, withCredentials, run, view);
-        var result = rejoin.isPresent()
-                ? rejoin.get().firstPlan()
+        var sequence = RunSequence.prepare(engine, withCredentials, run, view);
+        var result = sequence.isPresent()
+                ? sequence.get().firstPlan()
                 : engine.plan(withCredentials, run, completeness.strict, view);
         if (result instanceof PlanResult.MissingInput missing
                 && request.runbook().equals(options.runbook())) {
@@ -155,8 +155,8 @@ public final class PlanCommand implements Callable<Integer> {
             }
             if (file != null) {
                 ready.requireSingleStage("save the plan");
-                if (rejoin.isPresent()) {
-                    rejoin.get().requireSingleRun();
+                if (sequence.isPresent()) {
+                    sequence.get().requireSingleRun();
                 }
             }
             var impact = new RestoreImpactPreview(ready, false);
@@ -165,7 +165,7 @@ public final class PlanCommand implements Callable<Integer> {
             new PlanPrinter(terminal, details.isDetailed())
                     .print(ready.plan(), ready.call(), outage, () -> impact.awaitLines(terminal, details.isDetailed()));
             terminal.printLines(FinallySectionRunner.describe(ready.call().supplementaryPlanDataOrEmpty()));
-            rejoin.ifPresent(found -> terminal.printLines(found.details()));
+            sequence.ifPresent(found -> terminal.printLines(found.details()));
             terminal.println(view.describeUnchangedHosts());
             var context = new PlanReportPage.PlanPageContext(
                     ready.call(),
@@ -187,7 +187,7 @@ public final class PlanCommand implements Callable<Integer> {
                                 .withTasks(ready.listTasks()),
                         !ready.secrets().values().isEmpty());
             }
-            boolean pending = detailedExitCode && (ready.plan().hasChanges() || rejoin.isPresent());
+            boolean pending = detailedExitCode && (ready.plan().hasChanges() || sequence.isPresent());
             return pending ? ExitCode.CHANGES : ExitCode.DONE;
         }
     }

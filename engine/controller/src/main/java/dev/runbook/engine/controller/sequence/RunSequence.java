@@ -48,12 +48,24 @@ public record RunSequence(Engine engine, boolean strict, PlanListener listener, 
         void reportUnfinished(Problem problem);
     }
 
+    /** Returns the runs of a request if a plugin orders them itself. Changes nothing. */
+    public static Optional<SequenceStrategy.PreparedSequence> prepare(
+            Engine engine, RunbookLoadRequest request, RunIdentity run, PlanListener listener) throws UsageException {
+        for (var strategy : engine.catalog().extensions(SequenceStrategy.class)) {
+            var sequence = strategy.prepare(engine, request, run, listener);
+            if (sequence.isPresent()) {
+                return sequence;
+            }
+        }
+        return Optional.empty();
+    }
+
     /** Applies a runbook. The first run has the given identity. */
     public void apply(RunbookLoadRequest request, RunIdentity run) throws UsageException, IOException {
-        for (var strategy : listStrategies()) {
-            if (strategy.tryApply(this, request, run)) {
-                return;
-            }
+        var sequence = prepare(engine, request, run, listener);
+        if (sequence.isPresent()) {
+            sequence.get().apply(this);
+            return;
         }
         var planned = engine.planToApply(request, run, strict, listener);
         if (planned instanceof PlanResult.MissingInput(var prerequisite, var file, var _)) {

@@ -2,7 +2,10 @@ package dev.runbook.engine.controller.sequence;
 
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.RunIdentity;
+import dev.runbook.engine.controller.Engine;
+import dev.runbook.engine.controller.caller.PlanListener;
 import dev.runbook.engine.controller.caller.UsageException;
+import dev.runbook.engine.controller.planning.PlanResult;
 import dev.runbook.engine.controller.planning.PlanResult.PreparedPlan;
 import dev.runbook.engine.controller.store.RunStore;
 import dev.runbook.engine.language.RunbookLoadRequest;
@@ -29,8 +32,23 @@ public interface SequenceStrategy {
     /** A repetition of a request with one more input. */
     record Retry(String announcement, RunbookLoadRequest.InputArgument input) {}
 
-    /** Applies a request whose runs the plugin orders itself. Returns false, and changes nothing, for any other request. */
-    boolean tryApply(RunSequence runs, RunbookLoadRequest request, RunIdentity run) throws UsageException, IOException;
+    /** The runs of a request that a plugin orders itself. Only the first run is planned. */
+    interface PreparedSequence {
+        /** Returns the plan of the first run, or the reason why there is none. The caller closes it, or calls {@link #apply}. */
+        PlanResult firstPlan();
+
+        /** Returns what the operator must know in addition to the first plan. */
+        List<String> details();
+
+        /** Throws unless the first plan is all that has to be done. */
+        void requireSingleRun() throws UsageException;
+
+        void apply(RunSequence runs) throws UsageException, IOException;
+    }
+
+    /** Prepares a request whose runs the plugin orders itself, and returns empty for any other request. Changes nothing. */
+    Optional<PreparedSequence> prepare(
+            Engine engine, RunbookLoadRequest request, RunIdentity run, PlanListener listener) throws UsageException;
 
     /** Returns whether a prerequisite changes no service, so that it may start before the excluded hosts have timed out. */
     boolean canStartEarly(PreparedPlan prerequisite);

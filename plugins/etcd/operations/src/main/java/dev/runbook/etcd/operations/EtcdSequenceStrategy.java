@@ -3,32 +3,27 @@ package dev.runbook.etcd.operations;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.RunIdentity;
+import dev.runbook.engine.controller.Engine;
+import dev.runbook.engine.controller.caller.PlanListener;
 import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.controller.planning.PlanResult.PreparedPlan;
-import dev.runbook.engine.controller.sequence.RunSequence;
 import dev.runbook.engine.controller.sequence.SequenceStrategy;
 import dev.runbook.engine.controller.store.RunStore;
 import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.runtime.plan.Plan;
 import dev.runbook.etcd.operations.members.Rejoin;
-import dev.runbook.etcd.operations.members.RejoinSequence;
 import dev.runbook.etcd.operations.restore.FailedLogReplay;
 import dev.runbook.etcd.operations.restore.LostQuorumGuard;
 import dev.runbook.etcd.operations.restore.TemporaryClusterAction;
 import dev.runbook.etcd.operations.restore.VerifyReplayAction;
-import java.io.IOException;
 import java.util.Optional;
 
 /** Orders the runs of a rejoin, and guards the runs that create a snapshot for a restore. */
 public final class EtcdSequenceStrategy implements SequenceStrategy {
     @Override
-    public boolean tryApply(RunSequence runs, RunbookLoadRequest request, RunIdentity run)
-            throws UsageException, IOException {
-        var rejoin = Rejoin.prepare(runs.engine(), request, run, runs.listener());
-        if (rejoin.isPresent()) {
-            new RejoinSequence(runs, rejoin.get()).apply();
-        }
-        return rejoin.isPresent();
+    public Optional<PreparedSequence> prepare(
+            Engine engine, RunbookLoadRequest request, RunIdentity run, PlanListener listener) throws UsageException {
+        return Rejoin.prepare(engine, request, run, listener);
     }
 
     /** A temporary cluster works on a copy of the data. */

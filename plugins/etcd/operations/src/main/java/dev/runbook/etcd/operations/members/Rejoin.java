@@ -9,6 +9,8 @@ import dev.runbook.engine.controller.caller.PlanListener;
 import dev.runbook.engine.controller.caller.ProgressTracker;
 import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.controller.planning.PlanResult;
+import dev.runbook.engine.controller.sequence.RunSequence;
+import dev.runbook.engine.controller.sequence.SequenceStrategy.PreparedSequence;
 import dev.runbook.engine.formats.text.Durations;
 import dev.runbook.engine.language.RunOptions;
 import dev.runbook.engine.language.RunbookLoadRequest;
@@ -28,6 +30,7 @@ import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.PeerUrls;
 import dev.runbook.etcd.cluster.lineage.ClusterSide;
 import dev.runbook.etcd.cluster.planning.LiveEtcdCluster;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -63,7 +66,8 @@ public record Rejoin(
         boolean needsStop,
         RunIdentity firstRun,
         PlanResult firstPlan,
-        List<String> details) {
+        List<String> details)
+        implements PreparedSequence {
     private static final String STOP_RUNBOOK = "parts/stop-obsolete.yml";
 
     /**
@@ -71,7 +75,7 @@ public record Rejoin(
      *
      * @return empty if the request is for another runbook, is invalid, or needs only one ordinary run
      */
-    public static Optional<Rejoin> prepare(
+    public static Optional<PreparedSequence> prepare(
             Engine engine, RunbookLoadRequest request, RunIdentity run, PlanListener listener) throws UsageException {
         if (!request.runbook().endsWith("rejoin.yml")
                 || request.inventories().isEmpty()
@@ -310,7 +314,12 @@ public record Rejoin(
         return lines;
     }
 
-    /** Throws unless the first plan is all that has to be done. */
+    @Override
+    public void apply(RunSequence runs) throws UsageException, IOException {
+        new RejoinSequence(runs, this).apply();
+    }
+
+    @Override
     public void requireSingleRun() throws UsageException {
         if (needsStop || members.size() > 1) {
             throw new UsageException("cannot save the plan, because this rejoin needs several runs; apply it directly");

@@ -42,7 +42,7 @@ import java.util.stream.Collectors;
  * Performs a {@link Rejoin}: one run stops the obsolete members, and one run joins each member. Every run is planned
  * from new facts, and no lock is held between the runs.
  */
-public final class RejoinSequence {
+final class RejoinSequence {
     private static final String UNFINISHED = "rejoin-unfinished";
     private static final Duration LOGIN_PAUSE = Duration.ofMillis(250);
     private static final Duration LONGEST_RETRY_PAUSE = Duration.ofMinutes(1);
@@ -68,7 +68,7 @@ public final class RejoinSequence {
     /** The ID that the confirmed plan has shown, until a run has used it. */
     private Optional<RunIdentity> shownRun;
 
-    public RejoinSequence(RunSequence runs, Rejoin rejoin) {
+    RejoinSequence(RunSequence runs, Rejoin rejoin) {
         this.operator = runs.operator();
         this.shownRun = Optional.of(rejoin.firstRun());
         this.runs = runs;
@@ -78,7 +78,7 @@ public final class RejoinSequence {
         reached.addAll(facts.hosts().keySet());
     }
 
-    public void apply() throws UsageException, IOException {
+    void apply() throws UsageException, IOException {
         if (!operator.confirm(rejoin.firstPlan(), rejoin.details())) {
             return;
         }
