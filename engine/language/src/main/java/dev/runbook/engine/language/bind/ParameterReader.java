@@ -33,15 +33,26 @@ import java.util.function.Consumer;
  * @param templates the expression reader, or empty if expressions are not allowed
  * @param step the index of the step that contains the values
  * @param noun the name of the value in messages
+ * @param mismatches receives the errors that name the expected and the actual value. {@code problems} receives all others.
  */
 record ParameterReader(
         Optional<ExpressionTemplateParser> templates,
         int step,
         InvocationEnvironment environment,
         String noun,
-        Consumer<Problem> problems) {
+        Consumer<Problem> problems,
+        Consumer<Problem> mismatches) {
     /** Caches the parsed default values by their text, because many steps of a runbook use the same defaults. */
     private static final Map<String, YamlValue> DEFAULTS = new ConcurrentHashMap<>();
+
+    ParameterReader(
+            Optional<ExpressionTemplateParser> templates,
+            int step,
+            InvocationEnvironment environment,
+            String noun,
+            Consumer<Problem> problems) {
+        this(templates, step, environment, noun, problems, problems);
+    }
 
     /** Returns a copy of this parameter reader that adds a field's name and hint to type errors. */
     ParameterReader forField(String name) {
@@ -50,12 +61,9 @@ record ParameterReader(
                 step,
                 environment,
                 name,
-                problem -> problems.accept(
-                        problem.summary().startsWith("expected ")
-                                ? problem.withSummary(name + ": " + problem.summary())
-                                        .withHint(AnsibleEquivalents.findFieldHint(noun, name)
-                                                .orElse(problem.next()))
-                                : problem));
+                problems,
+                problem -> problems.accept(problem.withSummary(name + ": " + problem.summary())
+                        .withHint(AnsibleEquivalents.findFieldHint(noun, name).orElse(problem.next()))));
     }
 
     /** Parses a YAML value as a step parameter. Returns empty after reporting an error. */
@@ -152,7 +160,7 @@ record ParameterReader(
                 || shape instanceof ParameterSchema.SecretTextSchema
                 || shape instanceof ParameterSchema.MessageSchema;
         var plain = isText || usesRawText ? scalar.text() : Objects.requireNonNull(scalar.toJavaValue());
-        return new ValueConverter(environment, value.position(), problems)
+        return new ValueConverter(environment, value.position(), problems, mismatches)
                 .convert(plain, shape)
                 .map(ParameterValue.ConstantParameter::new);
     }
@@ -162,7 +170,7 @@ record ParameterReader(
     }
 
     private Optional<ParameterValue> reportTypeMismatch(YamlValue value, ParameterSchema shape, String hint) {
-        problems.accept(Problem.at(
+        mismatches.accept(Problem.at(
                 value.position(),
                 "wrong-type",
                 "expected " + shape.describeExpectedValue() + ", not " + value.describe(),
@@ -220,7 +228,7 @@ record ParameterReader(
             case ExpressionType.StaticType known -> !isAssignable(known.type(), inner);
         };
         if (mismatch) {
-            problems.accept(Problem.at(
+            mismatches.accept(Problem.at(
                     template.position(),
                     "wrong-type",
                     "expected " + shape.describeExpectedValue() + ", but the expression is "

@@ -37,8 +37,20 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Converts plain values to the Java types of step parameters. Methods return empty after reporting an error. */
-record ValueConverter(InvocationEnvironment environment, SourcePosition position, Consumer<Problem> problems) {
+/**
+ * Converts plain values to the Java types of step parameters. Methods return empty after reporting an error.
+ *
+ * @param mismatches receives the errors that name the expected and the actual value. {@code problems} receives all others.
+ */
+record ValueConverter(
+        InvocationEnvironment environment,
+        SourcePosition position,
+        Consumer<Problem> problems,
+        Consumer<Problem> mismatches) {
+    ValueConverter(InvocationEnvironment environment, SourcePosition position, Consumer<Problem> problems) {
+        this(environment, position, problems, problems);
+    }
+
     Optional<Object> convert(Object value, ParameterSchema shape) {
         if (value instanceof JinjaValue.Secret secret) {
             return convert(secret.text(), shape);
@@ -51,7 +63,7 @@ record ValueConverter(InvocationEnvironment environment, SourcePosition position
                 reject("secret-use", "a secret cannot be passed to a plain-text parameter", "");
             case StringSchema _
             when value instanceof Boolean ->
-                reject(
+                reportMismatch(
                         "wrong-type",
                         "expected a string, not " + describeValue(value),
                         "put the value in quotes: \"" + value + "\"");
@@ -77,7 +89,7 @@ record ValueConverter(InvocationEnvironment environment, SourcePosition position
                 ScalarFormatter.of(value).<Object>map(MessageText::new).or(() -> reportTypeMismatch(shape, value));
             case EnumSchema(var names) ->
                 Optional.ofNullable(names.get(value.toString()))
-                        .or(() -> reject(
+                        .or(() -> reportMismatch(
                                 "wrong-value",
                                 describeTypeMismatch(shape, value),
                                 SpellingSuggester.buildSuggestionOrFallback(value.toString(), names.keySet(), "")));
@@ -184,8 +196,13 @@ record ValueConverter(InvocationEnvironment environment, SourcePosition position
         return Optional.empty();
     }
 
+    private Optional<Object> reportMismatch(String code, String summary, String hint) {
+        mismatches.accept(Problem.at(position, code, summary, hint));
+        return Optional.empty();
+    }
+
     private Optional<Object> reportTypeMismatch(ParameterSchema shape, Object value) {
-        return reject("wrong-type", describeTypeMismatch(shape, value), "");
+        return reportMismatch("wrong-type", describeTypeMismatch(shape, value), "");
     }
 
     private static String describeTypeMismatch(ParameterSchema shape, Object value) {
