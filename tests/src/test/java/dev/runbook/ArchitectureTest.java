@@ -22,6 +22,7 @@ import dev.runbook.api.action.RevertAction;
 import dev.runbook.engine.controller.reports.json.JsonLinesWriter;
 import dev.runbook.engine.controller.reports.json.JsonOutputRecord;
 import dev.runbook.engine.language.catalog.Catalog;
+import dev.runbook.engine.runtime.execute.RunDecision;
 import dev.runbook.engine.runtime.journal.RunState;
 import dev.runbook.engine.transport.shell.wire.RemoteProcessChannel;
 import java.io.IOException;
@@ -165,8 +166,8 @@ class ArchitectureTest {
     void allowsOnlyDecisionAndReportsToLookAtPhaseOfRun() {
         noClasses()
                 .that()
-                .resideOutsideOfPackages(listPackages("engine.runtime.execute", "engine.controller.reports"))
-                .and(not(belongToAnyOf(RunState.class)))
+                .resideOutsideOfPackages(listPackages("engine.controller.reports"))
+                .and(not(belongToAnyOf(RunState.class, RunDecision.class)))
                 .should()
                 .dependOnClassesThat(belongToAnyOf(RunState.RunPhase.class))
                 .orShould()

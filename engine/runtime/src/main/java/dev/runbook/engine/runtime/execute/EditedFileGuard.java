@@ -11,7 +11,6 @@ import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.engine.runtime.execute.EditedTreeFinder.RemainingAction;
 import dev.runbook.engine.runtime.execute.RecentChangeQuery.LastAction;
 import dev.runbook.engine.runtime.journal.RunPlan;
-import dev.runbook.engine.runtime.journal.RunState;
 import dev.runbook.engine.runtime.journal.RunState.ActionStatus;
 import dev.runbook.engine.transport.LockLostException;
 import dev.runbook.engine.transport.Node;
@@ -344,12 +343,11 @@ record EditedFileGuard(NodeSet fleet, NodeLockRequest claim, RunEventRecorder lo
                                 : "move the file to a directory that the run does not change,")
                         + " and run "
                         + SuggestedCommand.of("resume", claim.run()).inBackticks() + ". To keep the edit, "
-                        + (log.state().phase() == RunState.RunPhase.COMMITTED
-                                        || log.state().isStopped()
-                                ? ""
-                                : "end the run with "
+                        + (RunDecision.acceptsRollback(log.state())
+                                ? "end the run with "
                                         + SuggestedCommand.of("rollback", claim.run())
-                                                .inBackticks() + ", ")
+                                                .inBackticks() + ", "
+                                : "")
                         + "add the edit to the runbook and apply the runbook again"));
     }
 
@@ -369,13 +367,13 @@ record EditedFileGuard(NodeSet fleet, NodeLockRequest claim, RunEventRecorder lo
                 var status = started == null ? ActionStatus.NOT_STARTED : started.status(host, index);
                 if (status.hasEverBegun() && action.changesHostState()) {
                     unrecorded.add(action);
-                    if (status != ActionStatus.DONE || state.phase() == RunState.RunPhase.BACKWARD) {
+                    if (status != ActionStatus.DONE || RunDecision.resumesRollback(state)) {
                         unfinished.add(action);
                     }
                 }
                 // An action that failed or has no result runs again. A retry repeats all actions after the checkpoint.
                 if (!state.finished().contains(step.index())
-                        && (status != ActionStatus.DONE || state.phase() == RunState.RunPhase.PAUSED)) {
+                        && (status != ActionStatus.DONE || RunDecision.resumesFromCheckpoint(state))) {
                     remaining.add(new RemainingAction(step.name(), action));
                 }
             }

@@ -39,7 +39,7 @@ public record LaterRunGuard(NodeSet fleet, String run, RunState state) {
      * Returns a later run that has started a new cluster without the hosts on which the rollback of this run is unfinished. Starting their old members could result in two clusters.
      */
     public Optional<String> findSupersedingRun() {
-        if (state.phase() != RunState.RunPhase.BACKWARD
+        if (!RunDecision.resumesRollback(state)
                 || state.plan().filter(LaterRunGuard::startsCluster).isEmpty()) {
             return Optional.empty();
         }
@@ -82,7 +82,7 @@ public record LaterRunGuard(NodeSet fleet, String run, RunState state) {
      * The remaining steps of this run were planned for data that the members no longer have.
      */
     public Optional<String> findRunThatReplacedData(Predicate<StoredPlan> replacesData) {
-        if (state.phase() != RunState.RunPhase.COMMITTED
+        if (!RunDecision.mustGoForward(state)
                 || state.plan().filter(LaterRunGuard::startsCluster).isEmpty()) {
             return Optional.empty();
         }

@@ -8,7 +8,6 @@ import dev.runbook.engine.language.AllowedProblems;
 import dev.runbook.engine.runtime.execute.RunCancellationSignal.CancellationMode;
 import dev.runbook.engine.runtime.journal.RunEvent.StopCause;
 import dev.runbook.engine.runtime.journal.RunPlan;
-import dev.runbook.engine.runtime.journal.RunState;
 import dev.runbook.engine.runtime.journal.StepVerdict;
 import dev.runbook.engine.transport.LoginRequest;
 import dev.runbook.engine.transport.LoginResult;
@@ -158,7 +157,7 @@ final class LoginGuard {
 
     /** Checks the hosts of a run that has failed, because every way to continue or revert that run needs a login. */
     void checkAfterFailure() {
-        boolean isRolledBack = log.state().phase() == RunState.RunPhase.BACKWARD;
+        boolean isRolledBack = RunDecision.resumesRollback(log.state());
         if (hasCheckedAfterFailure || isStopForced() || (hasFailedRun && !isRolledBack)) {
             return;
         }

@@ -458,9 +458,14 @@ public record RunDecision(RunState journal, Observations seen, RunIntent intent)
         return journal.phase() == RunPhase.BACKWARD;
     }
 
+    /** Returns whether a resume would repeat every step after the last checkpoint. */
+    public static boolean resumesFromCheckpoint(RunState journal) {
+        return journal.phase() == RunPhase.PAUSED;
+    }
+
     /** Returns the reason why a rollback would stop the run instead. A rollback that has begun is never questioned. */
     public static Optional<RollbackObstacle> findReasonToStop(RunState journal) {
-        return resumesRollback(journal) || journal.phase() == RunPhase.PAUSED
+        return resumesRollback(journal) || resumesFromCheckpoint(journal)
                 ? Optional.empty()
                 : RollbackObstacle.find(journal);
     }

@@ -51,7 +51,7 @@ public final class ServiceHolds {
 
     /** Returns whether a run has begun to stop services, and can still be rolled back. */
     public static boolean mayExistIn(RunState state) {
-        if (state.phase() == RunState.RunPhase.COMMITTED || state.phase() == RunState.RunPhase.ENDED) {
+        if (!RunDecision.acceptsRollback(state)) {
             return false;
         }
         for (var step : state.steps().values()) {
