@@ -105,13 +105,15 @@ abstract sealed class AbstractRunListCommand implements Callable<Integer>
                         + SuggestedCommand.of("runs", "watch", run).inBackticks());
             }
         } catch (UsageException e) {
-            if (store.findJournalError(run).orElse(null) instanceof UnsupportedJournalException unsupported) {
+            var error = store.findJournalError(run).orElseGet(() -> new IOException(e.getMessage(), e));
+            if (error instanceof UnsupportedJournalException unsupported) {
                 printUnsupportedRun(terminal, run, unsupported);
                 return;
             }
-            var next = store.buildCorruptJournalHint(run);
             terminal.printProblems(List.of(Problem.onCommandLine(
-                    "unreadable-journal", String.valueOf(e.getMessage()).replace("; " + next, ""), next)));
+                    "unreadable-journal",
+                    RunStore.describeJournalError(run, error),
+                    store.buildCorruptJournalHint(run))));
         }
     }
 }

@@ -9,29 +9,33 @@ import dev.runbook.engine.language.inventory.pattern.HostPatternTerm;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /** Explains why a host pattern matches no hosts, and creates the errors for runs that would do nothing. */
 public final class EmptyHostSelectionErrors {
     private static final String CODE = "no-hosts";
-    private static final String NO_MATCH = "no inventory host matches the pattern";
 
     private EmptyHostSelectionErrors() {}
 
     /** Returns why a host pattern matches no hosts, such as an empty group or the {@code --limit} option. */
     public static String describeReason(HostPattern pattern, Inventory inventory, Optional<HostPattern> limit) {
+        return findReason(pattern, inventory, limit).orElse("no inventory host matches the pattern");
+    }
+
+    private static Optional<String> findReason(HostPattern pattern, Inventory inventory, Optional<HostPattern> limit) {
         var selected = pattern.select(inventory).hosts().stream()
                 .map(InventoryHost::name)
                 .toList();
         if (!selected.isEmpty() && limit.isPresent()) {
-            return "--limit \"" + limit.get() + "\" excludes all matching hosts (" + HostNameFormatter.format(selected)
-                    + ")";
+            return Optional.of("--limit \"" + limit.get() + "\" excludes all matching hosts ("
+                    + HostNameFormatter.format(selected) + ")");
         }
         var groups = findReferencedGroups(pattern, inventory);
         if (groups.isEmpty()) {
-            return inventory.hosts().isEmpty() ? "the inventory has no hosts" : NO_MATCH;
+            return inventory.hosts().isEmpty() ? Optional.of("the inventory has no hosts") : Optional.empty();
         }
-        return groups.stream().map(group -> describeGroup(group, inventory)).collect(Collectors.joining("; "));
+        return groups.stream()
+                .map(group -> describeGroup(group, inventory))
+                .reduce((first, next) -> first + "; " + next);
     }
 
     private static String describeGroup(String group, Inventory inventory) {
@@ -85,7 +89,7 @@ public final class EmptyHostSelectionErrors {
 
     private static String buildSummary(
             String subject, HostPattern pattern, Inventory inventory, Optional<HostPattern> limit) {
-        var reason = describeReason(pattern, inventory, limit);
-        return subject + " \"" + pattern + "\" matches no hosts" + (reason.equals(NO_MATCH) ? "" : ": " + reason);
+        var reason = findReason(pattern, inventory, limit).map(text -> ": " + text);
+        return subject + " \"" + pattern + "\" matches no hosts" + reason.orElse("");
     }
 }

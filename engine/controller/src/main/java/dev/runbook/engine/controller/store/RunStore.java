@@ -131,9 +131,13 @@ public record RunStore(Path directory) {
             throw new UsageException(createUnsupportedJournalProblem(run, e));
         } catch (IOException e) {
             var hint = buildCorruptJournalHint(run);
-            throw new UsageException("cannot read the journal of run " + run + ": " + e.getMessage()
-                    + (hint.isEmpty() ? "" : "; " + hint));
+            throw new UsageException(describeJournalError(run, e) + (hint.isEmpty() ? "" : "; " + hint));
         }
+    }
+
+    /** Describes why a journal is unreadable, without a hint. */
+    public static String describeJournalError(String run, IOException error) {
+        return "cannot read the journal of run " + run + ": " + error.getMessage();
     }
 
     /** Reads the journal of a run that must exist on this machine. */

@@ -2,6 +2,7 @@ package dev.runbook.engine.controller.reports.html;
 
 import dev.runbook.engine.controller.reports.DowntimeForecast;
 import dev.runbook.engine.controller.reports.RunHistory;
+import dev.runbook.engine.controller.store.RunIdentityGenerator;
 import dev.runbook.engine.runtime.execute.RunOutcome;
 import dev.runbook.engine.runtime.journal.JournalFile;
 import dev.runbook.engine.runtime.journal.RunEvent;
@@ -60,9 +61,8 @@ record RunReportData(
         return Character.toUpperCase(text.charAt(0)) + text.substring(1);
     }
 
-    /** Returns whether the run was simulated. The ID of a simulated run ends in {@code -sim}. */
     boolean isSimulated() {
-        return run().endsWith("-sim");
+        return RunIdentityGenerator.isSimulatedRunId(run());
     }
 
     boolean isCommitted() {
