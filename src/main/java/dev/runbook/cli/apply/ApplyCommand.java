@@ -1,17 +1,8 @@
 package dev.runbook.cli.apply;
 
-import dev.runbook.cli.doctor.RefusedRunDiagnosis;
 import dev.runbook.cli.environment.CommandEnvironment;
-import dev.runbook.cli.inventory.BackupStoreConnector;
 import dev.runbook.cli.inventory.CliHostConnector;
-import dev.runbook.cli.options.BackupKeyOptions;
 import dev.runbook.cli.options.ConfirmOptions;
-import dev.runbook.cli.options.NodeConnectionOptions;
-import dev.runbook.cli.options.PlanVerbosityOptions;
-import dev.runbook.cli.options.RunbookOptions;
-import dev.runbook.cli.options.SkipUnreachableOptions;
-import dev.runbook.cli.options.SnapshotDownloadOptions;
-import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.ReportCollector;
 import dev.runbook.cli.terminal.StateDirectory;
 import dev.runbook.engine.controller.caller.UsageException;
@@ -19,8 +10,6 @@ import dev.runbook.engine.controller.runs.RunSecrets;
 import dev.runbook.engine.controller.store.DecryptedFileCleaner;
 import dev.runbook.engine.controller.store.RunIdentityGenerator;
 import dev.runbook.engine.runtime.planfile.SavedPlan;
-import dev.runbook.etcd.backup.catalog.BackupDownloadCache;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -30,24 +19,7 @@ import picocli.CommandLine.Option;
         description =
                 "Checks every host, shows the plan, asks for confirmation, and applies the plan. Rolls back if a step"
                         + " fails.")
-public final class ApplyCommand implements Callable<Integer> {
-    @Mixin
-    final RunbookOptions options;
-
-    @Mixin
-    final NodeConnectionOptions nodes;
-
-    @Mixin
-    SkipUnreachableOptions completeness = new SkipUnreachableOptions();
-
-    @Mixin
-    BackupKeyOptions keys = new BackupKeyOptions();
-
-    @Mixin
-    SnapshotDownloadOptions downloads = new SnapshotDownloadOptions();
-
-    @Mixin
-    PlanVerbosityOptions details = new PlanVerbosityOptions();
+public final class ApplyCommand extends AbstractPlanningCommand {
 
     @Mixin
     ConfirmOptions confirmation = new ConfirmOptions();
@@ -55,12 +27,8 @@ public final class ApplyCommand implements Callable<Integer> {
     @Option(names = "--timings", description = "Show how long each step took.")
     boolean timings;
 
-    private final CommandEnvironment environment;
-
     public ApplyCommand(CommandEnvironment environment) {
-        this.environment = environment;
-        options = new RunbookOptions(environment);
-        nodes = new NodeConnectionOptions(environment);
+        super(environment);
     }
 
     @Override
@@ -76,11 +44,7 @@ public final class ApplyCommand implements Callable<Integer> {
         var identity = RunIdentityGenerator.createRunIdentity(store, clock);
         var decrypted = new DecryptedFileCleaner(store, clock);
         try (var directory = decrypted.getDirectoryForRun(identity.id(), environment::printWarningAtExit)) {
-            var backups = new BackupDownloadCache(
-                    reporting.terminal()::printNote,
-                    new BackupStoreConnector(keys, connections),
-                    directory,
-                    downloads.isDownloadEnabled());
+            var backups = createBackupCache(reporting.terminal(), directory);
             var code = reporting.runAndWriteReports(() -> {
                 var saved = PlanFile.tryRead(environment, target.runbook());
                 return saved.isPresent()
@@ -92,11 +56,7 @@ public final class ApplyCommand implements Callable<Integer> {
                                 settings)
                         : run.apply(target.buildRequest().with(backups), identity, connections, settings);
             });
-            if (code == ExitCode.PREFLIGHT) {
-                RefusedRunDiagnosis.printIfClusterIsUnhealthy(
-                        reporting.terminal(), reporting.problems(), options, connections);
-            }
-            return code.number();
+            return finish(reporting, code);
         } finally {
             decrypted.removeUnusedRunFiles(identity.id(), reporting.terminal()::printNote);
         }

@@ -2,17 +2,10 @@ package dev.runbook.cli.apply;
 
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.RunIdentity;
-import dev.runbook.cli.doctor.RefusedRunDiagnosis;
 import dev.runbook.cli.environment.CommandEnvironment;
-import dev.runbook.cli.inventory.BackupStoreConnector;
 import dev.runbook.cli.inventory.CliHostConnector;
-import dev.runbook.cli.options.BackupKeyOptions;
-import dev.runbook.cli.options.NodeConnectionOptions;
 import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.cli.options.PlanVerbosityOptions;
-import dev.runbook.cli.options.RunbookOptions;
-import dev.runbook.cli.options.SkipUnreachableOptions;
-import dev.runbook.cli.options.SnapshotDownloadOptions;
 import dev.runbook.cli.terminal.AtomicFile;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.ReportCollector;
@@ -36,7 +29,6 @@ import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.language.catalog.Catalog;
 import dev.runbook.engine.runtime.planfile.SavedPlan;
 import dev.runbook.engine.runtime.planfile.SavedPlanFile;
-import dev.runbook.etcd.backup.catalog.BackupDownloadCache;
 import dev.runbook.etcd.cluster.downtime.DowntimeEstimate;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -52,24 +44,7 @@ import picocli.CommandLine.Parameters;
         name = "plan",
         subcommands = PlanCommand.ShowPlanCommand.class,
         description = "Checks every host and shows what apply would do, including each flag change. Makes no changes.")
-public final class PlanCommand implements Callable<Integer> {
-    @Mixin
-    final RunbookOptions options;
-
-    @Mixin
-    final NodeConnectionOptions nodes;
-
-    @Mixin
-    SkipUnreachableOptions completeness = new SkipUnreachableOptions();
-
-    @Mixin
-    BackupKeyOptions keys = new BackupKeyOptions();
-
-    @Mixin
-    SnapshotDownloadOptions downloads = new SnapshotDownloadOptions();
-
-    @Mixin
-    PlanVerbosityOptions details = new PlanVerbosityOptions();
+public final class PlanCommand extends AbstractPlanningCommand {
 
     @Option(
             names = "--run-probes",
@@ -88,23 +63,15 @@ public final class PlanCommand implements Callable<Integer> {
     @Nullable
     Path file;
 
-    private final CommandEnvironment environment;
-
     public PlanCommand(CommandEnvironment environment) {
-        this.environment = environment;
-        options = new RunbookOptions(environment);
-        nodes = new NodeConnectionOptions(environment);
+        super(environment);
     }
 
     @Override
     public Integer call() throws Exception {
         var reporting = ReportCollector.of(environment, options, "plan");
         var code = reporting.runAndWriteReports(() -> planRunbook(reporting));
-        if (code == ExitCode.PREFLIGHT) {
-            RefusedRunDiagnosis.printIfClusterIsUnhealthy(
-                    reporting.terminal(), reporting.problems(), options, nodes.connectionOptions());
-        }
-        return code.number();
+        return finish(reporting, code);
     }
 
     private ExitCode planRunbook(ReportCollector reporting) throws UsageException, IOException {
@@ -114,11 +81,7 @@ public final class PlanCommand implements Callable<Integer> {
         var run = RunIdentityGenerator.createRunIdentity(store, clock);
         var decrypted = new DecryptedFileCleaner(store, clock);
         try (var directory = decrypted.getDirectoryForRun(run.id(), environment::printWarningAtExit)) {
-            var backups = new BackupDownloadCache(
-                    terminal::printNote,
-                    new BackupStoreConnector(keys, nodes.connectionOptions()),
-                    directory,
-                    downloads.isDownloadEnabled());
+            var backups = createBackupCache(terminal, directory);
             var code = planRunbook(
                     reporting, store, run, options.target.buildRequest().with(backups));
             if (file != null && (code == ExitCode.DONE || code == ExitCode.CHANGES)) {

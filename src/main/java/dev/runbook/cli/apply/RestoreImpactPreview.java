@@ -102,7 +102,7 @@ final class RestoreImpactPreview {
         if (overview.isEmpty()
                 && !lines.isEmpty()
                 && !ready.fleet().isSimulated()
-                && ClusterFacts.from(ready.plan().facts()).hasApiServers()) {
+                && cluster().hasApiServers()) {
             lines = Stream.concat(lines.stream(), Stream.of(UNKNOWN_PODS)).toList();
         }
         if (terminal.isJsonEnabled()) {
@@ -114,6 +114,10 @@ final class RestoreImpactPreview {
     /** Returns the full description of the restore's impact, for HTML reports and saved plans. */
     List<String> detailLines() {
         return lines;
+    }
+
+    private ClusterFacts cluster() {
+        return ClusterFacts.from(ready.plan().facts());
     }
 
     /** Returns the snapshot that the plan restores, or empty if the runbook restores no snapshot. */
@@ -143,7 +147,7 @@ final class RestoreImpactPreview {
         var restored = snapshot.findKey(KubeadmConfigComparison.KEY.getBytes(StandardCharsets.UTF_8))
                 .flatMap(key -> KubeadmConfigComparison.readConfiguration(key.valueBytes()));
         var current = SnapshotClusterComparator.tryReadValue(
-                        ready.fleet(), ClusterFacts.from(ready.plan().facts()).of(host), KubeadmConfigComparison.KEY)
+                        ready.fleet(), cluster().of(host), KubeadmConfigComparison.KEY)
                 .flatMap(KubeadmConfigComparison::readConfiguration);
         if (restored.isEmpty() || current.isEmpty()) {
             return effects;
@@ -170,14 +174,15 @@ final class RestoreImpactPreview {
         var counts = new RestoreDiffCounter();
         var lines = new ArrayList<String>();
         try {
-            var view = CachingSnapshotReader.of(ready.files()).keys(snapshot);
-            lines.add(SnapshotDiffPrinter.describeAge(
-                    view, CachingSnapshotReader.of(ready.files()).describeOrigin(snapshot), now));
+            var reader = CachingSnapshotReader.of(ready.files());
+            var view = reader.keys(snapshot);
+            var origin = reader.describeOrigin(snapshot);
+            lines.add(SnapshotDiffPrinter.describeAge(view, origin, now));
             var finder = new RestoreSideEffectFinder(view);
             boolean sideEffectsOnly = confirmed && isLargeWithDefaultPrefix(view);
             var prefixes = sideEffectsOnly ? RestoreSideEffectFinder.KEY_PREFIXES : SnapshotClusterComparator.ALL_KEYS;
             switch (SnapshotClusterComparator.compareKeysWithoutSorting(
-                    ready.fleet(), ClusterFacts.from(ready.plan().facts()), view, prefixes, readProgress, change -> {
+                    ready.fleet(), cluster(), view, prefixes, readProgress, change -> {
                         counts.accept(change);
                         finder.accept(change);
                     })) {
@@ -185,14 +190,11 @@ final class RestoreImpactPreview {
                         var host,
                         var revision,
                         var mirrorPods) -> {
-                    var pods = RestoreSideEffectFinder.listPodsOnControlPlane(
-                            ClusterFacts.from(ready.plan().facts()));
+                    var pods = RestoreSideEffectFinder.listPodsOnControlPlane(cluster());
                     consequences =
                             narrowKubeadmAdvice(finder.collectSideEffects(mirrorPods::contains, pods), view, host);
                     var others = new ArrayList<>(SnapshotClusterComparator.describeOtherChanges(
-                            ready.fleet(),
-                            ClusterFacts.from(ready.plan().facts()).of(host),
-                            view));
+                            ready.fleet(), cluster().of(host), view));
                     overview = Optional.of(Stream.of(
                                     lines,
                                     sideEffectsOnly ? NOT_COUNTED : SnapshotDiffPrinter.renderOverview(counts),
@@ -200,10 +202,7 @@ final class RestoreImpactPreview {
                                     SnapshotDiffPrinter.summarizeSideEffects(consequences))
                             .flatMap(List::stream)
                             .toList());
-                    if (ClusterFacts.from(ready.plan().facts())
-                            .of(host)
-                            .findMemberStatusIfLeaderKnown()
-                            .isPresent()) {
+                    if (cluster().of(host).findMemberStatusIfLeaderKnown().isPresent()) {
                         others.add(
                                 "The cluster still accepts writes. The restore also discards every write after revision "
                                         + revision + ".");
@@ -213,12 +212,7 @@ final class RestoreImpactPreview {
                     lines.addAll(SnapshotDiffPrinter.renderSideEffects(consequences));
                     lines.add("The snapshot was compared with the member on " + host + " at revision " + revision
                             + ". To list the objects, run "
-                            + SuggestedCommand.of(
-                                            "snapshot",
-                                            "diff",
-                                            CachingSnapshotReader.of(ready.files())
-                                                    .describeOrigin(snapshot),
-                                            "--live")
+                            + SuggestedCommand.of("snapshot", "diff", origin, "--live")
                                     .withInventory()
                                     .inBackticks()
                             + ".");

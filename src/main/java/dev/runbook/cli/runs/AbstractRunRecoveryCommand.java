@@ -35,12 +35,13 @@ abstract sealed class AbstractRunRecoveryCommand implements Callable<Integer>
 
     final CommandEnvironment environment;
 
-    AbstractRunRecoveryCommand(CommandEnvironment environment) {
+    private final RecoveryRequest.Purpose purpose;
+
+    AbstractRunRecoveryCommand(CommandEnvironment environment, RecoveryRequest.Purpose purpose) {
+        this.purpose = purpose;
         this.environment = environment;
         options = new RunManagementOptions(environment);
     }
-
-    abstract RecoveryRequest.Purpose purpose();
 
     /** Returns the secret inputs with which this command continues the run. */
     Secrets loadSecrets(Consumer<Problem> problems) {
@@ -64,9 +65,9 @@ abstract sealed class AbstractRunRecoveryCommand implements Callable<Integer>
         // Do not prompt again if the user has already confirmed taking over the run. The exception is a revert, because
         // it loses writes.
         boolean confirmed = options.assumeYes()
-                || (selection.takeoverHost().isPresent() && purpose() != RecoveryRequest.Purpose.REVERT);
+                || (selection.takeoverHost().isPresent() && purpose != RecoveryRequest.Purpose.REVERT);
         var request = new RecoveryRequest(
-                purpose(),
+                purpose,
                 selection.run,
                 hosts.request(),
                 secrets,

@@ -26,18 +26,17 @@ record RemoteRunLister(Terminal terminal, InventoryConnectionFactory hosts) {
         if (opened.isEmpty()) {
             return ExitCode.BAD_INPUT;
         }
-        try (var fleet = opened.get()) {
-            try (var withSudo = hosts.hosts().openWithSudoWhereNeeded(fleet)) {
-                int count = printRuns(fleet, host);
-                if (withSudo.nodes().isEmpty()) {
-                    fleet.node(host).requireAccessToRuns(Node.NO_RUN);
-                } else {
-                    count += printRuns(withSudo, host);
-                    withSudo.node(host).requireAccessToRuns(Node.NO_RUN);
-                }
-                if (count == 0) {
-                    terminal.println("No runs found on " + host + ".");
-                }
+        try (var fleet = opened.get();
+                var withSudo = hosts.hosts().openWithSudoWhereNeeded(fleet)) {
+            int count = printRuns(fleet, host);
+            if (withSudo.nodes().isEmpty()) {
+                fleet.node(host).requireAccessToRuns(Node.NO_RUN);
+            } else {
+                count += printRuns(withSudo, host);
+                withSudo.node(host).requireAccessToRuns(Node.NO_RUN);
+            }
+            if (count == 0) {
+                terminal.println("No runs found on " + host + ".");
             }
             return ExitCode.DONE;
         } catch (NodeUnreachableException e) {

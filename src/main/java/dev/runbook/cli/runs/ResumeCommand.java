@@ -31,12 +31,7 @@ public final class ResumeCommand extends AbstractRunRecoveryCommand {
     SecretOptions secrets = new SecretOptions();
 
     public ResumeCommand(CommandEnvironment environment) {
-        super(environment);
-    }
-
-    @Override
-    RecoveryRequest.Purpose purpose() {
-        return RecoveryRequest.Purpose.RESUME;
+        super(environment, RecoveryRequest.Purpose.RESUME);
     }
 
     @Override

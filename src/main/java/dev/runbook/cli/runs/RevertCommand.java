@@ -54,12 +54,7 @@ public final class RevertCommand extends AbstractRunRecoveryCommand {
     boolean details;
 
     public RevertCommand(CommandEnvironment environment) {
-        super(environment);
-    }
-
-    @Override
-    RecoveryRequest.Purpose purpose() {
-        return RecoveryRequest.Purpose.REVERT;
+        super(environment, RecoveryRequest.Purpose.REVERT);
     }
 
     @Override

@@ -31,12 +31,7 @@ public final class RollbackCommand extends AbstractRunRecoveryCommand {
     SecretOptions secrets = new SecretOptions();
 
     public RollbackCommand(CommandEnvironment environment) {
-        super(environment);
-    }
-
-    @Override
-    RecoveryRequest.Purpose purpose() {
-        return RecoveryRequest.Purpose.ROLLBACK;
+        super(environment, RecoveryRequest.Purpose.ROLLBACK);
     }
 
     @Override

@@ -11,7 +11,6 @@ import dev.runbook.engine.controller.reports.RunHistoryFormatter;
 import dev.runbook.engine.controller.reports.html.RunReportPage;
 import dev.runbook.engine.controller.reports.json.RunJsonOutputMapper;
 import dev.runbook.engine.controller.store.RunStore;
-import dev.runbook.engine.runtime.journal.JournalFile;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.UnsupportedJournalException;
 import dev.runbook.etcd.cluster.downtime.DowntimeEstimate;
@@ -84,8 +83,7 @@ public final class RunsCommand extends AbstractRunListCommand {
                     .filter(error -> !(error instanceof UnsupportedJournalException))
                     .isPresent()) {
                 var intactEvents = store.readEventsBeforeCorruption(run);
-                terminal.printLines(new RunHistoryFormatter(terminal.style())
-                        .render(run, intactEvents, JournalFile.replayEvents(intactEvents)));
+                terminal.printLines(new RunHistoryFormatter(terminal.style()).render(run, intactEvents));
                 terminal.printNote(
                         "This is the state recorded before the corrupt part of the journal. Later events are not"
                                 + " shown.");
@@ -93,8 +91,7 @@ public final class RunsCommand extends AbstractRunListCommand {
             var events = store.requireEvents(run);
             events.forEach(event -> terminal.emitJson(RunJsonOutputMapper.of(event)));
             if (!terminal.isJsonEnabled()) {
-                terminal.printLines(new RunHistoryFormatter(terminal.style())
-                        .render(run, events, JournalFile.replayEvents(events)));
+                terminal.printLines(new RunHistoryFormatter(terminal.style()).render(run, events));
                 store.findOverwritingRun(run)
                         .ifPresent(later -> terminal.println(
                                 "This run is abandoned, because run " + later + " has changed the same paths."));

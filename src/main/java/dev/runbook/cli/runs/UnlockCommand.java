@@ -59,14 +59,13 @@ public final class UnlockCommand implements Callable<Integer> {
         if (opened.isEmpty()) {
             return ExitCode.BAD_INPUT.number();
         }
-        try (var fleet = opened.get()) {
-            try (var withSudo = hosts.openWithSudoWhereNeeded(fleet)) {
-                var engine = new Engine(
-                        new StateDirectory(environment).openRunStore(), hosts.connector(), environment.clock());
-                return new UnlockWorkflow(terminal, engine, fleet, withSudo)
-                        .unlock(options.assumeYes(), force)
-                        .number();
-            }
+        try (var fleet = opened.get();
+                var withSudo = hosts.openWithSudoWhereNeeded(fleet)) {
+            var engine =
+                    new Engine(new StateDirectory(environment).openRunStore(), hosts.connector(), environment.clock());
+            return new UnlockWorkflow(terminal, engine, fleet, withSudo)
+                    .unlock(options.assumeYes(), force)
+                    .number();
         }
     }
 }

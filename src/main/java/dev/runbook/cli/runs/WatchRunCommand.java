@@ -84,6 +84,7 @@ final class WatchRunCommand implements Callable<Integer> {
     private ExitCode printResult(Terminal terminal, RunProgressPrinter view, List<RunEvent> events) {
         var style = terminal.style();
         var next = new FollowUpCommandSuggester(run, events);
+        var state = JournalFile.replayEvents(events);
         var ending = !events.isEmpty() && events.getLast() instanceof RunEvent.RunEnded ended
                 ? ended.ending()
                 : RunEvent.ExitState.INTERRUPTED;
@@ -92,45 +93,40 @@ final class WatchRunCommand implements Callable<Integer> {
             view.finishProgress(Optional.empty());
         }
         return switch (ending) {
-            case SUCCEEDED ->
-                view.printRunResult(new RunResult(run, new RunOutcome.SuccessOutcome(), List.of(), List.of()));
+            case SUCCEEDED -> view.printRunResult(new RunResult(run, new RunOutcome.SuccessOutcome()));
             case ROLLED_BACK -> {
-                var state = JournalFile.replayEvents(events);
                 if (state.cause().isEmpty()) {
                     terminal.println(style.red("Not started.") + " Run " + run + " changed nothing.");
                     yield ExitCode.PREFLIGHT;
                 }
                 yield view.printRunResult(new RunResult(
-                        run, RunOutcome.RolledBackOutcome.of(state.cause().get(), state), List.of(), List.of()));
+                        run, RunOutcome.RolledBackOutcome.of(state.cause().get(), state)));
             }
-            case STOPPED ->
-                view.printRunResult(new RunResult(
-                        run, RunOutcome.StoppedOutcome.of(JournalFile.replayEvents(events)), List.of(), List.of()));
+            case STOPPED -> view.printRunResult(new RunResult(run, RunOutcome.StoppedOutcome.of(state)));
             case PARTLY_APPLIED -> {
                 terminal.println(style.yellow("Partly applied.") + " Run " + run + " has ended at a checkpoint.");
                 yield ExitCode.of(ending);
             }
             case PAUSED -> {
                 terminal.println(style.yellow("Paused.") + " Run " + run + " was rolled back to its last checkpoint.");
-                printFailuresAndNextCommands(terminal, next);
-                yield ExitCode.of(ending);
+                yield printFailuresAndNextCommands(terminal, next, ending);
             }
             case INTERRUPTED -> {
                 terminal.println(style.yellow("Interrupted.") + " Run " + run
                         + " is unfinished, and no process on this machine is executing it.");
-                printFailuresAndNextCommands(terminal, next);
-                yield ExitCode.of(ending);
+                yield printFailuresAndNextCommands(terminal, next, ending);
             }
             case STUCK -> {
                 terminal.println(style.red("Manual intervention required.") + " Run " + run + " has stopped.");
-                printFailuresAndNextCommands(terminal, next);
-                yield ExitCode.of(ending);
+                yield printFailuresAndNextCommands(terminal, next, ending);
             }
         };
     }
 
-    private static void printFailuresAndNextCommands(Terminal terminal, FollowUpCommandSuggester next) {
+    private static ExitCode printFailuresAndNextCommands(
+            Terminal terminal, FollowUpCommandSuggester next, RunEvent.ExitState ending) {
         terminal.printLines(new RunHistoryFormatter(terminal.style()).renderLatestFailures(next.events()));
         terminal.println("  next: " + next.formatResumeOrRollbackCommands());
+        return ExitCode.of(ending);
     }
 }

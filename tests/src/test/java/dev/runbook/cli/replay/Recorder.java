@@ -119,7 +119,9 @@ public record Recorder(ControlPlane controlPlane) {
                                 began.call().artifacts(),
                                 began.call().runbookSha256(),
                                 began.call().includedSha256(),
-                                began.call().inventorySha256()),
+                                began.call().inventorySha256(),
+                                Optional.empty(),
+                                Optional.empty()),
                         Optional.empty())
                 : event;
     }

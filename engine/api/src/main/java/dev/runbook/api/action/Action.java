@@ -146,6 +146,11 @@ public sealed interface Action
         return changesHostState() && direction().appliesToNormalRun();
     }
 
+    /** Returns the actions that undo this action, or an empty list if {@link #rollbackStrategy} has none. */
+    default List<Action> listUndoActions() {
+        return rollbackStrategy() instanceof RollbackStrategy.CompensatingActions(var undos) ? undos : List.of();
+    }
+
     /** Returns the command line that a plan displays for this action, or an empty list if there is none. */
     default List<String> command() {
         return List.of();

@@ -12,11 +12,22 @@ public sealed interface ActionResult {
      *
      * @param note a message for the user if part of the result could not be determined
      * @param output the result of the command, if the action ran a user-defined command
+     * @param ignoredFailure whether the action has failed, and its step tolerates that. Present if there is a note.
      */
     @StoredName("result.success")
-    record SuccessResult(Duration took, Optional<String> note, Optional<CommandResult> output) implements ActionResult {
-        /** Starts the note of an action that failed with {@code on_failure: continue}. Journals store this text. */
-        public static final String IGNORED_FAILURE = "continuing after a failure: ";
+    record SuccessResult(
+            Duration took, Optional<String> note, Optional<CommandResult> output, Optional<Boolean> ignoredFailure)
+            implements ActionResult {
+        private static final String IGNORED_FAILURE = "continuing after a failure: ";
+
+        public SuccessResult {
+            // In the journals of earlier versions, only the text of the note marks an ignored failure.
+            ignoredFailure = ignoredFailure.or(() -> note.map(text -> text.startsWith(IGNORED_FAILURE)));
+        }
+
+        public SuccessResult(Duration took, Optional<String> note, Optional<CommandResult> output) {
+            this(took, note, output, note.map(_ -> false));
+        }
 
         public SuccessResult(Duration took, Optional<String> note) {
             this(took, note, Optional.empty());
@@ -24,6 +35,11 @@ public sealed interface ActionResult {
 
         public SuccessResult(Duration took) {
             this(took, Optional.empty());
+        }
+
+        /** Returns the result of an action that has failed with {@code on_failure: continue}. */
+        public static SuccessResult ofIgnoredFailure(Duration took, String reason) {
+            return new SuccessResult(took, Optional.of(IGNORED_FAILURE + reason), Optional.empty(), Optional.of(true));
         }
     }
 
@@ -109,10 +125,18 @@ public sealed interface ActionResult {
         return this instanceof SuccessResult success ? success.output() : Optional.empty();
     }
 
+    /** Returns a copy with another value for {@link #findOutput}, or this result if it cannot have an output. */
+    default ActionResult withOutput(Optional<CommandResult> output) {
+        if (this instanceof SuccessResult success) {
+            return new SuccessResult(took(), success.note(), output, success.ignoredFailure());
+        }
+        return this instanceof FailedResult failed ? new FailedResult(failed.failure(), took(), output) : this;
+    }
+
     /** Returns a copy of this action result with a different duration. */
     default ActionResult withDuration(Duration time) {
         return switch (this) {
-            case SuccessResult done -> new SuccessResult(time, done.note(), done.output());
+            case SuccessResult done -> new SuccessResult(time, done.note(), done.output(), done.ignoredFailure());
             case UnchangedResult unchanged -> new UnchangedResult(time, unchanged.skipReason());
             case PreconditionFailedResult refused -> new PreconditionFailedResult(refused.failure(), time);
             case UndeliveredResult barred -> new UndeliveredResult(barred.failure(), time);
@@ -125,8 +149,7 @@ public sealed interface ActionResult {
 
     /** Returns whether the action failed, but counts as successful because of {@code on_failure: continue}. */
     default boolean isIgnoredFailure() {
-        return this instanceof SuccessResult success
-                && success.note().orElse("").startsWith(SuccessResult.IGNORED_FAILURE);
+        return this instanceof SuccessResult success && success.ignoredFailure().orElse(false);
     }
 
     default boolean succeeded() {

@@ -47,7 +47,6 @@ import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.language.catalog.Catalog;
 import dev.runbook.engine.runtime.execute.LaterRunGuard;
 import dev.runbook.engine.runtime.execute.LoginPolicy;
-import dev.runbook.engine.runtime.execute.LoginReport;
 import dev.runbook.engine.runtime.execute.OutageGuard;
 import dev.runbook.engine.runtime.execute.RunCancellationSignal;
 import dev.runbook.engine.runtime.execute.RunExecutor;
@@ -56,7 +55,6 @@ import dev.runbook.engine.runtime.execute.RunOwnershipTransfer;
 import dev.runbook.engine.runtime.execute.ServiceHolds;
 import dev.runbook.engine.runtime.execute.StageSource;
 import dev.runbook.engine.runtime.execute.UnknownOutcomeAction;
-import dev.runbook.engine.runtime.journal.HostPlanFile.StoredPlan;
 import dev.runbook.engine.runtime.journal.JournalFile;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunJournal;
@@ -225,8 +223,7 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
                     RunState.initial(),
                     superseded::canReleaseLock,
                     listener::confirm);
-            executor.setLocalJournalCheck(store::hasJournalOf);
-            executor.setLoginPolicy(createLoginPolicy(prepared.call(), listener));
+            configure(executor, prepared.call(), listener);
             var first = StageSource.NextStage.only(journaled.plan(), prepared.savedTasks());
             if (prepared.driver().isPresent()) {
                 var driver = prepared.driver().get();
@@ -240,21 +237,13 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
             deleteUnusableResults(run, events);
             var unfinishedRuns =
                     events.isEmpty() ? List.<String>of() : superseded.recordEndOf(PreviousRun.of(run, events));
-            var logins = executor.createLoginReport();
-            return new RunResult(
-                    run,
-                    outcome,
-                    executor.lockedHosts(),
-                    outcome instanceof RunOutcome.SuccessOutcome ? unfinishedRuns : List.of(),
-                    logins,
-                    findLockOut(
-                            logins,
-                            fleet,
-                            prepared.driver().map(StageDriver::secrets).orElse(journaled.secrets())));
+            var secrets = prepared.driver().map(StageDriver::secrets).orElse(journaled.secrets());
+            return createResult(run, outcome, executor, unfinishedRuns, fleet, secrets);
         }
     }
 
-    private LoginPolicy createLoginPolicy(RunEvent.RunInvocation call, RunListener listener) {
+    private void configure(RunExecutor executor, RunEvent.RunInvocation call, RunListener listener) {
+        executor.setLocalJournalCheck(store::hasJournalOf);
         // A plugin that stops the members of a cluster changes only that cluster, so its runs need no more logins.
         var clusterSteps = new HashSet<String>();
         for (var plugin : catalog.plugins()) {
@@ -263,18 +252,27 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
                 types.forEach(type -> clusterSteps.add(type.name()));
             }
         }
-        return new LoginPolicy(
+        executor.setLoginPolicy(new LoginPolicy(
                 type -> !clusterSteps.contains(type),
                 new RecordedArguments(call.inputs()).allowsClosedLogin(),
-                listener.isAttended());
+                listener.isAttended()));
     }
 
-    private static Optional<RunResult.LockOut> findLockOut(LoginReport logins, NodeSet fleet, Secrets secrets) {
+    private static RunResult createResult(
+            String run,
+            RunOutcome outcome,
+            RunExecutor executor,
+            List<String> takenOver,
+            NodeSet fleet,
+            Secrets secrets) {
+        var logins = executor.createLoginReport();
         var sessions = new LinkedHashMap<>(fleet.nodes());
         sessions.keySet().retainAll(logins.rescuableHosts());
-        return sessions.isEmpty()
+        Optional<RunResult.LockOut> lockOut = sessions.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new RunResult.LockOut(new NodeSet(sessions), secrets));
+        List<String> superseded = outcome instanceof RunOutcome.SuccessOutcome ? takenOver : List.of();
+        return new RunResult(run, outcome, executor.lockedHosts(), superseded, logins, lockOut);
     }
 
     /** Deletes the results of a run unless they are still needed, because they can hold secrets. */
@@ -422,23 +420,14 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
         if (isSuperseded(run, fleet, listener)) {
             return rollBack(run, fleet, decisions, listener);
         }
-        var later =
-                new LaterRunGuard(fleet, run.runId(), run.state()).findRunThatReplacedData(this::hasRecoveryStrategy);
+        var later = new LaterRunGuard(fleet, run.runId(), run.state())
+                .findRunThatReplacedData(stored -> PreviousRun.of(stored).hasRecoveryStrategy(catalog));
         if (later.isPresent()) {
             return closeReplacedRun(run, later.get(), fleet, listener);
         }
         run.requireResumable();
         run.requireSecrets(false);
         return continueRun(run, fleet, listener, run.goesForward(), executor -> executor.resume(decisions));
-    }
-
-    private boolean hasRecoveryStrategy(StoredPlan stored) {
-        try {
-            return PreviousRun.of(stored.began().run(), List.of(stored.began(), stored.planned()))
-                    .hasRecoveryStrategy(catalog);
-        } catch (UsageException e) {
-            throw new IllegalStateException("a stored plan has no start record", e);
-        }
     }
 
     /** Omits the {@code finally} section, which would announce a success. */
@@ -554,7 +543,7 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
 
     /** Restores the interpreter and the secrets of a run with stages. A failure never prevents a rollback. */
     private StageSource replayStages(PreviousRun run, boolean goesForward) throws UsageException {
-        if ((run.hasEnded() && !goesForward) || run.state().resultsLength() == 0) {
+        if (run.state().resultsLength() == 0) {
             return StageSource.NONE;
         }
         try {
@@ -586,9 +575,8 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
 
     private OutageGuard createOutageGuard(PreviousRun run, RunListener listener) {
         var excluded = new RecordedArguments(run.startEvent().call().inputs()).listUnreachableHosts();
-        boolean stopsMembers = run.state().plan().stream()
-                .flatMap(plan -> plan.steps().stream())
-                .anyMatch(step -> step.roles().contains(StepExecutionRole.STOPS_MEMBERS));
+        boolean stopsMembers =
+                run.plan().steps().stream().anyMatch(step -> step.roles().contains(StepExecutionRole.STOPS_MEMBERS));
         // A run with an interpreter has waited for the attempts before its first step.
         if (excluded.isEmpty() || !stopsMembers || run.state().resultsLength() > 0) {
             return OutageGuard.NONE;
@@ -639,8 +627,7 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
                         run.state(),
                         store::hasEnded,
                         listener::confirm);
-                executor.setLocalJournalCheck(store::hasJournalOf);
-                executor.setLoginPolicy(createLoginPolicy(run.startEvent().call(), listener));
+                configure(executor, run.startEvent().call(), listener);
                 executor.setStageSource(source);
                 executor.setOutageGuard(createOutageGuard(run, listener));
                 if (source instanceof StageDriver driver) {
@@ -648,10 +635,8 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
                 }
                 store.findUntrustedPlanDigest(id).ifPresent(executor::requireStoredPlan);
                 var outcome = lock.adjustForTakeover(operation.apply(executor));
-                var logins = executor.createLoginReport();
                 var secrets = source instanceof StageDriver driver ? driver.secrets() : run.secrets();
-                return new RunResult(
-                        id, outcome, executor.lockedHosts(), List.of(), logins, findLockOut(logins, fleet, secrets));
+                return createResult(id, outcome, executor, List.of(), fleet, secrets);
             }
         }
     }

@@ -31,9 +31,28 @@ public record NodeJournal(
     }
 
     public boolean hasEntryWithText(String text) {
+        return listNotes().contains(text);
+    }
+
+    /** Returns whether the journal has a note that no later {@code cancellation} note has cancelled. */
+    public boolean hasNoteAfter(String note, String cancellation) {
+        var notes = listNotes();
+        return notes.lastIndexOf(note) > notes.lastIndexOf(cancellation);
+    }
+
+    /** Returns the texts of the notes, in the order written. */
+    public List<String> listNotes() {
         return records.stream()
-                .anyMatch(record -> record.kind() == NodeJournalEntry.EntryType.NOTE
-                        && record.text().equals(text));
+                .filter(record -> record.kind() == NodeJournalEntry.EntryType.NOTE)
+                .map(NodeJournalEntry::text)
+                .toList();
+    }
+
+    /** Returns the records without the notes. */
+    public List<NodeJournalEntry> listActionRecords() {
+        return records.stream()
+                .filter(record -> record.kind() != NodeJournalEntry.EntryType.NOTE)
+                .toList();
     }
 
     /** Returns a copy of this journal that has only the records with at least the given lock epoch. */

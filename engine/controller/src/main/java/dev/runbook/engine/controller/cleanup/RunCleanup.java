@@ -10,7 +10,6 @@ import dev.runbook.engine.controller.runs.PreviousRun;
 import dev.runbook.engine.controller.runs.PreviousRunConnector;
 import dev.runbook.engine.controller.store.RunIdentityGenerator;
 import dev.runbook.engine.controller.store.RunLock;
-import dev.runbook.engine.controller.store.RunStore;
 import dev.runbook.engine.formats.text.CountFormatter;
 import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.language.RunbookLoader;
@@ -32,19 +31,9 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 
 /** Removes the retained artifacts of finished runs from their hosts and from the local machine. */
-public final class RunCleanup {
+public record RunCleanup(EngineContext engine, RecoveryListener listener) {
     /** A cleanup needs only the records of the run itself, and not the entries of a series. */
     private static final String NO_SERIES = "none";
-
-    private final EngineContext engine;
-    private final RunStore store;
-    private final RecoveryListener listener;
-
-    public RunCleanup(EngineContext engine, RecoveryListener listener) {
-        this.engine = engine;
-        this.store = engine.store();
-        this.listener = listener;
-    }
 
     private interface NodeOperation {
         List<RetainedDirectory> apply(Node node, List<String> directories) throws NodeUnreachableException;
@@ -60,8 +49,8 @@ public final class RunCleanup {
     public Optional<CleanupPlan> plan(CleanupPlan.Selection selection, RunbookLoadRequest inventory)
             throws UsageException, IOException {
         boolean isNamed = !selection.named().isEmpty();
-        var selected =
-                new ArrayList<>(new FinishedRunFinder(engine.catalog(), store, engine.clock()).select(selection));
+        var selected = new ArrayList<>(
+                new FinishedRunFinder(engine.catalog(), engine.store(), engine.clock()).select(selection));
         var kept = new ArrayList<>(selected.stream()
                 .filter(run -> !isNamed && (run.holdsOnlyCopy() || run.needsResults()))
                 .toList());
@@ -174,10 +163,13 @@ public final class RunCleanup {
         var results = new ArrayList<CleanupResult>();
         for (var target : plan.runs()) {
             var run = target.run().runId();
-            try (var lock = RunLock.tryAcquire(store, run, engine.clock()).orElse(null)) {
+            try (var lock =
+                    RunLock.tryAcquire(engine.store(), run, engine.clock()).orElse(null)) {
                 if (lock == null) {
                     listener.onProblems(List.of(ActiveRunProblem.create(
-                            store, run, RunLock.findLockHolder(store, run).orElse("another process"))));
+                            engine.store(),
+                            run,
+                            RunLock.findLockHolder(engine.store(), run).orElse("another process"))));
                     results.add(new CleanupResult(run, CleanupResult.Status.FAILED, new TreeMap<>(), List.of()));
                 } else {
                     listener.beforeChange();
@@ -209,13 +201,13 @@ public final class RunCleanup {
                 || files.stream().anyMatch(file -> file.usedBy().isPresent())) {
             return new CleanupResult(run, CleanupResult.Status.PARTLY_REMOVED, remaining.byHost(), files);
         }
-        store.markArtifactsRemoved(run, engine.clock().instant());
+        engine.store().markArtifactsRemoved(run, engine.clock().instant());
         return new CleanupResult(run, CleanupResult.Status.REMOVED, remaining.byHost(), files);
     }
 
     private List<RetainedDirectory> listLocalFiles(String run) throws IOException {
-        var files = store.listArtifacts(run);
-        var needed = store.findRunsThatNeed(files);
+        var files = engine.store().listArtifacts(run);
+        var needed = engine.store().findRunsThatNeed(files);
         var listed = new ArrayList<RetainedDirectory>();
         for (var file : files) {
             listed.add(new RetainedDirectory(

@@ -4,14 +4,11 @@ import dev.runbook.api.action.Action;
 import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.OperationFailure;
-import dev.runbook.engine.formats.ssh.HostConnectionConfig;
 import dev.runbook.engine.formats.text.Secrets;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.SupplementaryPlanData;
 import dev.runbook.engine.transport.local.LocalEnvironment;
-import dev.runbook.engine.transport.local.LocalTransport;
 import dev.runbook.engine.transport.shell.RemoteShellNode;
-import dev.runbook.engine.transport.shell.script.ShellSettings;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -51,12 +48,7 @@ public final class FinallySectionRunner {
         if (actions.isEmpty()) {
             return;
         }
-        try (var controller = new RemoteShellNode(
-                "localhost",
-                "the current user",
-                new HostConnectionConfig.PrivilegeEscalation.NoPrivilegeEscalation(),
-                () -> LocalTransport.inRootDirectory(environment),
-                ShellSettings.defaults())) {
+        try (var controller = RemoteShellNode.onController(environment)) {
             controller.setSecrets(secrets);
             for (var each : actions) {
                 var result = controller.executeReadOnlyActionWithoutLock(markCommandReadOnly(each.action()));

@@ -471,17 +471,18 @@ public final class PlanPreparer {
         }
         var workingDirectory = request.environment().workingDirectory();
         return new RunEvent.RunInvocation(
-                        workingDirectory.resolve(request.runbook()).toString(),
-                        request.inventories().stream()
-                                .map(path -> HostListParser.makeInventoryPathAbsolute(path, request.environment()))
-                                .toList(),
-                        RecordedArguments.of(request, loaded).values(),
-                        plan.run().artifacts().toString(),
-                        Optional.of(LocalFileHash.computeSha256(workingDirectory.resolve(request.runbook()))),
-                        included,
-                        LocalFileHash.hashFiles(request.inventories().stream()
-                                .map(workingDirectory::resolve)
-                                .toList()))
-                .withOverriddenInputs(RecordedArguments.listOverriddenInputs(loaded));
+                workingDirectory.resolve(request.runbook()).toString(),
+                request.inventories().stream()
+                        .map(path -> HostListParser.makeInventoryPathAbsolute(path, request.environment()))
+                        .toList(),
+                RecordedArguments.of(request, loaded).values(),
+                plan.run().artifacts().toString(),
+                Optional.of(LocalFileHash.computeSha256(workingDirectory.resolve(request.runbook()))),
+                included,
+                LocalFileHash.hashFiles(request.inventories().stream()
+                        .map(workingDirectory::resolve)
+                        .toList()),
+                Optional.empty(),
+                Optional.of(RecordedArguments.listOverriddenInputs(loaded)));
     }
 }

@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /**
  * Renders a failure as text that states what failed, where and why.
@@ -32,22 +31,17 @@ public record FailureFormatter(OutputStyle style, Map<Integer, RunPlan.Step> ste
     /** Returns a formatter for the run with the given events. */
     public static FailureFormatter of(OutputStyle style, List<RunEvent> events) {
         var steps = new HashMap<Integer, RunPlan.Step>();
-        JournalFile.replayEvents(events)
-                .plan()
-                .ifPresent(plan -> plan.steps().forEach(step -> steps.put(step.index(), step)));
+        JournalFile.replayPlan(events).steps().forEach(step -> steps.put(step.index(), step));
         return new FailureFormatter(style, steps);
     }
 
     String describeStep(int index, String name) {
-        var step = steps.get(index);
-        return step != null && step.location().isPresent()
-                ? step.describe()
-                : "step " + (index + 1) + " (" + name + ")";
+        return findTask(index).map(RunPlan.Step::describe).orElse("step " + (index + 1) + " (" + name + ")");
     }
 
-    private boolean isTask(int index) {
-        var step = steps.get(index);
-        return step != null && step.location().isPresent();
+    private Optional<RunPlan.Step> findTask(int index) {
+        return Optional.ofNullable(steps.get(index))
+                .filter(step -> step.location().isPresent());
     }
 
     String describePosition(int index) {
@@ -123,31 +117,18 @@ public record FailureFormatter(OutputStyle style, Map<Integer, RunPlan.Step> ste
 
     /** Renders the reason why a run did not succeed. Returns an empty list for a successful run. */
     public List<String> renderOutcome(RunOutcome outcome) {
-        return switch (outcome) {
-            case RunOutcome.SuccessOutcome _ -> List.of();
-            case RunOutcome.RolledBackOutcome(var cause, var remains) ->
-                Stream.concat(renderStopCause(cause).stream(), renderRemainingChanges(remains).stream())
-                        .toList();
-            case RunOutcome.CheckpointOutcome stopped -> {
-                var lines = new ArrayList<>(renderStopCause(stopped.cause()));
-                lines.addAll(renderRemainingChanges(stopped.remainingChanges()));
-                yield lines;
-            }
-            case RunOutcome.StoppedOutcome stopped -> {
-                var lines = new ArrayList<>(renderStopCause(stopped.cause()));
+        var lines =
+                new ArrayList<>(findCause(outcome).map(this::renderStopCause).orElse(List.of()));
+        switch (outcome) {
+            case RunOutcome.StoppedOutcome stopped ->
                 lines.add(style.yellow("no rollback") + ": " + stopped.obstacle());
-                lines.addAll(renderRemainingChanges(stopped.unfinishedWork()));
-                yield lines;
-            }
-            case RunOutcome.InterruptedOutcome(var cause, var _) -> renderStopCause(cause);
-            case RunOutcome.LockLostOutcome(var by) -> List.of("  " + by);
-            case RunOutcome.ManualInterventionOutcome stuck -> renderFailedActions(stuck.unresolvedActions());
+            case RunOutcome.LockLostOutcome(var by) -> lines.add("  " + by);
             case RunOutcome.DecisionRequiredOutcome(var inDoubt) ->
-                inDoubt.stream()
-                        .flatMap(action -> renderCommandWithUnknownOutcome(action).stream())
-                        .toList();
-            case RunOutcome.NotStartedOutcome(var reasons) -> renderFailedActions(reasons);
-        };
+                inDoubt.forEach(action -> lines.addAll(renderCommandWithUnknownOutcome(action)));
+            case RunOutcome _ -> lines.addAll(renderFailedActions(outcome.unresolvedActions()));
+        }
+        lines.addAll(renderRemainingChanges(outcome.remainingChanges()));
+        return lines;
     }
 
     /** Returns the cause that {@link #renderOutcome} describes, if any. */
@@ -213,7 +194,7 @@ public record FailureFormatter(OutputStyle style, Map<Integer, RunPlan.Step> ste
     /** Renders a command that has no recorded result, so it may or may not have run. */
     public List<String> renderCommandWithUnknownOutcome(UnknownOutcomeAction action) {
         // A playbook shows its step numbers only here, in the form that `--assume-done` takes.
-        var step = isTask(action.step())
+        var step = findTask(action.step()).isPresent()
                 ? describeStep(action.step(), action.stepName()) + ", " + (action.step() + 1) + ":" + action.host()
                 : describePosition(action.step()) + ", " + action.stepName();
         return List.of("  " + action.host() + ": may have run fully or partially: "

@@ -2,6 +2,7 @@ package dev.runbook.engine.controller.reports;
 
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.StepExecutionRole;
+import dev.runbook.engine.controller.store.RunIdentityGenerator;
 import dev.runbook.engine.runtime.execute.PendingRollbackHostFinder;
 import dev.runbook.engine.runtime.execute.RevertScheduler;
 import dev.runbook.engine.runtime.execute.RunDecision;
@@ -63,11 +64,7 @@ public record FollowUpCommandSuggester(String run, List<RunEvent> events) {
 
     /** Returns the plan in the journal, or a plan without steps if the journal has none. */
     public RunPlan plan() {
-        // A large run has thousands of other events, which do not affect its plan.
-        var stages = events.stream()
-                .filter(event -> event instanceof RunEvent.RunPlanned || event instanceof RunEvent.StagePlanned)
-                .toList();
-        return JournalFile.replayEvents(stages).plan().orElse(new RunPlan(List.of()));
+        return JournalFile.replayPlan(events);
     }
 
     /**
@@ -77,8 +74,7 @@ public record FollowUpCommandSuggester(String run, List<RunEvent> events) {
     public boolean hasStepWithExecutionRole(StepExecutionRole role) {
         return plan().steps().stream()
                 .filter(step -> step.roles().contains(role))
-                .flatMap(step -> step.actions().values().stream())
-                .anyMatch(actions -> !actions.isEmpty());
+                .anyMatch(step -> step.streamActions().findAny().isPresent());
     }
 
     /**
@@ -97,7 +93,7 @@ public record FollowUpCommandSuggester(String run, List<RunEvent> events) {
     /** Returns the suggested next commands for the outcome of a run, with the most common command first. */
     public List<FollowUp> suggestCommandsFor(RunOutcome outcome) {
         // Simulated hosts are lost when the runbook process exits, so a simulated run cannot be resumed.
-        return run.endsWith("-sim") ? List.of() : suggestCommandsForRealHosts(outcome);
+        return RunIdentityGenerator.isSimulatedRunId(run) ? List.of() : suggestCommandsForRealHosts(outcome);
     }
 
     /** Like {@link #suggestCommandsFor}, but treats a simulated run like any other. */
@@ -116,7 +112,7 @@ public record FollowUpCommandSuggester(String run, List<RunEvent> events) {
             commands.add(new FollowUp("", SuggestedCommand.of("rollback", run), describeEffectOfRollback(state)));
         }
         if (outcome instanceof RunOutcome.ManualInterventionOutcome stuck) {
-            commands.addAll(stuck.committed() ? suggestRevert() : suggestSkippingUnreachableHosts(stuck));
+            commands.addAll(stuck.committed() ? suggestRevert() : suggestSkippingHosts(stuck, state));
         } else if (state.isStopped() && RevertScheduler.findObstacle(run, state).isEmpty()) {
             commands.add(
                     new FollowUp("", SuggestedCommand.of("revert", run), "to take back the steps that have an undo"));
@@ -179,8 +175,7 @@ public record FollowUpCommandSuggester(String run, List<RunEvent> events) {
             return "to end the run. Nothing is undone, because a step has no undo";
         }
         return state.findLastCheckpoint()
-                .map(step -> "to end the run at the checkpoint at "
-                        + state.plan().orElseThrow().steps().get(step).describePosition())
+                .map(step -> "to end the run at the checkpoint at " + state.describePosition(step))
                 .orElse("to roll back all hosts");
     }
 
@@ -195,18 +190,13 @@ public record FollowUpCommandSuggester(String run, List<RunEvent> events) {
         return findEffectOfRevertCommand().orElseThrow();
     }
 
-    /** Returns whether a run with {@code --unreachable} gets the locks, which requires that every reachable host is rolled back. */
-    private boolean canNewRunTakeOver(RunOutcome.ManualInterventionOutcome stuck) {
-        return stuck.unreachable()
-                .containsAll(PendingRollbackHostFinder.findHostsWithChanges(JournalFile.replayEvents(events)));
-    }
-
-    private List<FollowUp> suggestSkippingUnreachableHosts(RunOutcome.ManualInterventionOutcome stuck) {
+    private List<FollowUp> suggestSkippingHosts(RunOutcome.ManualInterventionOutcome stuck, RunState state) {
         var hosts = String.join(",", new TreeSet<>(stuck.unreachable()));
         if (hosts.isEmpty()) {
             return List.of();
         }
-        if (!canNewRunTakeOver(stuck)) {
+        // A run with `--unreachable` gets the locks only if every reachable host is rolled back.
+        if (!stuck.unreachable().containsAll(PendingRollbackHostFinder.findHostsWithChanges(state))) {
             return List.of(new FollowUp(
                     "if the rollback still cannot finish without " + hosts,
                     SuggestedCommand.of("unlock", "--force").withInventory(),

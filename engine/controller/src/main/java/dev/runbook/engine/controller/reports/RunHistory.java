@@ -13,7 +13,6 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -64,15 +63,7 @@ public final class RunHistory {
     }
 
     public Optional<RunEvent.PlanReview> findPlanReviewRecord() {
-        var edits = new ArrayList<RunEvent.FileEdit>();
-        var warnings = new LinkedHashSet<String>();
-        for (var review : reviews) {
-            edits.addAll(review.edits());
-            warnings.addAll(review.warnings());
-        }
-        return reviews.isEmpty()
-                ? Optional.empty()
-                : Optional.of(new RunEvent.PlanReview(edits, List.copyOf(warnings)));
+        return reviews.isEmpty() ? Optional.empty() : Optional.of(RunEvent.PlanReview.merge(reviews));
     }
 
     /** Returns how the interpreter has judged a step on a host, or empty if the results of the actions decide. */
@@ -152,6 +143,8 @@ public final class RunHistory {
                             step.actions(),
                             false,
                             true,
+                            Optional.empty(),
+                            Optional.empty(),
                             Optional.empty(),
                             Optional.empty()));
                 }

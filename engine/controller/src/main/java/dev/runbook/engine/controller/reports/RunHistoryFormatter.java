@@ -24,14 +24,10 @@ public record RunHistoryFormatter(OutputStyle style) {
 
     /** Formats a run as one line in the list of past runs, with the given status. */
     public static String renderSummary(String run, String status, List<RunEvent> events) {
-        var name = findRunStartEvent(events)
+        var name = RunHistory.findFirst(events, RunEvent.RunBegan.class)
                 .map(began -> began.runbook() + " on " + String.join(", ", began.hosts()))
                 .orElse("(the journal has no start record)");
         return "%-24s %-12s %s".formatted(run, status, name);
-    }
-
-    public static Optional<RunEvent.RunBegan> findRunStartEvent(List<RunEvent> events) {
-        return RunHistory.findFirst(events, RunEvent.RunBegan.class);
     }
 
     /** Returns the final status of the run in one or two words. */
@@ -51,10 +47,11 @@ public record RunHistoryFormatter(OutputStyle style) {
     }
 
     /** Formats the full history of a run, grouped by step and host. */
-    public List<String> render(String run, List<RunEvent> events, RunState state) {
+    public List<String> render(String run, List<RunEvent> events) {
+        var state = JournalFile.replayEvents(events);
         var lines = new ArrayList<String>();
         lines.add(renderSummary(run, events));
-        new TreeMap<>(state.steps()).forEach((index, step) -> {
+        state.steps().forEach((index, step) -> {
             var heading = "%2d. %s".formatted(index + 1, step.name())
                     + state.plan()
                             .flatMap(plan -> plan.steps().get(index).location())
@@ -144,20 +141,14 @@ public record RunHistoryFormatter(OutputStyle style) {
 
     private static Optional<RunOutcome.UnresolvedAction> findFailedUndo(RunEvent.UndoEnded ended, RunState state) {
         var step = state.steps().get(ended.step());
-        return step == null
-                ? Optional.empty()
-                : ended.result()
-                        .findFailure()
-                        .map(failure -> new RunOutcome.UnresolvedAction(
-                                ended.host(),
-                                step.name(),
-                                step.isRestartIndex(ended.host(), ended.index())
-                                        ? "repeat the step with the restored files"
-                                        : "undo \""
-                                                + step.actionsOn(ended.host())
-                                                        .get(ended.index())
-                                                        .describe() + "\"",
-                                failure));
+        var failure = ended.result().findFailure();
+        if (step == null || failure.isEmpty()) {
+            return Optional.empty();
+        }
+        var action = step.isRestartIndex(ended.host(), ended.index())
+                ? "repeat the step with the restored files"
+                : "undo \"" + step.actionsOn(ended.host()).get(ended.index()).describe() + "\"";
+        return Optional.of(new RunOutcome.UnresolvedAction(ended.host(), step.name(), action, failure.get()));
     }
 
     private static String formatActionStatus(RunState.ActionStatus actionStatus) {

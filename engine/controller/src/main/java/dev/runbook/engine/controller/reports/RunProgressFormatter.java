@@ -36,9 +36,6 @@ public final class RunProgressFormatter {
     private final Map<String, HostProgress> hosts = new HashMap<>();
     private final Map<Integer, String> names = new HashMap<>();
 
-    /** The steps for which the interpreter decides whether an exit status is a failure. */
-    private final Set<Integer> judged = new HashSet<>();
-
     private final TaskTracker tasks = new TaskTracker();
 
     private final Map<Integer, RunPlan.Step> plannedSteps = new HashMap<>();
@@ -282,9 +279,6 @@ public final class RunProgressFormatter {
             names.put(step.index(), step.name());
             plannedSteps.put(step.index(), step);
             hasTaskSteps |= step.location().isPresent();
-            if (step.roles().contains(RunPlan.JUDGED)) {
-                judged.add(step.index());
-            }
         }
     }
 
@@ -305,7 +299,9 @@ public final class RunProgressFormatter {
     }
 
     private String describeFailure(RunEvent.ActionEnded ended) {
-        return judged.contains(ended.step())
+        var step = plannedSteps.get(ended.step());
+        // For a judged step, the interpreter decides whether an exit status is a failure.
+        return step != null && step.roles().contains(RunPlan.JUDGED)
                 ? style.yellow(ended.result().findFailure().orElseThrow().summary())
                 : style.red("failed");
     }

@@ -8,6 +8,7 @@ import dev.runbook.engine.runtime.journal.JournalFile;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunPlan;
 import dev.runbook.engine.runtime.journal.RunState;
+import dev.runbook.engine.runtime.journal.StepState;
 import dev.runbook.engine.runtime.journal.StepVerdict;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -100,55 +101,42 @@ public record RunRecap(
 
     private static Set<String> findFailedHosts(RunHistory history, RunState state) {
         var failed = new HashSet<String>();
-        if (state.cause().orElse(null) instanceof RunEvent.StopCause.HostLost lost) {
-            failed.add(lost.host());
-        }
-        if (state.cause().orElse(null) instanceof RunEvent.StopCause.TaskFailed task) {
-            task.host().ifPresent(failed::add);
-        }
-        if (state.cause().orElse(null) instanceof RunEvent.StopCause.ActionFailed action) {
-            failed.add(action.host());
-        }
-        if (state.cause().orElse(null) instanceof RunEvent.StopCause.LoginFailed login) {
-            failed.addAll(login.reasons().keySet());
+        switch (state.cause().orElse(null)) {
+            case RunEvent.StopCause.HostLost lost -> failed.add(lost.host());
+            case RunEvent.StopCause.TaskFailed task -> task.host().ifPresent(failed::add);
+            case RunEvent.StopCause.ActionFailed action -> failed.add(action.host());
+            case RunEvent.StopCause.LoginFailed login ->
+                failed.addAll(login.reasons().keySet());
+            case RunEvent.StopCause.StopRequested _ -> {}
+            case null -> {}
         }
         int resumedAt = state.plan().map(RunRecap::findFirstStepSinceResume).orElse(0);
-        state.steps()
-                .forEach((number, step) -> history.getActionRecordsByHost(number)
-                        .forEach((host, records) -> {
-                            if (number < resumedAt) {
-                                return;
-                            }
-                            boolean isAccepted = history.isAccepted(number, host);
-                            if (!isAccepted && history.findVerdict(number, host).isPresent()) {
-                                failed.add(host);
-                            }
-                            for (int index = 0;
-                                    index
-                                            < Math.min(
-                                                    records.size(),
-                                                    step.actionsOn(host).size());
-                                    index++) {
-                                var record = records.get(index);
-                                // The host's journal may have shown later that an action whose result was lost had
-                                // succeeded.
-                                boolean isResolved = Set.of(
-                                                RunState.ActionStatus.DONE, RunState.ActionStatus.ALREADY_DONE)
-                                        .contains(step.status(host, index));
-                                if (record.state() == ActionState.UNDO_FAILED
-                                        || record.result()
-                                                .filter(ActionResult::isIgnoredFailure)
-                                                .isPresent()
-                                        || (!isResolved
-                                                && !isAccepted
-                                                && record.result()
-                                                        .flatMap(ActionResult::findFailure)
-                                                        .isPresent())) {
-                                    failed.add(host);
-                                }
-                            }
-                        }));
+        for (int number : state.steps().keySet()) {
+            for (var host : history.getActionRecordsByHost(number).keySet()) {
+                if (number >= resumedAt && hasFailed(history, number, state.getStep(number), host)) {
+                    failed.add(host);
+                }
+            }
+        }
         return failed;
+    }
+
+    private static boolean hasFailed(RunHistory history, int number, StepState step, String host) {
+        boolean isAccepted = history.isAccepted(number, host);
+        var records = history.getActionRecordsByHost(number).getOrDefault(host, List.of());
+        for (int index = 0;
+                index < Math.min(records.size(), step.actionsOn(host).size());
+                index++) {
+            var result = records.get(index).result().orElseGet(ActionResult.NotStartedResult::new);
+            // The host's journal may have shown later that an action whose result was lost had succeeded.
+            boolean isResolved = isAccepted || step.status(host, index).hasSucceeded();
+            if (records.get(index).state() == ActionState.UNDO_FAILED
+                    || result.isIgnoredFailure()
+                    || (!isResolved && result.findFailure().isPresent())) {
+                return true;
+            }
+        }
+        return !isAccepted && history.findVerdict(number, host).isPresent();
     }
 
     /** The failures before a resume no longer count, because their tasks were repeated. */

@@ -6,9 +6,7 @@ import dev.runbook.engine.runtime.journal.RunState;
 import dev.runbook.engine.runtime.journal.RunState.ActionStatus;
 import dev.runbook.engine.runtime.journal.StepState;
 import java.util.List;
-import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.IntStream;
 
 /** Describes a run's active step and what each host is doing or waiting for, based on the journal. */
 public final class RunStatusFormatter {
@@ -28,10 +26,8 @@ public final class RunStatusFormatter {
             case BACKWARD -> "rolling back" + describeRollbackStep(events, state);
             case FORWARD, COMMITTING, COMMITTED ->
                 activeStep
-                        .map(step -> "at " + state.describePosition(step) + ", "
-                                + describeActiveStep(
-                                        Optional.ofNullable(state.steps().get(step))
-                                                .orElseThrow()))
+                        .map(step ->
+                                "at " + state.describePosition(step) + ", " + describeActiveStep(state.getStep(step)))
                         .orElseGet(() -> describeNextStep(state));
         };
     }
@@ -57,9 +53,7 @@ public final class RunStatusFormatter {
     private static String describeActiveStep(StepState step) {
         var text = new StringBuilder(step.name());
         new TreeMap<>(step.actions())
-                .forEach((host, actions) -> IntStream.range(0, actions.size())
-                        .filter(index -> step.status(host, index) == ActionStatus.IN_DOUBT)
-                        .mapToObj(actions::get)
+                .forEach((host, _) -> step.listActions(host, ActionStatus.IN_DOUBT::equals).stream()
                         .filter(action -> action.direction().appliesToNormalRun())
                         .findFirst()
                         .ifPresent(action -> text.append("; " + host + ": " + action.describe())));

@@ -52,12 +52,10 @@ public final class RunTimingReport {
         var wall = Duration.ZERO;
         var total = TimeBreakdown.NONE;
         for (var step : history.plannedSteps()) {
-            if (step.commits()
-                    || step.actions().isEmpty()
-                    || history.computeStepDuration(step.index()).isEmpty()) {
+            var duration = history.computeStepDuration(step.index()).orElse(null);
+            if (step.commits() || step.actions().isEmpty() || duration == null) {
                 continue;
             }
-            var duration = history.computeStepDuration(step.index()).orElse(Duration.ZERO);
             var slowest = TimeBreakdown.findSlowestHost(
                     history.getActionRecordsByHost(step.index()).values());
             wall = wall.plus(duration);

@@ -3,7 +3,6 @@ package dev.runbook.engine.controller.retention;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.Effect;
 import dev.runbook.api.action.PluginAction;
-import dev.runbook.api.action.RollbackStrategy;
 import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.action.SystemdUnitAction;
 import dev.runbook.engine.controller.runs.PreviousRun;
@@ -55,12 +54,10 @@ final class RunFootprint {
     }
 
     void addAction(Action action, String run) {
-        if (!action.hasEffectToUndo()
-                || action.isTransfer()
-                || !(action.rollbackStrategy() instanceof RollbackStrategy.CompensatingActions(var undos))) {
+        if (!action.hasEffectToUndo() || action.isTransfer()) {
             return;
         }
-        for (var undo : undos) {
+        for (var undo : action.listUndoActions()) {
             if (undo instanceof RunCommandAction command && command.argv().equals(RunCommandAction.NO_UNDO_COMMAND)) {
                 continue;
             }

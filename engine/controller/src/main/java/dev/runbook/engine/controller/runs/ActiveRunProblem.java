@@ -15,9 +15,14 @@ public final class ActiveRunProblem {
     public static Problem create(RunStore store, String run, String holder) {
         return Problem.onCommandLine(
                 "run-is-active",
-                "run " + run + " is being executed by " + holder + ", " + describeRunProgress(store, run),
+                "run " + describe(store, run, holder),
                 "wait for the run to finish, or interrupt that process; to stop it and take over, run "
                         + formatTakeoverCommands(store, run));
+    }
+
+    /** Describes who executes the run and how far it has come, in a clause that starts with the ID of the run. */
+    public static String describe(RunStore store, String run, String holder) {
+        return run + " is being executed by " + holder + ", " + describeRunProgress(store, run);
     }
 
     private static String formatTakeoverCommands(RunStore store, String run) {

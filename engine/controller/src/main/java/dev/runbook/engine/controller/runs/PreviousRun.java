@@ -1,5 +1,6 @@
 package dev.runbook.engine.controller.runs;
 
+import dev.runbook.api.action.Action;
 import dev.runbook.api.action.Effect;
 import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.model.SecretText;
@@ -8,6 +9,7 @@ import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.controller.hosts.LockOwnerName;
 import dev.runbook.engine.controller.reports.FollowUpCommandSuggester;
+import dev.runbook.engine.controller.reports.RunHistory;
 import dev.runbook.engine.controller.reports.RunHistoryFormatter;
 import dev.runbook.engine.controller.store.RunIdentityGenerator;
 import dev.runbook.engine.controller.store.RunLock;
@@ -20,7 +22,6 @@ import dev.runbook.engine.runtime.execute.LocalPathRewriter;
 import dev.runbook.engine.runtime.execute.RemainingChanges;
 import dev.runbook.engine.runtime.execute.RevertScheduler;
 import dev.runbook.engine.runtime.execute.RunDecision;
-import dev.runbook.engine.runtime.execute.RunOutcome;
 import dev.runbook.engine.runtime.execute.RunOwnershipTransfer;
 import dev.runbook.engine.runtime.execute.StaleCheckFinder;
 import dev.runbook.engine.runtime.journal.HostPlanFile.StoredPlan;
@@ -30,7 +31,6 @@ import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunPlan;
 import dev.runbook.engine.runtime.journal.RunState;
 import dev.runbook.engine.transport.NodeLockRequest;
-import dev.runbook.engine.transport.NodeSet;
 import dev.runbook.engine.transport.OnlyCopyMarker;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -76,6 +76,15 @@ public final class PreviousRun {
 
     public static PreviousRun of(String id, List<RunEvent> events) throws UsageException {
         return new PreviousRun(id, events, Optional.empty(), Optional.empty());
+    }
+
+    /** Returns a run as far as the plan on its hosts describes it. */
+    public static PreviousRun of(StoredPlan stored) {
+        try {
+            return of(stored.began().run(), List.of(stored.began(), stored.planned()));
+        } catch (UsageException e) {
+            throw new IllegalStateException("a stored plan has no start record", e);
+        }
     }
 
     /** Reads a run from its journal in the local state directory. */
@@ -206,18 +215,15 @@ public final class PreviousRun {
         var relocation =
                 new LocalPathRewriter(Path.of(call.artifacts()), store.runDirectory(id), indexFilesBySha256(files));
         var localCall = new RunEvent.RunInvocation(
-                        call.runbookFile(),
-                        inventories,
-                        RecordedArguments.removeLogin(call.inputs()),
-                        store.runDirectory(id).toString(),
-                        call.runbookSha256(),
-                        call.includedSha256(),
-                        call.inventorySha256())
-                .withOverriddenInputs(call.listOverriddenInputs())
-                .withSupplementaryPlanData(
-                        untrustedPlanDigest.isEmpty()
-                                ? call.supplementaryPlanDataOrEmpty()
-                                : call.supplementaryPlanDataOrEmpty().withoutProbes());
+                call.runbookFile(),
+                inventories,
+                RecordedArguments.removeLogin(call.inputs()),
+                store.runDirectory(id).toString(),
+                call.runbookSha256(),
+                call.includedSha256(),
+                call.inventorySha256(),
+                call.supplement().map(data -> untrustedPlanDigest.isEmpty() ? data : data.withoutProbes()),
+                call.overriddenInputs());
         return events.stream()
                 .map(event -> event instanceof RunEvent.RunBegan each
                         ? each.withCall(localCall)
@@ -313,21 +319,15 @@ public final class PreviousRun {
 
     /** Ignores the reads of our own modules, which can be repeated. */
     private static boolean hasRegisteredOutput(RunState state) {
-        for (var step : state.steps().values()) {
-            for (var host : step.actions().keySet()) {
-                if (step.hasAction(
-                        host,
-                        (action, status) -> status.hasEverBegun()
-                                && action instanceof RunCommandAction command
-                                && (!command.isObservation()
-                                        || command.description().isEmpty())
-                                && command.streamEffects(Effect.RunsCommand.class)
-                                        .anyMatch(Effect.RunsCommand::storesResult))) {
-                    return true;
-                }
-            }
-        }
-        return false;
+        return state.steps().values().stream()
+                .anyMatch(step ->
+                        step.hasActionOnAnyHost((action, status) -> status.hasEverBegun() && registersOutput(action)));
+    }
+
+    private static boolean registersOutput(Action action) {
+        return action instanceof RunCommandAction command
+                && (!command.isObservation() || command.description().isEmpty())
+                && StaleCheckFinder.storesResult(command);
     }
 
     /** Throws if the run still has to execute a command whose text only another machine has, see {@code HiddenText}. */
@@ -336,14 +336,12 @@ public final class PreviousRun {
             return;
         }
         for (var step : plan().steps()) {
-            for (var actions : step.actions().values()) {
-                for (var action : actions) {
-                    boolean mayRun = !state().finished().contains(step.index()) || action.isRepeatableCheck();
-                    if (mayRun && action.streamSecretNames().anyMatch(SecretText::isHiddenText)) {
-                        throw new UsageException("cannot resume run " + id + ": " + step.describe()
-                                + " has `no_log`, so only the machine that started the run has its text"
-                                + describeAlternativeToResume(rollback));
-                    }
+            for (var action : step.streamActions().toList()) {
+                boolean mayRun = !state().finished().contains(step.index()) || action.isRepeatableCheck();
+                if (mayRun && action.streamSecretNames().anyMatch(SecretText::isHiddenText)) {
+                    throw new UsageException("cannot resume run " + id + ": " + step.describe()
+                            + " has `no_log`, so only the machine that started the run has its text"
+                            + describeAlternativeToResume(rollback));
                 }
             }
         }
@@ -351,13 +349,10 @@ public final class PreviousRun {
 
     /** Throws if a secret input that is needed to resume or roll back the run is missing or has changed. */
     public void requireSecrets(boolean rollingBack) throws UsageException {
-        if (hasEnded() && (rollingBack || !goesForward())) {
-            return;
-        }
-        if (rollingBack || !goesForward()) {
-            RunSecrets.of(events).requireSecretsForRollback(id, secrets);
-        } else {
+        if (!rollingBack && goesForward()) {
             RunSecrets.of(events).requireSecretsForExecution(id, secrets);
+        } else if (!hasEnded()) {
+            RunSecrets.of(events).requireSecretsForRollback(id, secrets);
         }
     }
 
@@ -411,15 +406,12 @@ public final class PreviousRun {
 
     /** Returns the plan, which is empty if the run stopped before recording it. */
     public RunPlan plan() {
-        return state().plan().orElse(new RunPlan(List.of()));
+        return state().plan().orElse(RunPlan.EMPTY);
     }
 
     /** Returns the parts of the plan that a takeover could not read from the hosts. */
     public Optional<RunEvent.MissingPlanParts> findMissingPlanParts() {
-        return events.stream()
-                .flatMap(event ->
-                        event instanceof RunEvent.RunPlanned planned ? planned.missing().stream() : Stream.empty())
-                .findFirst();
+        return RunHistory.findFirst(events, RunEvent.RunPlanned.class).flatMap(RunEvent.RunPlanned::missing);
     }
 
     public boolean hasEnded() {
@@ -449,14 +441,12 @@ public final class PreviousRun {
      * Returns whether the run's artifacts include the only copy of something that the run replaced: data on a host, the definition of a stopped service, or the files that a revert needs. Such artifacts are removed only when the operator names the run.
      */
     public boolean holdsOnlyCopy() {
-        if (RunHistoryFormatter.findFinalRunState(events).equals(Optional.of(RunEvent.ExitState.ROLLED_BACK))) {
+        if (hasEndedAs(RunEvent.ExitState.ROLLED_BACK)) {
             return false;
         }
         return createCommandSuggester().canRevert()
                 || began.hosts().stream().anyMatch(this::leavesServiceDefinitionAside)
-                || plan().steps().stream()
-                        .flatMap(step -> step.actions().values().stream())
-                        .flatMap(List::stream)
+                || plan().streamActions()
                         .flatMap(action -> action.streamEffects(Effect.CreatesDirectory.class))
                         .anyMatch(directory -> OnlyCopyMarker.isMarker(directory.path()));
     }
@@ -493,11 +483,6 @@ public final class PreviousRun {
                         .max()
                         .orElse(0);
         return new NodeLockRequest(id, epoch, LockOwnerName.formatOwner(), clock.instant());
-    }
-
-    /** Releases the host locks of a crashed runbook process, and reports the locks that could not be released. */
-    List<RunOutcome.UnresolvedAction> releaseLocks(NodeSet fleet, Clock clock) {
-        return RunOwnershipTransfer.releaseLocks(fleet, createLockRequestForNextEpoch(clock));
     }
 
     /** Throws if the run cannot be resumed because its runbook or a file to upload has changed. */
@@ -539,30 +524,28 @@ public final class PreviousRun {
      */
     public void requireUncommitted(Catalog catalog) throws UsageException {
         var run = createCommandSuggester();
-        boolean succeeded = RunHistoryFormatter.findFinalRunState(run.events())
-                .filter(RunEvent.ExitState.SUCCEEDED::equals)
-                .isPresent();
+        boolean succeeded = hasEndedAs(RunEvent.ExitState.SUCCEEDED);
+        var revert = "Use " + SuggestedCommand.of("revert", id).inBackticks();
         if (run.isRunCommitted()) {
-            throw new UsageException("run " + run.run() + " is committed and cannot be rolled back. "
-                    + (succeeded
-                            ? ""
-                            : "If it is unfinished, "
-                                    + SuggestedCommand.of("resume", run.run()).inBackticks() + " completes it. ")
+            var resume =
+                    "If it is unfinished, " + SuggestedCommand.of("resume", id).inBackticks() + " completes it. ";
+            throw new UsageException("run " + id + " is committed and cannot be rolled back. "
+                    + (succeeded ? "" : resume)
                     + (canRevertFromRecords(catalog)
-                            ? "Use " + SuggestedCommand.of("revert", id).inBackticks() + " to take its changes back."
+                            ? revert + " to take its changes back."
                             : run.canRevert()
-                                    ? "Use "
-                                            + SuggestedCommand.of("revert", run.run())
-                                                    .inBackticks() + " " + run.describeEffectOfRevertCommand() + "."
+                                    ? revert + " " + run.describeEffectOfRevertCommand() + "."
                                     : "`runbook revert` does not apply either: " + explainWhyNotRevertible(catalog)));
         }
         if (succeeded) {
-            throw new UsageException("run " + run.run()
+            throw new UsageException("run " + id
                     + " succeeded, and only unfinished runs can be rolled back. Its changes are still in place."
-                    + (canRevertFromRecords(catalog)
-                            ? " Use " + SuggestedCommand.of("revert", id).inBackticks() + " to take them back."
-                            : ""));
+                    + (canRevertFromRecords(catalog) ? " " + revert + " to take them back." : ""));
         }
+    }
+
+    private boolean hasEndedAs(RunEvent.ExitState ending) {
+        return RunHistoryFormatter.findFinalRunState(events).equals(Optional.of(ending));
     }
 
     /** Explains why a committed run cannot be reverted, and names the alternative. */

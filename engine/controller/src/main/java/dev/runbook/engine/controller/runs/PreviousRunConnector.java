@@ -8,6 +8,7 @@ import dev.runbook.engine.controller.hosts.InventoryHostConnector;
 import dev.runbook.engine.controller.store.RunIdentityGenerator;
 import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.runtime.execute.RunOutcome;
+import dev.runbook.engine.runtime.execute.RunOwnershipTransfer;
 import dev.runbook.engine.transport.NodeSet;
 import java.util.List;
 import java.util.Optional;
@@ -44,7 +45,7 @@ public record PreviousRunConnector(EngineContext engine) {
             return Optional.empty();
         }
         try (var fleet = opened.get()) {
-            var failures = run.releaseLocks(fleet, engine.clock());
+            var failures = RunOwnershipTransfer.releaseLocks(fleet, run.createLockRequestForNextEpoch(engine.clock()));
             listener.onFailures(failures);
             return Optional.of(
                     failures.stream().map(RunOutcome.UnresolvedAction::host).toList());

@@ -24,8 +24,8 @@ public record RunResult(
         LoginReport logins,
         Optional<LockOut> lockOut) {
     /** Creates the result of a run that another process has executed. */
-    public RunResult(String run, RunOutcome outcome, List<String> lockedHosts, List<String> supersededRuns) {
-        this(run, outcome, lockedHosts, supersededRuns, LoginReport.NONE, Optional.empty());
+    public RunResult(String run, RunOutcome outcome) {
+        this(run, outcome, List.of(), List.of(), LoginReport.NONE, Optional.empty());
     }
 
     /**

@@ -2,13 +2,12 @@ package dev.runbook.engine.controller.runs;
 
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.Effect;
-import dev.runbook.api.action.RollbackStrategy;
 import dev.runbook.api.facts.AnsweredQuery;
 import dev.runbook.api.facts.Facts;
 import dev.runbook.api.model.SecretText;
 import dev.runbook.api.model.SensitiveString;
 import dev.runbook.engine.controller.caller.UsageException;
-import dev.runbook.engine.controller.reports.RunHistoryFormatter;
+import dev.runbook.engine.controller.reports.RunHistory;
 import dev.runbook.engine.formats.text.Secrets;
 import dev.runbook.engine.language.inventory.SecretResolver;
 import dev.runbook.engine.runtime.execute.PlanJournalConverter;
@@ -69,8 +68,8 @@ public record RunSecrets(RunPlan plan, SupplementaryPlanData supplement) {
     /** Returns the secret requirements of the run that the events describe. A run without a plan has none. */
     public static RunSecrets of(List<RunEvent> events) {
         return new RunSecrets(
-                JournalFile.replayEvents(events).plan().orElse(new RunPlan(List.of())),
-                RunHistoryFormatter.findRunStartEvent(events)
+                JournalFile.replayPlan(events),
+                RunHistory.findFirst(events, RunEvent.RunBegan.class)
                         .map(began -> began.call().supplementaryPlanDataOrEmpty())
                         .orElse(SupplementaryPlanData.NONE));
     }
@@ -123,7 +122,9 @@ public record RunSecrets(RunPlan plan, SupplementaryPlanData supplement) {
     /** Throws if a secret that the plan needs is missing, or if a secret written to a file has changed. */
     public void requireSecretsForExecution(String run, Secrets secrets) throws UsageException {
         requireSecretsPresent(
-                run, secrets, streamUsedAndMatchedNames(streamActions()).filter(name -> !isNamedByInterpreter(name)));
+                run,
+                secrets,
+                streamUsedAndMatchedNames(plan.streamActions()).filter(name -> !isNamedByInterpreter(name)));
         for (var name : new TreeSet<>(supplement.secretChecks().keySet())) {
             if (!computeSecretChecksum(Objects.requireNonNull(secrets.values().get(name)), run)
                     .equals(supplement.secretChecks().get(name))) {
@@ -150,11 +151,8 @@ public record RunSecrets(RunPlan plan, SupplementaryPlanData supplement) {
         requireSecretsPresent(
                 run,
                 secrets,
-                streamActions()
-                        .flatMap(action ->
-                                action.rollbackStrategy() instanceof RollbackStrategy.CompensatingActions(var undo)
-                                        ? undo.stream()
-                                        : Stream.<Action>empty())
+                plan.streamActions()
+                        .flatMap(action -> action.listUndoActions().stream())
                         .flatMap(Action::streamSecretNames));
     }
 
@@ -218,15 +216,9 @@ public record RunSecrets(RunPlan plan, SupplementaryPlanData supplement) {
 
     private Stream<Action> streamAllActions() {
         return Stream.of(
-                        streamActions(),
+                        plan.streamActions(),
                         supplement.probes().stream().map(SupplementaryPlanData.RecordedProbeResult::command),
                         supplement.finalActions().stream().map(SupplementaryPlanData.FinallyAction::action))
                 .flatMap(actions -> actions);
-    }
-
-    private Stream<Action> streamActions() {
-        return plan.steps().stream()
-                .flatMap(step -> step.actions().values().stream())
-                .flatMap(List::stream);
     }
 }

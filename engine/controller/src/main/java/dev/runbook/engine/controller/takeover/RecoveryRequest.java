@@ -25,6 +25,7 @@ public record RecoveryRequest(
         Optional<String> trustedPlanDigest,
         boolean stopsOtherProcess,
         List<Path> filesToUpload) {
+    /** The constants are named after the commands. */
     public enum Purpose {
         RESUME,
         ROLLBACK,

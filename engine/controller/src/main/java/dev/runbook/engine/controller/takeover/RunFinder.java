@@ -10,6 +10,7 @@ import dev.runbook.engine.controller.context.EngineContext;
 import dev.runbook.engine.controller.hosts.InventoryHostConnector;
 import dev.runbook.engine.controller.runs.PreviousRun;
 import dev.runbook.engine.controller.store.RunStore;
+import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.runtime.execute.RunOwnershipTransfer;
 import dev.runbook.engine.runtime.journal.HostPlanFile.StoredPlan;
 import dev.runbook.engine.runtime.journal.UnsupportedJournalException;
@@ -18,6 +19,7 @@ import dev.runbook.engine.transport.NodeSet;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
 /** Finds the journal of an earlier run on this machine, or its plan on its hosts. Changes nothing. */
@@ -26,11 +28,7 @@ record RunFinder(EngineContext engine, RecoveryRequest request, RecoveryListener
     void requireLocalJournal() throws UsageException {
         var run = request.run();
         if (!Files.exists(engine.store().journalPath(run))) {
-            var command = switch (request.purpose()) {
-                case RESUME -> "resume";
-                case ROLLBACK -> "rollback";
-                case REVERT -> "revert";
-            };
+            var command = request.purpose().name().toLowerCase(Locale.ROOT);
             throw new UsageException("run " + run + " not found on this machine; use "
                     + SuggestedCommand.of("runs").inBackticks()
                     + " to list local runs. If another machine started the run, use "
@@ -41,7 +39,7 @@ record RunFinder(EngineContext engine, RecoveryRequest request, RecoveryListener
     }
 
     StoredPlan loadStoredPlan(String host, String run) throws UsageException, TakeoverAbortedException {
-        try (var fleet = openHostConnections(List.of(host), listener);
+        try (var fleet = openHostConnections(request.inventory(), List.of(host), listener);
                 var _ = listener.onWaitingForHosts(fleet)) {
             var found = RunOwnershipTransfer.readStoredPlan(fleet.node(host), run);
             if (found.isEmpty()) {
@@ -87,17 +85,16 @@ record RunFinder(EngineContext engine, RecoveryRequest request, RecoveryListener
     /** A host's journal has no end record, but a host adds only finished runs to a series (see {@code RunRetention}). */
     boolean isFinishedOrdinaryRun(Node node, StoredPlan planned) throws UsageException {
         try {
-            return !PreviousRun.of(request.run(), List.of(planned.began(), planned.planned()))
-                            .hasRecoveryStrategy(engine.catalog())
+            return !PreviousRun.of(planned).hasRecoveryStrategy(engine.catalog())
                     && node.readRunFile(request.run(), "series").isPresent();
         } catch (NodeUnreachableException e) {
             throw new UsageException(e.formatMessageWithHost(node.name()));
         }
     }
 
-    NodeSet openHostConnections(List<String> names, PlanListener messages)
+    NodeSet openHostConnections(RunbookLoadRequest inventory, List<String> names, PlanListener messages)
             throws UsageException, IOException, TakeoverAbortedException {
-        return new InventoryHostConnector(request.inventory(), engine.connector(), messages)
+        return new InventoryHostConnector(inventory, engine.connector(), messages)
                 .openForRun(request.run(), names)
                 .orElseThrow(() -> new TakeoverAbortedException(new TakeoverResult.CancelledTakeover()));
     }

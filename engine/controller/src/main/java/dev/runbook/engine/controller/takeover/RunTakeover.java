@@ -4,7 +4,6 @@ import dev.runbook.api.model.Problem;
 import dev.runbook.engine.controller.caller.RecoveryListener;
 import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.controller.context.EngineContext;
-import dev.runbook.engine.controller.hosts.InventoryHostConnector;
 import dev.runbook.engine.controller.hosts.LockOwnerName;
 import dev.runbook.engine.controller.runs.ActiveRunProblem;
 import dev.runbook.engine.controller.runs.PreviousRun;
@@ -20,7 +19,6 @@ import dev.runbook.engine.runtime.journal.JournalFile;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.transport.NodeSet;
 import java.io.IOException;
-import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,7 +34,7 @@ public final class RunTakeover {
 
     private final EngineContext engine;
     private final RunStore store;
-    private final Clock clock;
+
     private final RecoveryRequest request;
     private final RecoveryListener listener;
     private final RunFinder finder;
@@ -45,7 +43,7 @@ public final class RunTakeover {
     public RunTakeover(EngineContext engine, RecoveryRequest request, RecoveryListener listener) {
         this.engine = engine;
         this.store = engine.store();
-        this.clock = engine.clock();
+
         this.request = request;
         this.listener = listener;
         this.finder = new RunFinder(engine, request, listener);
@@ -99,7 +97,7 @@ public final class RunTakeover {
                 || RunLock.findLockHolder(store, run).isPresent()) {
             return false;
         }
-        try (var _ = RunLock.acquire(store, run, clock)) {
+        try (var _ = RunLock.acquire(store, run, engine.clock())) {
             return readMissingPlanParts(PreviousRun.read(store, run));
         }
     }
@@ -114,19 +112,14 @@ public final class RunTakeover {
         if (missing == null || (run.hasEnded() && request.purpose() != RecoveryRequest.Purpose.REVERT)) {
             return false;
         }
-        try (var fleet = new InventoryHostConnector(
-                        run.completeInventories(request.inventory()), engine.connector(), listener)
-                .openForRun(run.runId(), run.startEvent().hosts())
-                .orElseThrow(() -> new TakeoverAbortedException(new TakeoverResult.CancelledTakeover()))) {
+        var inventory = run.completeInventories(request.inventory());
+        try (var fleet = finder.openHostConnections(inventory, run.startEvent().hosts(), listener)) {
             var stored = finder.collectStoredPlan(fleet, missing.planSha256(), /* isAdopted= */ true)
                     .orElse(null);
             if (stored == null) {
                 return false;
             }
-            var absent = stored.planned()
-                    .missing()
-                    .map(RunEvent.MissingPlanParts::hosts)
-                    .orElse(List.of());
+            var absent = stored.planned().missing().orElseThrow().hosts();
             var added = missing.hosts().stream()
                     .filter(host -> !absent.contains(host))
                     .findFirst();
@@ -150,17 +143,17 @@ public final class RunTakeover {
         if (holder.isEmpty()) {
             return Optional.empty();
         }
-        var active = ActiveRunProblem.create(store, run, holder.get());
+
         if (!request.stopsOtherProcess()) {
-            listener.onProblems(List.of(active));
+            listener.onProblems(List.of(ActiveRunProblem.create(store, run, holder.get())));
             throw new TakeoverAbortedException(new TakeoverResult.RefusedTakeover());
         }
-        listener.onNotice("Run " + active.summary().substring("run ".length()) + ".");
+        listener.onNotice("Run " + ActiveRunProblem.describe(store, run, holder.get()) + ".");
         if (!listener.confirm("Ask the other runbook process to stop, and take over run " + run + "?")) {
             throw new TakeoverAbortedException(new TakeoverResult.CancelledTakeover());
         }
         listener.onNotice("Waiting up to " + STOP_TIMEOUT.toSeconds() + " s for the other runbook process to stop.");
-        var lock = RunLock.takeOverFromLockHolder(store, run, clock, STOP_TIMEOUT);
+        var lock = RunLock.takeOverFromLockHolder(store, run, engine.clock(), STOP_TIMEOUT);
         if (lock.isPresent()) {
             return lock;
         }
@@ -180,7 +173,7 @@ public final class RunTakeover {
         var first = finder.loadStoredPlan(host, run);
         var began = first.began();
         // The notices would repeat those for the first host.
-        try (var fleet = finder.openHostConnections(began.hosts(), problems -> listener.onProblems(problems))) {
+        try (var fleet = finder.openHostConnections(request.inventory(), began.hosts(), listener::onProblems)) {
             var collected = finder.collectStoredPlan(fleet, first.sha256(), /* isAdopted= */ false)
                     .orElse(first);
             var local = new StoredPlanTrust(collected, store).findInLocalJournal(fleet);
@@ -200,7 +193,7 @@ public final class RunTakeover {
                 throw new TakeoverAbortedException(new TakeoverResult.CancelledTakeover());
             }
             store.createRunDirectoryForTakeover(run);
-            var lock = taken.isPresent() ? taken.get() : RunLock.acquire(store, run, clock);
+            var lock = taken.isPresent() ? taken.get() : RunLock.acquire(store, run, engine.clock());
             listener.beforeChange();
             return switch (takeOverRun(fleet, planned)) {
                 case RunOwnershipTransfer.TakeoverResult.RejectedTakeover(var reasons) -> {
@@ -249,7 +242,8 @@ public final class RunTakeover {
                     .filter(step -> state.cause().isEmpty()
                             && !step.commits()
                             && !state.steps().containsKey(step.index()))
-                    .forEach(step -> events.add(step.toWriteAheadEvent(clock.instant())));
+                    .forEach(step ->
+                            events.add(step.toWriteAheadEvent(engine.clock().instant())));
             var afterRollback = state.findLastCheckpoint().isPresent()
                     ? RunEvent.ExitState.PARTLY_APPLIED
                     : RunEvent.ExitState.ROLLED_BACK;
@@ -257,14 +251,15 @@ public final class RunTakeover {
                 afterRollback = RunEvent.ExitState.STOPPED;
             }
             events.add(new RunEvent.RunEnded(
-                    clock.instant(), state.cause().isPresent() ? afterRollback : RunEvent.ExitState.SUCCEEDED));
+                    engine.clock().instant(),
+                    state.cause().isPresent() ? afterRollback : RunEvent.ExitState.SUCCEEDED));
         }
         return new RunOwnershipTransfer.TakeoverResult.SuccessfulTakeover(events, taken.claim(), taken.unreachable());
     }
 
     private RunOwnershipTransfer.TakeoverResult takeOverRun(NodeSet fleet, StoredPlan planned) {
         try (var _ = listener.onWaitingForHosts(fleet)) {
-            return RunOwnershipTransfer.takeOver(fleet, planned, LockOwnerName.formatOwner(), clock);
+            return RunOwnershipTransfer.takeOver(fleet, planned, LockOwnerName.formatOwner(), engine.clock());
         }
     }
 }

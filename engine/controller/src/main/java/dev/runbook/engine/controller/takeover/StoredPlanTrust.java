@@ -1,6 +1,5 @@
 package dev.runbook.engine.controller.takeover;
 
-import dev.runbook.api.action.Action;
 import dev.runbook.api.action.Effect;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.Sha256;
@@ -105,11 +104,12 @@ final class StoredPlanTrust {
                     if (WithheldAction.isWithheld(action) || WithheldAction.isOmitted(action)) {
                         continue;
                     }
+                    // A plan can give a command any description, so the line shows every field.
                     where.or(() -> finder.usesController(action)
                                     ? Optional.of("on " + host + ", with the controller's files or credentials")
                                     : Optional.empty())
                             .ifPresent(place -> lines.add(
-                                    step.describePosition() + ", " + place + ": " + describeCompletely(action)));
+                                    step.describePosition() + ", " + place + ": " + JournalCodec.formatAction(action)));
                 }
             });
         }
@@ -148,10 +148,5 @@ final class StoredPlanTrust {
             // The upload is then listed for the operator.
             return Optional.empty();
         }
-    }
-
-    /** Shows every field of an action. A plan can give a command any description, so that is not enough. */
-    private static String describeCompletely(Action action) {
-        return JournalCodec.formatAction(action);
     }
 }

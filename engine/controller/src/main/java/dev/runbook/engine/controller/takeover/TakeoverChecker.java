@@ -22,7 +22,6 @@ import dev.runbook.engine.runtime.journal.HostPlanFile.StoredPlan;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.transport.NodeSet;
 import java.io.IOException;
-import java.time.Clock;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -34,7 +33,7 @@ import java.util.TreeMap;
 final class TakeoverChecker {
     private final EngineContext engine;
     private final RunStore store;
-    private final Clock clock;
+
     private final RecoveryRequest request;
     private final RecoveryListener listener;
     private boolean hasOfferedTrust;
@@ -42,7 +41,7 @@ final class TakeoverChecker {
     TakeoverChecker(EngineContext engine, RecoveryRequest request, RecoveryListener listener) {
         this.engine = engine;
         this.store = engine.store();
-        this.clock = engine.clock();
+
         this.request = request;
         this.listener = listener;
     }
@@ -219,13 +218,14 @@ final class TakeoverChecker {
             throws UsageException, IOException, TakeoverAbortedException {
         Optional<Boolean> committed;
         try (var _ = listener.onWaitingForHosts(fleet)) {
-            committed = RunOwnershipTransfer.isCommitted(fleet, planned, clock);
+            committed = RunOwnershipTransfer.isCommitted(fleet, planned, engine.clock());
         }
         if (committed.isPresent()) {
             var events = new ArrayList<RunEvent>(List.of(planned.began(), planned.planned()));
             planned.planned().plan().steps().stream()
                     .filter(step -> step.commits() && committed.get())
-                    .forEach(step -> events.add(new RunEvent.RunCommitted(clock.instant(), step.index())));
+                    .forEach(step ->
+                            events.add(new RunEvent.RunCommitted(engine.clock().instant(), step.index())));
             requireApplicable(events);
         } else if (request.purpose() == RecoveryRequest.Purpose.REVERT) {
             requireHostsForRevert(fleet, planned);
@@ -235,14 +235,13 @@ final class TakeoverChecker {
     /**
      * Refuses a revert if only unreachable hosts can tell whether the run is committed. A takeover would also be rejected, but would leave locks that block the alternatives.
      */
-    private void requireHostsForRevert(NodeSet fleet, StoredPlan planned)
-            throws UsageException, TakeoverAbortedException {
+    private void requireHostsForRevert(NodeSet fleet, StoredPlan planned) throws TakeoverAbortedException {
         var unreachable = HostUnlocker.plan(List.of(fleet)).unreachable();
         if (unreachable.isEmpty()
                 || !RunOwnershipTransfer.findPlanMismatches(fleet, planned).isEmpty()) {
             return;
         }
-        var run = PreviousRun.of(request.run(), List.of(planned.began(), planned.planned()));
+        var run = PreviousRun.of(planned);
         var down = String.join(",", unreachable.keySet());
         unreachable.values().forEach(listener::onNotice);
         listener.onProblems(List.of(Problem.onCommandLine(

@@ -54,6 +54,8 @@ class FollowUpCommandSuggesterTest {
                 false,
                 true,
                 Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
                 Optional.empty());
         var call = new RunEvent.RunInvocation("site.yml", List.of(), Map.of(), "artifacts");
         var events = new ArrayList<RunEvent>(List.of(

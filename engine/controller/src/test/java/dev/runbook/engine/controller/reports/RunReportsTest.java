@@ -7,7 +7,6 @@ import dev.runbook.api.model.CommandText;
 import dev.runbook.api.model.OperationFailure;
 import dev.runbook.engine.formats.text.OutputStyle;
 import dev.runbook.engine.runtime.execute.RunOutcome;
-import dev.runbook.engine.runtime.journal.JournalFile;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.text.MultiHostOutputLine;
 import java.io.IOException;
@@ -30,8 +29,7 @@ class RunReportsTest {
         lines.add("--- timings");
         lines.addAll(RunTimingReport.render(events));
         lines.add("--- afterwards");
-        lines.addAll(new RunHistoryFormatter(OutputStyle.PLAIN)
-                .render("20260102-030405-abcd", events, JournalFile.replayEvents(events)));
+        lines.addAll(new RunHistoryFormatter(OutputStyle.PLAIN).render("20260102-030405-abcd", events));
         return String.join("\n", lines) + "\n";
     }
 

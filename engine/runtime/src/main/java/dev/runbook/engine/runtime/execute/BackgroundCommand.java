@@ -2,10 +2,8 @@ package dev.runbook.engine.runtime.execute;
 
 import dev.runbook.api.action.Effect;
 import dev.runbook.api.action.NodeUnreachableException;
-import dev.runbook.api.action.PluginQuery;
 import dev.runbook.api.action.ShellCall;
 import dev.runbook.api.action.ShellScript;
-import dev.runbook.api.action.SimulatedHost;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.engine.runtime.journal.RunEvent;
@@ -34,13 +32,6 @@ import java.util.TreeSet;
 public record BackgroundCommand(int step, String stepDescription, String host, int index) {
     private static final ShellScript SCRIPT = ShellScript.of(BackgroundCommand.class, "background.sh");
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
-
-    private record Query(ShellCall call) implements PluginQuery {
-        @Override
-        public HostQueryResult simulate(SimulatedHost host) {
-            return new HostQueryResult.NotFoundResult();
-        }
-    }
 
     /** Returns the background commands of a run, in the order of its steps. */
     public static List<BackgroundCommand> listIn(RunState state) {
@@ -74,12 +65,9 @@ public record BackgroundCommand(int step, String stepDescription, String host, i
         var steps = new TreeMap<>(log.state().undoableSteps());
         steps.values().removeIf(StepState::isCleanup);
         var commands = listIn(log.state(), steps);
-        var hosts = new TreeSet<String>();
-        for (var command : commands) {
-            if (fleet.nodes().containsKey(command.host) && !skippedHosts.contains(command.host)) {
-                hosts.add(command.host);
-            }
-        }
+        var hosts = new TreeSet<>(commands.stream().map(BackgroundCommand::host).toList());
+        hosts.retainAll(fleet.nodes().keySet());
+        hosts.removeAll(skippedHosts);
         var _ = NodeSet.runInParallel(hosts, host -> {
             for (var command : commands) {
                 if (command.host.equals(host)) {
@@ -119,7 +107,7 @@ public record BackgroundCommand(int step, String stepDescription, String host, i
     /** Returns the process IDs that the call prints, or empty if the host has not answered. */
     private static Optional<String> query(Node node, ShellCall call) {
         try {
-            return node.query(List.of(new Query(call)), TIMEOUT).getFirst()
+            return node.query(List.of(new ShellQuery(call)), TIMEOUT).getFirst()
                             instanceof HostQueryResult.TextResult(var text)
                     ? Optional.of(text.strip())
                     : Optional.empty();

@@ -19,7 +19,7 @@ final class CleanupDescriber {
     /** Returns sentences without a final period. Hosts with the same result in a step share a sentence. */
     static List<String> describe(RunState state) {
         var lines = new ArrayList<String>();
-        var plan = state.plan().orElse(new RunPlan(List.of()));
+        var plan = state.plan().orElse(RunPlan.EMPTY);
         var verdicts = state.collectVerdicts();
         for (var step :
                 plan.steps().subList(plan.countForwardSteps(), plan.steps().size())) {

@@ -42,12 +42,9 @@ public record ControllerAccessFinder(Path runDirectory, Predicate<Effect.ReadsCo
                 optional.filter(this::refersToController).isPresent();
             case Collection<?> elements -> elements.stream().anyMatch(this::refersToController);
             case Map<?, ?> map -> refersToController(map.keySet()) || refersToController(map.values());
-            case Record record -> hasComponentThatRefersToController(record);
+            case Record record ->
+                refersToController(ParameterSchemaFactory.readComponents(record).values());
             case Object _ -> false;
         };
-    }
-
-    private boolean hasComponentThatRefersToController(Record record) {
-        return ParameterSchemaFactory.readComponents(record).values().stream().anyMatch(this::refersToController);
     }
 }

@@ -5,14 +5,11 @@ import dev.runbook.api.action.Effect;
 import dev.runbook.api.action.HostQuery;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.HostQueryResult;
-import dev.runbook.engine.formats.ssh.HostConnectionConfig;
 import dev.runbook.engine.runtime.execute.RecentChangeQuery.Changes;
 import dev.runbook.engine.runtime.execute.RecentChangeQuery.Scope;
 import dev.runbook.engine.transport.Node;
 import dev.runbook.engine.transport.local.LocalEnvironment;
-import dev.runbook.engine.transport.local.LocalTransport;
 import dev.runbook.engine.transport.shell.RemoteShellNode;
-import dev.runbook.engine.transport.shell.script.ShellSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -111,12 +108,7 @@ record EditedTreeFinder(Node node, String run, Duration timeout) {
                     .findFirst();
             if (upload.isPresent()
                     && each.action().effects().contains(new Effect.ReceivesFile(source, Optional.empty()))) {
-                try (var controller = new RemoteShellNode(
-                        "localhost",
-                        "the current user",
-                        new HostConnectionConfig.PrivilegeEscalation.NoPrivilegeEscalation(),
-                        () -> LocalTransport.inRootDirectory(LocalEnvironment.INHERITED),
-                        ShellSettings.defaults())) {
+                try (var controller = RemoteShellNode.onController(LocalEnvironment.INHERITED)) {
                     return listMembers(
                             controller, upload.get().source().toAbsolutePath().toString());
                 }

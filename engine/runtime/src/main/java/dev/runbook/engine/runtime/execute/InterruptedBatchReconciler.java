@@ -19,8 +19,9 @@ record InterruptedBatchReconciler(NodeJournal journal, long epoch) {
     int countCompleted(List<Long> numbers) {
         int completed = 0;
         for (int index = 0; index < numbers.size(); index++) {
-            if (hasStarted(numbers.get(index))) {
-                if (!isDone(numbers.get(index))) {
+            var records = findRecords(numbers.get(index));
+            if (records.stream().anyMatch(record -> record.kind() == NodeJournalEntry.EntryType.STARTED)) {
+                if (!NodeJournalReconciler.hasCompleted(records)) {
                     return index;
                 }
                 completed = index + 1;
@@ -29,21 +30,9 @@ record InterruptedBatchReconciler(NodeJournal journal, long epoch) {
         return completed;
     }
 
-    private boolean hasStarted(long number) {
-        return findRecords(number).stream().anyMatch(record -> record.kind() == NodeJournalEntry.EntryType.STARTED);
-    }
-
-    private boolean isDone(long number) {
-        return switch (findRecords(number).getLast().kind()) {
-            case DONE, ALREADY -> true;
-            case STARTED, REFUSED, FAILED, NOTE -> false;
-        };
-    }
-
     private List<NodeJournalEntry> findRecords(long number) {
-        return journal.records().stream()
+        return journal.listActionRecords().stream()
                 .filter(record -> record.epoch() == epoch && record.number() == number)
-                .filter(record -> record.kind() != NodeJournalEntry.EntryType.NOTE)
                 .toList();
     }
 

@@ -6,7 +6,6 @@ import dev.runbook.engine.language.bind.ParameterSchemaFactory;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunPlan;
 import dev.runbook.engine.runtime.journal.RunState;
-import dev.runbook.engine.runtime.journal.RunState.ActionStatus;
 import java.lang.reflect.RecordComponent;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -96,26 +95,16 @@ public record LocalPathRewriter(Path from, Path to, Map<String, Path> files) {
     /** Returns the file uploads of a run that have not completed or whose outcome is unknown. */
     public static List<Effect.ReadsControllerFile> findPendingTransfers(RunState state) {
         var sends = new ArrayList<Effect.ReadsControllerFile>();
-        state.plan().stream().flatMap(plan -> plan.steps().stream()).forEach(step -> {
+        state.listPlannedSteps().forEach(step -> {
             var stepState = state.steps().get(step.index());
             step.actions().forEach((host, actions) -> {
-                for (int index = 0; index < actions.size(); index++) {
-                    if (stepState == null || isActionPending(stepState.status(host, index))) {
-                        actions.get(index)
-                                .streamEffects(Effect.ReadsControllerFile.class)
-                                .forEach(sends::add);
-                    }
-                }
+                // When a paused run is resumed, it executes the rolled-back actions again.
+                var pending =
+                        stepState == null ? actions : stepState.listActions(host, status -> !status.hasSucceeded());
+                pending.forEach(action ->
+                        action.streamEffects(Effect.ReadsControllerFile.class).forEach(sends::add));
             });
         });
         return sends;
-    }
-
-    private static boolean isActionPending(ActionStatus status) {
-        return switch (status) {
-            // When a paused run is resumed, it executes the rolled-back actions again.
-            case IN_DOUBT, FAILED, NOT_STARTED, UNDONE -> true;
-            case DONE, ALREADY_DONE -> false;
-        };
     }
 }

@@ -51,8 +51,7 @@ final class NodeJournalReconciler {
      * is about to go forward. This happens after a takeover that could not reach those hosts.
      */
     List<String> findHostsAheadOf(RunState state, boolean isRollback) {
-        var unknownSteps = state.plan().stream()
-                .flatMap(plan -> plan.steps().stream())
+        var unknownSteps = state.listPlannedSteps().stream()
                 .filter(step -> !state.steps().containsKey(step.index()))
                 .toList();
         return journals.entrySet().stream()
@@ -70,9 +69,8 @@ final class NodeJournalReconciler {
     private static boolean hasBegunUnannouncedCommand(RunPlan.Step step, String host, NodeJournal journal) {
         var actions = step.actionsOn(host);
         for (int index = 0; index < actions.size(); index++) {
-            long number = ActionSequenceNumbers.computeActionSequenceNumber(step.index(), actions, index);
             if (actions.get(index).isDeclaredUnchanged()
-                    && !findExecutionStatus(journal, number).equals(Optional.of(ActionStatus.NOT_STARTED))) {
+                    && findStatus(step, host, index, journal) != ActionStatus.NOT_STARTED) {
                 return true;
             }
         }
@@ -115,7 +113,7 @@ final class NodeJournalReconciler {
 
     /** A takeover assumes that a host that it cannot reach has executed every action of the completed steps. */
     private static boolean isWronglyAssumedDone(RunState state, int step, String host, int index, NodeJournal journal) {
-        return Objects.requireNonNull(state.steps().get(step)).status(host, index) == ActionStatus.DONE
+        return state.getStep(step).status(host, index) == ActionStatus.DONE
                 && state.plan()
                         .map(plan -> plan.steps().get(step))
                         .filter(planned -> ReconstructedJournal.isAlwaysRecorded(
@@ -146,45 +144,31 @@ final class NodeJournalReconciler {
     }
 
     private static boolean hasRunChangedHost(RunState state, String host) {
-        return state.stepsAfterLastCheckpoint().values().stream().anyMatch(step -> {
-            var actions = step.actionsOn(host);
-            for (int index = 0; index < actions.size(); index++) {
-                if (actions.get(index).changesHostState()
-                        && actions.get(index).direction().appliesToNormalRun()
-                        && step.status(host, index) == ActionStatus.DONE) {
-                    return true;
-                }
-            }
-            return false;
-        });
+        return state.stepsAfterLastCheckpoint().values().stream()
+                .anyMatch(step -> step.hasAction(
+                        host, (action, status) -> StaleCheckFinder.isChange(action) && status == ActionStatus.DONE));
     }
 
     private static Optional<ActionStatus> resolveActionStatus(
             StepState step, String host, int index, int number, NodeJournal journal) {
+        var known = step.status(host, index);
+        if (!known.hasBegun()) {
+            return Optional.empty();
+        }
         var actions = step.actionsOn(host);
-        return switch (step.status(host, index)) {
-            case ALREADY_DONE, NOT_STARTED, UNDONE -> Optional.empty();
-            case DONE, FAILED -> detectCompletedUndo(actions, index, number, step.roles(), journal);
-            case IN_DOUBT -> {
-                var action = actions.get(index);
-                var executed = Optional.<ActionStatus>empty();
-                if (action.changesHostState() && action.direction().appliesToNormalRun()) {
-                    executed = findExecutionStatus(
-                                    journal, ActionSequenceNumbers.computeActionSequenceNumber(number, actions, index))
-                            .filter(status -> !isPossiblyPartialUpload(action, status))
-                            .map(status -> status == ActionStatus.FAILED
-                                            && step.roles().contains(StepExecutionRole.CONTINUES_AFTER_FAILURE)
-                                    ? ActionStatus.DONE
-                                    : status);
-                }
-                // An action that has changed nothing must not count as undone, because that would call for a restart.
-                var undone = detectCompletedUndo(actions, index, number, step.roles(), journal);
-                yield undone.isEmpty()
-                                || (executed.isPresent() && !executed.get().hasBegun())
-                        ? executed
-                        : undone;
-            }
-        };
+        var action = actions.get(index);
+        var executed = Optional.<ActionStatus>empty();
+        if (known == ActionStatus.IN_DOUBT && StaleCheckFinder.isChange(action)) {
+            boolean toleratesFailure = step.roles().contains(StepExecutionRole.CONTINUES_AFTER_FAILURE);
+            executed = findExecutionStatus(
+                            journal, ActionSequenceNumbers.computeActionSequenceNumber(number, actions, index))
+                    .filter(status -> !isPossiblyPartialUpload(action, status))
+                    .map(status -> status == ActionStatus.FAILED && toleratesFailure ? ActionStatus.DONE : status);
+        }
+        // An action that has changed nothing must not count as undone, because that would call for a restart.
+        return executed.orElse(known).hasBegun() && hasCompletedUndo(actions, index, number, step.roles(), journal)
+                ? Optional.of(ActionStatus.UNDONE)
+                : executed;
     }
 
     /** Returns whether a host's journal shows that an action of the step has started and has not been undone. */
@@ -193,13 +177,8 @@ final class NodeJournalReconciler {
         return IntStream.range(0, actions.size())
                 .filter(index -> actions.get(index).hasEffectToUndo()
                         && !(actions.get(index).rollbackStrategy() instanceof RollbackStrategy.PermanentChange))
-                .filter(index -> findExecutionStatus(
-                                journal,
-                                ActionSequenceNumbers.computeActionSequenceNumber(step.index(), actions, index))
-                        .filter(status -> status == ActionStatus.NOT_STARTED || status == ActionStatus.ALREADY_DONE)
-                        .isEmpty())
-                .anyMatch(index -> detectCompletedUndo(actions, index, step.index(), step.roles(), journal)
-                        .isEmpty());
+                .anyMatch(index ->
+                        findStatus(step, host, index, journal).hasBegun() && !isUndone(step, host, index, journal));
     }
 
     /** Returns whether a host's journal lacks the success of an action that the host always records. */
@@ -207,34 +186,32 @@ final class NodeJournalReconciler {
         var actions = step.actionsOn(host);
         return IntStream.range(0, actions.size())
                 .filter(index -> ReconstructedJournal.isAlwaysRecorded(actions.get(index)))
-                .mapToObj(index -> findExecutionStatus(
-                        journal, ActionSequenceNumbers.computeActionSequenceNumber(step.index(), actions, index)))
-                .anyMatch(found -> found.filter(
-                                status -> status == ActionStatus.DONE || status == ActionStatus.ALREADY_DONE)
-                        .isEmpty());
+                .mapToObj(index -> findStatus(step, host, index, journal))
+                .anyMatch(status -> !status.hasSucceeded());
     }
 
     /** Returns whether a host's journal shows that an action has changed the host and has not been undone. */
     static boolean isInEffect(RunPlan.Step step, String host, int index, NodeJournal journal) {
-        var actions = step.actionsOn(host);
-        long number = ActionSequenceNumbers.computeActionSequenceNumber(step.index(), actions, index);
-        return findExecutionStatus(journal, number).equals(Optional.of(ActionStatus.DONE))
-                && detectCompletedUndo(actions, index, step.index(), step.roles(), journal)
-                        .isEmpty();
+        return findStatus(step, host, index, journal) == ActionStatus.DONE && !isUndone(step, host, index, journal);
+    }
+
+    private static ActionStatus findStatus(RunPlan.Step step, String host, int index, NodeJournal journal) {
+        long number = ActionSequenceNumbers.computeActionSequenceNumber(step.index(), step.actionsOn(host), index);
+        return findExecutionStatus(journal, number).orElse(ActionStatus.IN_DOUBT);
+    }
+
+    private static boolean isUndone(RunPlan.Step step, String host, int index, NodeJournal journal) {
+        return hasCompletedUndo(step.actionsOn(host), index, step.index(), step.roles(), journal);
     }
 
     /** Returns whether a host's journal shows that a step has begun a change, with or without an undo, that may remain. */
     static boolean hasChangeInEffect(RunPlan.Step step, String host, NodeJournal journal) {
         var actions = step.actionsOn(host);
         for (int index = 0; index < actions.size(); index++) {
-            long number = ActionSequenceNumbers.computeActionSequenceNumber(step.index(), actions, index);
             if (actions.get(index).countsAsChange()
                     && !actions.get(index).isDeclaredUnchanged()
-                    && findExecutionStatus(journal, number)
-                            .orElse(ActionStatus.IN_DOUBT)
-                            .hasBegun()
-                    && detectCompletedUndo(actions, index, step.index(), step.roles(), journal)
-                            .isEmpty()) {
+                    && findStatus(step, host, index, journal).hasBegun()
+                    && !isUndone(step, host, index, journal)) {
                 return true;
             }
         }
@@ -247,10 +224,10 @@ final class NodeJournalReconciler {
     }
 
     /**
-     * Returns UNDONE if the host's journal shows that the action was undone. A host runs undo actions one at a time, so
+     * Returns whether the host's journal shows that the action was undone. A host runs undo actions one at a time, so
      * the start of one undo action implies that all earlier ones have completed, unless they were postponed.
      */
-    private static Optional<ActionStatus> detectCompletedUndo(
+    private static boolean hasCompletedUndo(
             List<Action> actions, int index, int step, Set<StepExecutionRole> roles, NodeJournal journal) {
         var undos = StepRollbackActions.listAllPossibleUndoActions(actions);
         // A cleanup step runs after the undo of earlier steps.
@@ -262,14 +239,13 @@ final class NodeJournalReconciler {
                 .map(item -> ActionSequenceNumbers.computeUndoSequenceNumber(step, item))
                 .reduce((_, next) -> next);
         return last.filter(number -> (isInOrder && hasRollbackMovedPastAction(journal, step, number))
-                        || hasCompleted(journal, number))
-                .map(_ -> ActionStatus.UNDONE);
+                        || hasCompleted(findRecords(journal, number)))
+                .isPresent();
     }
 
     private static boolean hasRollbackMovedPastAction(NodeJournal journal, int step, long number) {
-        return journal.records().stream()
-                .filter(record -> record.kind() != NodeJournalEntry.EntryType.NOTE
-                        && ActionSequenceNumbers.isUndo(record.number()))
+        return journal.listActionRecords().stream()
+                .filter(record -> ActionSequenceNumbers.isUndo(record.number()))
                 .map(record -> ActionSequenceNumbers.toBaseSequenceNumber(record.number()))
                 .anyMatch(startedNumber -> ActionSequenceNumbers.toUndoStepIndex(startedNumber) < step
                         || (ActionSequenceNumbers.toUndoStepIndex(startedNumber) == step && startedNumber > number));
@@ -292,15 +268,13 @@ final class NodeJournalReconciler {
                 numbers.add(ActionSequenceNumbers.computeUndoSequenceNumber(number, undo));
             }
         }
-        if (numbers.isEmpty() || !hasCompleted(journal, numbers.getLast())) {
+        if (numbers.isEmpty() || !hasCompleted(findRecords(journal, numbers.getLast()))) {
             return List.of();
         }
         boolean hasMovedOn = false;
-        for (var record : journal.records().reversed()) {
+        for (var record : journal.listActionRecords().reversed()) {
             long recorded = ActionSequenceNumbers.toBaseSequenceNumber(record.number());
-            if (record.kind() == NodeJournalEntry.EntryType.NOTE) {
-                continue;
-            } else if (recorded == numbers.getLast()) {
+            if (recorded == numbers.getLast()) {
                 break;
             } else if (numbers.contains(recorded)) {
                 // The restart has begun again.
@@ -317,8 +291,7 @@ final class NodeJournalReconciler {
         return completed;
     }
 
-    private static boolean hasCompleted(NodeJournal journal, long number) {
-        var actionRecords = findRecords(journal, number);
+    static boolean hasCompleted(List<NodeJournalEntry> actionRecords) {
         return !actionRecords.isEmpty()
                 && switch (actionRecords.getLast().kind()) {
                     case DONE, ALREADY -> true;
@@ -347,8 +320,7 @@ final class NodeJournalReconciler {
 
     /** Returns the records of an action in a host's journal, including those from before the run was resumed. */
     static List<NodeJournalEntry> findRecords(NodeJournal journal, long number) {
-        return journal.records().stream()
-                .filter(record -> record.kind() != NodeJournalEntry.EntryType.NOTE)
+        return journal.listActionRecords().stream()
                 .filter(record -> ActionSequenceNumbers.toBaseSequenceNumber(record.number()) == number)
                 .toList();
     }

@@ -27,17 +27,11 @@ record PendingAction(int step, int index, long number, Action action, boolean ma
      * Returns the remaining actions of a step on a host, in order.
      *
      * @param firstAttempt whether the step is starting for the first time
-     * @param attempt the run's attempt number, see {@link RunState#attempt}
      * @param epoch the epoch of the controller that will execute the actions
      */
     static List<PendingAction> findRemainingActions(
-            int number,
-            StepState step,
-            String host,
-            boolean firstAttempt,
-            long attempt,
-            long epoch,
-            NodeJournalReconciler nodeJournals) {
+            RunState state, int number, String host, boolean firstAttempt, long epoch, NodeJournalReconciler records) {
+        var step = state.getStep(number);
         var pending = new ArrayList<PendingAction>();
         var actions = step.actionsOn(host);
         for (int index = 0; index < actions.size(); index++) {
@@ -48,15 +42,14 @@ record PendingAction(int step, int index, long number, Action action, boolean ma
             long baseNumber = ActionSequenceNumbers.computeActionSequenceNumber(number, actions, index);
             // A repeated command gets a new sequence number, because its previous result is stored under the old one.
             long newNumber = ActionSequenceNumbers.computeRerunSequenceNumber(
-                    baseNumber, !firstAttempt && action.hasEffect(Effect.RunsCommand.class) ? epoch : attempt);
+                    baseNumber, !firstAttempt && action.hasEffect(Effect.RunsCommand.class) ? epoch : state.attempt());
             switch (step.status(host, index)) {
                 case DONE, ALREADY_DONE -> {}
                 case IN_DOUBT, FAILED -> {
                     // If the command is still running on the host, reuse its sequence number so that the resumed run
                     // can wait for its result.
-                    long next = nodeJournals
-                            .findRunningCommand(host, baseNumber, action)
-                            .orElse(newNumber);
+                    long next =
+                            records.findRunningCommand(host, baseNumber, action).orElse(newNumber);
                     pending.add(new PendingAction(number, index, next, action, !firstAttempt));
                 }
                 case NOT_STARTED, UNDONE -> pending.add(new PendingAction(number, index, newNumber, action, false));
@@ -99,13 +92,8 @@ record PendingAction(int step, int index, long number, Action action, boolean ma
     }
 
     RunEvent.ActionEnded toActionEndedEvent(Instant at, String host, ActionResult result) {
-        return new RunEvent.ActionEnded(at, step, host, index, maskOutput(result));
-    }
-
-    /** Masks the output for the journal and the reports. Expressions use the copy that the host has stored. */
-    private static ActionResult maskOutput(ActionResult result) {
-        return result instanceof ActionResult.SuccessResult(var took, var note, var output)
-                ? new ActionResult.SuccessResult(took, note, output.map(CommandResult::withSecretsMasked))
-                : result;
+        // Expressions use the unmasked copy of the output, which the host has stored.
+        var masked = result.withOutput(result.findOutput().map(CommandResult::withSecretsMasked));
+        return new RunEvent.ActionEnded(at, step, host, index, masked);
     }
 }

@@ -12,10 +12,7 @@ import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunEvent.StopCause;
 import dev.runbook.engine.runtime.journal.RunPlan;
 import dev.runbook.engine.runtime.journal.RunState.ActionStatus;
-import dev.runbook.engine.runtime.journal.StepState;
 import dev.runbook.engine.runtime.plan.RollbackLimits;
-import dev.runbook.engine.transport.LockLostException;
-import dev.runbook.engine.transport.Node;
 import dev.runbook.engine.transport.NodeJournal;
 import dev.runbook.engine.transport.NodeLockRequest;
 import dev.runbook.engine.transport.NodeSet;
@@ -67,27 +64,22 @@ final class PlanStepExecutor {
     private final Map<Integer, Set<String>> failedHosts = new HashMap<>();
 
     PlanStepExecutor(
-            NodeSet fleet,
-            RunEventRecorder log,
-            Clock clock,
-            RunCancellationSignal interrupt,
-            NodeLockRequest claim,
+            StepRunner runner,
             NodeJournalReconciler nodeJournals,
             EditedFileGuard files,
-            StageResultCollector collector,
             Map<String, RunOutcome.UnresolvedAction> unclaimedHosts) {
         this.files = files;
 
         this.unclaimedHosts = new LinkedHashMap<>(unclaimedHosts);
         this.droppedHosts = new LinkedHashSet<>(unclaimedHosts.keySet());
-        this.fleet = fleet;
-        this.log = log;
-        this.clock = clock;
-        this.interrupt = interrupt;
-        this.claim = claim;
+        this.fleet = runner.fleet();
+        this.log = runner.log();
+        this.clock = runner.clock();
+        this.interrupt = runner.interrupt();
+        this.claim = runner.claim();
         this.nodeJournals = nodeJournals;
-        this.runner = new StepRunner(fleet, log, clock, interrupt, claim.run(), claim.epoch(), collector);
-        this.collector = collector;
+        this.runner = runner;
+        this.collector = runner.collector();
     }
 
     Set<String> listActiveHosts() {
@@ -270,10 +262,7 @@ final class PlanStepExecutor {
         if (ReconstructedJournal.isAnnouncedByItsStage(log.state().plan().orElseThrow(), step)) {
             return;
         }
-        boolean changes = steps.stream()
-                .flatMap(each -> each.actions().values().stream())
-                .flatMap(List::stream)
-                .anyMatch(Action::changesHostState);
+        boolean changes = steps.stream().flatMap(RunPlan.Step::streamActions).anyMatch(Action::changesHostState);
         boolean needsNote = (RunProgressJournalEntries.shouldRecordStepStartOnAllHosts(step.roles())
                         && !canLeaveNoteToNextStep(steps))
                 || log.state().attempt() > 1
@@ -299,10 +288,7 @@ final class PlanStepExecutor {
                         planned.get(next).roles())) {
             return false;
         }
-        return steps.stream()
-                .flatMap(step -> step.actions().values().stream())
-                .flatMap(List::stream)
-                .allMatch(Action::isDeclaredUnchanged);
+        return steps.stream().flatMap(RunPlan.Step::streamActions).allMatch(Action::isDeclaredUnchanged);
     }
 
     /** Executes the steps on each host without waiting for the other hosts. */
@@ -313,23 +299,14 @@ final class PlanStepExecutor {
         var pending = new LinkedHashMap<String, List<PendingAction>>();
         for (var step : steps) {
             for (var host : step.actions().keySet()) {
-                var hostActions = PendingAction.findRemainingActions(
-                        step.index(),
-                        getStepState(step.index()),
-                        host,
-                        true,
-                        log.state().attempt(),
-                        claim.epoch(),
-                        nodeJournals);
+                var hostActions = findRemainingActions(step, host, /* isFirstAttempt= */ true);
                 pending.computeIfAbsent(host, _ -> new ArrayList<>()).addAll(hostActions);
             }
         }
         pending.values().removeIf(List::isEmpty);
         var results = new ActionResultSequencer(log, clock, steps, pending, step -> {
             log.write(step.toWriteAheadEvent(clock.instant()));
-            step.actions()
-                    .keySet()
-                    .forEach(host -> markRollbackOnlyActionsDone(step.index(), getStepState(step.index()), host));
+            step.actions().keySet().forEach(host -> markRollbackOnlyActionsDone(step.index(), host));
         });
         var failures = runner.execute(pending, chooseFailureScope(steps), results);
         if (!failures.isEmpty()) {
@@ -346,26 +323,19 @@ final class PlanStepExecutor {
         if (before.isEmpty()) {
             log.write(step.toWriteAheadEvent(clock.instant()));
         }
-        var state = before.orElseGet(() -> getStepState(step.index()));
+        var state = before.orElseGet(() -> log.state().getStep(step.index()));
         boolean repeated = log.state().finished().contains(step.index());
         var pending = new LinkedHashMap<String, List<PendingAction>>();
         var indexes = new TreeMap<String, List<Integer>>();
         for (var host : step.actions().keySet()) {
-            markRollbackOnlyActionsDone(step.index(), state, host);
+            markRollbackOnlyActionsDone(step.index(), host);
             if (failedHosts.getOrDefault(step.index(), Set.of()).contains(host)
                     || collector.hasFailureToJudge(step.index(), state, host)) {
                 continue;
             }
             var hostActions = repeated
                     ? PendingAction.listNonRollbackActions(step.index(), state, host)
-                    : PendingAction.findRemainingActions(
-                            step.index(),
-                            state,
-                            host,
-                            before.isEmpty(),
-                            log.state().attempt(),
-                            claim.epoch(),
-                            nodeJournals);
+                    : findRemainingActions(step, host, before.isEmpty());
             if (before.isPresent() && !repeated && !awaitsRunningCommand(host, hostActions)) {
                 hostActions = PendingAction.prependStaleChecks(step.index(), state, host, hostActions);
             }
@@ -389,6 +359,12 @@ final class PlanStepExecutor {
         return pending;
     }
 
+    /** Returns the remaining actions of a step that has started on a host, in order. */
+    private List<PendingAction> findRemainingActions(RunPlan.Step step, String host, boolean isFirstAttempt) {
+        return PendingAction.findRemainingActions(
+                log.state(), step.index(), host, isFirstAttempt, claim.epoch(), nodeJournals);
+    }
+
     /** Returns whether the first action reattaches to a command. The host allows this only at the start of a batch. */
     private boolean awaitsRunningCommand(String host, List<PendingAction> actions) {
         return actions.stream()
@@ -399,12 +375,9 @@ final class PlanStepExecutor {
                         .isPresent());
     }
 
-    private StepState getStepState(int step) {
-        return Optional.ofNullable(log.state().steps().get(step)).orElseThrow();
-    }
-
     /** Marks actions that run only during a rollback as done, because a rollback skips actions that are not done. */
-    private void markRollbackOnlyActionsDone(int number, StepState step, String host) {
+    private void markRollbackOnlyActionsDone(int number, String host) {
+        var step = log.state().getStep(number);
         for (int index = 0; index < step.actionsOn(host).size(); index++) {
             if (!step.actionsOn(host).get(index).direction().appliesToNormalRun()
                     && step.status(host, index) == ActionStatus.IN_DOUBT) {
@@ -423,7 +396,8 @@ final class PlanStepExecutor {
         var journals = new ConcurrentHashMap<String, NodeJournal>();
         var unread = NodeSet.runInParallel(
                 fleet.nodes().keySet(),
-                host -> sendCommitRequest(step, host, node -> journals.put(host, node.readJournal(claim.run()))));
+                host -> sendCommitRequest(
+                        step, host, () -> journals.put(host, fleet.node(host).readJournal(claim.run()))));
         var reboots = new HashMap<String, StopCause>();
         journals.forEach((host, journal) -> new NodeJournalReconciler(
                         Map.of(host, journal), log.state().attempt())
@@ -438,7 +412,9 @@ final class PlanStepExecutor {
                 host -> Objects.requireNonNull(unread.get(host))
                         .or(() -> Optional.ofNullable(reboots.get(host)))
                         .or(() -> sendCommitRequest(
-                                step, host, node -> node.appendJournalNote(claim, ReconstructedJournal.COMMIT_NOTE))));
+                                step,
+                                host,
+                                () -> fleet.node(host).appendJournalNote(claim, ReconstructedJournal.COMMIT_NOTE))));
         var failures = new LinkedHashMap<String, StopCause>();
         results.forEach((host, cause) -> cause.ifPresent(reason -> failures.put(host, reason)));
         if (failures.isEmpty()) {
@@ -454,20 +430,10 @@ final class PlanStepExecutor {
         return failures;
     }
 
-    @FunctionalInterface
-    private interface CommitRequest {
-        void sendTo(Node node) throws NodeUnreachableException;
-    }
-
-    private Optional<StopCause> sendCommitRequest(RunPlan.Step step, String host, CommitRequest request) {
-        try {
-            request.sendTo(fleet.node(host));
-            return Optional.empty();
-        } catch (LockLostException e) {
-            throw log.markLockLost(String.valueOf(e.getMessage()));
-        } catch (NodeUnreachableException e) {
-            return Optional.of(new StopCause.HostLost(step.index(), step.name(), host, String.valueOf(e.getMessage())));
-        }
+    private Optional<StopCause> sendCommitRequest(
+            RunPlan.Step step, String host, RunEventRecorder.HostRequest request) {
+        return log.sendWithLock(request)
+                .map(e -> new StopCause.HostLost(step.index(), step.name(), host, String.valueOf(e.getMessage())));
     }
 
     private RunOutcome.UnresolvedAction describeSkippedStep(String host, RunPlan.Step step) {
@@ -532,15 +498,7 @@ final class PlanStepExecutor {
      * process that takes over the run can read the note from another host.
      */
     private void appendToHostJournals(Collection<String> hosts, String text) {
-        NodeSet.runInParallel(hosts, host -> {
-            try {
-                fleet.node(host).appendJournalNote(claim, text);
-                return true;
-            } catch (LockLostException e) {
-                throw log.markLockLost(String.valueOf(e.getMessage()));
-            } catch (NodeUnreachableException e) {
-                return false;
-            }
-        });
+        NodeSet.runInParallel(
+                hosts, host -> log.sendWithLock(() -> fleet.node(host).appendJournalNote(claim, text)));
     }
 }

@@ -11,7 +11,6 @@ import dev.runbook.engine.runtime.journal.RunPlan;
 import dev.runbook.engine.runtime.journal.RunState;
 import dev.runbook.engine.runtime.plan.RollbackLimits;
 import dev.runbook.engine.transport.NodeJournal;
-import dev.runbook.engine.transport.NodeJournalEntry;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -179,8 +178,8 @@ final class ReconstructedJournal {
     }
 
     private static IntStream streamStepsWithAction(NodeJournal journal) {
-        return journal.records().stream()
-                .filter(record -> isActionRecord(record) && !ActionSequenceNumbers.isUndo(record.number()))
+        return journal.listActionRecords().stream()
+                .filter(record -> !ActionSequenceNumbers.isUndo(record.number()))
                 .mapToInt(record -> ActionSequenceNumbers.toStepIndex(record.number()));
     }
 
@@ -208,9 +207,9 @@ final class ReconstructedJournal {
     private Instant resolveStepStartTime(RunPlan.Step step) {
         var note = STEP_START_NOTE_PREFIX + step.index() + " ";
         return journals.values().stream()
-                .flatMap(journal -> journal.records().stream())
-                .filter(record -> !isActionRecord(record) && record.text().startsWith(note))
-                .map(record -> Instant.parse(record.text().substring(note.length())))
+                .flatMap(journal -> journal.listNotes().stream())
+                .filter(text -> text.startsWith(note))
+                .map(text -> Instant.parse(text.substring(note.length())))
                 .min(Comparator.naturalOrder())
                 .orElse(at);
     }
@@ -387,25 +386,21 @@ final class ReconstructedJournal {
 
     /** Returns whether a host's journal has a commit record that has not been revoked. */
     static boolean containsCommit(NodeJournal journal) {
-        var notes = journal.records().stream()
-                .filter(record -> !isActionRecord(record))
-                .map(NodeJournalEntry::text)
-                .toList();
-        return notes.lastIndexOf(COMMIT_NOTE) > notes.lastIndexOf(COMMIT_REVOKED_NOTE);
+        return journal.hasNoteAfter(COMMIT_NOTE, COMMIT_REVOKED_NOTE);
     }
 
     /** Returns whether a host's journal shows that the run no longer goes forward. */
     static boolean containsFailure(NodeJournal journal) {
         return containsRollbackStart(journal)
                 || RunProgressJournalEntries.hasCurrentNote(journal, RunProgressJournalEntries.FAILED)
-                || RunProgressJournalEntries.hasCurrentNote(journal, RunProgressJournalEntries.STOPPED);
+                || hasStopNote(journal);
     }
 
     static boolean containsRollbackStart(NodeJournal journal) {
         return journal.hasEntryWithText(ROLLBACK_NOTE)
                 || journal.hasEntryWithText(RunProgressJournalEntries.PAUSED)
-                || journal.records().stream()
-                        .anyMatch(record -> isActionRecord(record) && ActionSequenceNumbers.isUndo(record.number()));
+                || journal.listActionRecords().stream()
+                        .anyMatch(record -> ActionSequenceNumbers.isUndo(record.number()));
     }
 
     /** Returns the index of the last step that is recorded in any host's journal, or -1 if there is none. */
@@ -427,8 +422,8 @@ final class ReconstructedJournal {
      */
     private int findFirstCheckpointCrossedByRollback(Collection<NodeJournal> hostJournals) {
         int firstUndone = hostJournals.stream()
-                .flatMap(journal -> journal.records().stream())
-                .filter(record -> isActionRecord(record) && ActionSequenceNumbers.isUndo(record.number()))
+                .flatMap(journal -> journal.listActionRecords().stream())
+                .filter(record -> ActionSequenceNumbers.isUndo(record.number()))
                 .mapToInt(record -> ActionSequenceNumbers.toUndoStepIndex(record.number()))
                 .min()
                 .orElse(Integer.MAX_VALUE);
@@ -445,9 +440,5 @@ final class ReconstructedJournal {
                 .mapToInt(RunPlan.Step::index)
                 .findFirst()
                 .orElse(Integer.MAX_VALUE);
-    }
-
-    private static boolean isActionRecord(NodeJournalEntry record) {
-        return record.kind() != NodeJournalEntry.EntryType.NOTE;
     }
 }

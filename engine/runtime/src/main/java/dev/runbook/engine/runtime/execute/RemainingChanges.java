@@ -16,7 +16,6 @@ import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -85,14 +84,14 @@ public final class RemainingChanges {
                     ? failed.obstacle().orElse(earlier)
                     : earlier;
         }
-        var step = Objects.requireNonNull(state.steps().get(obstacle.step()));
+        var step = state.getStep(obstacle.step());
         return nameStep(state, obstacle.step(), obstacle.hosts()) + " has no undo"
                 + quoteCommand(step, obstacle.hosts().getFirst());
     }
 
     /** Describes the work that a stopped run has left unfinished. */
     static List<String> describeAfterStop(RunState state) {
-        var lines = new ArrayList<>(describeStoppedServices(new TreeMap<>(state.steps()).values()));
+        var lines = new ArrayList<>(describeStoppedServices(state.steps().values()));
         lines.addAll(describeDueHandlers(state));
         if (canRetryFailureWithoutStep(state.failures())) {
             lines.add(
@@ -178,7 +177,7 @@ public final class RemainingChanges {
 
     private static void trackService(
             Effect effect, ActionStatus status, String host, Map<String, Set<String>> stopped) {
-        boolean hasSucceeded = status == ActionStatus.DONE || status == ActionStatus.ALREADY_DONE;
+        boolean hasSucceeded = status.hasSucceeded();
         switch (effect) {
             case Effect.StopsService(var unit)
             when status.hasBegun() ->

@@ -2,10 +2,7 @@ package dev.runbook.engine.runtime.execute;
 
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.NodeUnreachableException;
-import dev.runbook.api.action.PluginQuery;
 import dev.runbook.api.action.RevertAction;
-import dev.runbook.api.action.ShellCall;
-import dev.runbook.api.action.SimulatedHost;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.engine.runtime.plan.HostPlan;
@@ -35,13 +32,6 @@ public final class RevertCheck {
     private final Map<String, String> texts = new HashMap<>();
     private boolean removesPaths;
 
-    private record Query(ShellCall call) implements PluginQuery {
-        @Override
-        public HostQueryResult simulate(SimulatedHost host) {
-            return new HostQueryResult.NotFoundResult();
-        }
-    }
-
     private RevertCheck() {}
 
     /**
@@ -55,7 +45,7 @@ public final class RevertCheck {
                 .toList();
         var check = new RevertCheck();
         for (var action : reverts) {
-            var result = node.query(List.of(new Query(action.check())), action.deadline())
+            var result = node.query(List.of(new ShellQuery(action.check())), action.deadline())
                     .getFirst();
             if (!(result instanceof HostQueryResult.TextResult(var text))) {
                 throw new IOException(

@@ -90,8 +90,8 @@ public record RevertPlanBuilder(NodeSet fleet, String run, RunState state) {
         merged.forEach((position, hosts) -> {
             var source = state.plan().orElseThrow().steps().get(position.source());
             var name = (position.phase() == UndoWork.Phase.RESTART ? "After the revert: " : "Revert: ") + source.name();
-            boolean isConcealed = source.roles().contains(CONCEALED)
-                    || source.actions().values().stream().flatMap(List::stream).anyMatch(Action::isConcealed);
+            boolean isConcealed =
+                    source.roles().contains(CONCEALED) || source.streamActions().anyMatch(Action::isConcealed);
             hosts.replaceAll((_, plan) -> plan.withoutDiffsOf(_ -> isConcealed));
             var roles = new HashSet<StepExecutionRole>(isConcealed ? Set.of(CONCEALED) : Set.of());
             if (mayFail.contains(position)) {

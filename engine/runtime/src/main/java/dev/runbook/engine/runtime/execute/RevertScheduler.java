@@ -100,7 +100,7 @@ public final class RevertScheduler {
                     && (action.rollbackStrategy() instanceof RollbackStrategy.UnsupportedRollback
                             || action.rollbackStrategy() instanceof RollbackStrategy.PermanentChange)) {
                 remainingChanges.add(
-                        describeStep(number) + " cannot be undone, and stays in place: " + action.describe());
+                        state.describeStep(number) + " cannot be undone, and stays in place: " + action.describe());
                 step = step.withStatus(host, index, RunState.ActionStatus.NOT_STARTED);
             }
         }
@@ -111,7 +111,7 @@ public final class RevertScheduler {
         return parts.entrySet().stream()
                 .filter(entry -> entry.getValue().actions().undos().stream()
                         .anyMatch(undo -> !isSupported(entry.getKey().source(), undo.action())))
-                .map(entry -> describeStep(entry.getKey().source()));
+                .map(entry -> state.describeStep(entry.getKey().source()));
     }
 
     private boolean isSupported(int source, Action undo) {
@@ -336,9 +336,5 @@ public final class RevertScheduler {
 
     private List<Action> listActions(int step) {
         return state.plan().orElseThrow().steps().get(step).actionsOn(host);
-    }
-
-    private String describeStep(int step) {
-        return state.plan().orElseThrow().steps().get(step).describe();
     }
 }

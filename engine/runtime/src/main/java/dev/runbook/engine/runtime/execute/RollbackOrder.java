@@ -132,11 +132,7 @@ final class RollbackOrder {
         }
         var actions = state.actionsOn(host);
         var changes = new ArrayList<Action>();
-        for (int index = 0; index < actions.size(); index++) {
-            var action = actions.get(index);
-            if (!state.status(host, index).hasEverBegun()) {
-                continue;
-            }
+        for (var action : state.listActions(host, ActionStatus::hasEverBegun)) {
             unitsStoppedByAlways.removeAll(StepActivity.listStartedUnits(action));
             if (isKept(state)) {
                 action.streamEffects(Effect.StopsService.class).forEach(stop -> unitsStoppedByAlways.add(stop.unit()));

@@ -49,8 +49,7 @@ final class RollbackRunner {
     private final Clock clock;
     private final RunCancellationSignal interrupt;
     private final NodeLockRequest claim;
-    private final String run;
-    private final long epoch;
+
     private final boolean superseded;
     private final Set<String> unreachable = ConcurrentHashMap.newKeySet();
 
@@ -74,8 +73,6 @@ final class RollbackRunner {
         this.clock = clock;
         this.interrupt = interrupt;
         this.claim = claim;
-        this.run = claim.run();
-        this.epoch = claim.epoch();
     }
 
     /**
@@ -204,7 +201,7 @@ final class RollbackRunner {
                     continue;
                 }
                 try {
-                    if (fleet.node(host).readJournal(run).rebootPending()) {
+                    if (fleet.node(host).readJournal(claim.run()).rebootPending()) {
                         isPending = true;
                         unresolved.put(host, toUnresolvedReboot(step, host, PENDING_REBOOT_MESSAGE));
                     }
@@ -388,7 +385,7 @@ final class RollbackRunner {
         var batch = buildBatch(step, inDoubt);
         log.observer().onWaiting(host, StepRunner.RECONNECTING_MESSAGE);
         try {
-            int completed = new InterruptedBatchReconciler(fleet.node(host).awaitPendingActions(batch), epoch)
+            int completed = new InterruptedBatchReconciler(fleet.node(host).awaitPendingActions(batch), claim.epoch())
                     .countCompleted(batch.numbers());
             for (var item : inDoubt.subList(0, completed)) {
                 log.write(new RunEvent.UndoEnded(
@@ -408,8 +405,8 @@ final class RollbackRunner {
 
     private ActionBatch buildBatch(int step, List<StepRollbackActions.UndoAction> undos) {
         return new ActionBatch(
-                run,
-                epoch,
+                claim.run(),
+                claim.epoch(),
                 undos.stream()
                         .map(each -> ActionSequenceNumbers.computeUndoSequenceNumber(step, each))
                         .map(number -> ActionSequenceNumbers.computeRerunSequenceNumber(

@@ -1,9 +1,11 @@
 package dev.runbook.engine.runtime.execute;
 
+import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunJournal;
 import dev.runbook.engine.runtime.journal.RunState;
+import dev.runbook.engine.transport.LockLostException;
 import java.io.UncheckedIOException;
 import java.util.Optional;
 
@@ -101,6 +103,26 @@ final class RunEventRecorder {
             onFenced.run();
         }
         return new LockOwnershipLostException(newOwner);
+    }
+
+    interface HostRequest {
+        void send() throws NodeUnreachableException;
+    }
+
+    /**
+     * Sends a request to a host, and returns the error if the host is unreachable.
+     *
+     * @throws LockOwnershipLostException if this process has lost the host's lock
+     */
+    Optional<NodeUnreachableException> sendWithLock(HostRequest request) {
+        try {
+            request.send();
+            return Optional.empty();
+        } catch (LockLostException e) {
+            throw markLockLost(String.valueOf(e.getMessage()));
+        } catch (NodeUnreachableException e) {
+            return Optional.of(e);
+        }
     }
 
     /** Throws {@link LockOwnershipLostException} if the result shows that this process has lost the host's lock. */

@@ -8,10 +8,24 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 
 /** The outcome of a run. */
 public sealed interface RunOutcome {
+    /** Returns what a failed run has left on the hosts, as sentences without a final period. */
+    default List<String> remainingChanges() {
+        return List.of();
+    }
+
+    /** Returns the hosts on which a failed run has kept changes instead of rolling them back. */
+    default List<String> changedHosts() {
+        return List.of();
+    }
+
+    /** Returns the failed actions that have kept the run from starting or from ending. */
+    default List<UnresolvedAction> unresolvedActions() {
+        return List.of();
+    }
+
     /** All steps completed, including any verification steps. */
     record SuccessOutcome() implements RunOutcome {}
 
@@ -81,13 +95,18 @@ public sealed interface RunOutcome {
             unfinishedWork = List.copyOf(unfinishedWork);
         }
 
+        @Override
+        public List<String> remainingChanges() {
+            return unfinishedWork;
+        }
+
         /** Returns the outcome of a failed run that has a {@link RollbackObstacle}. */
         public static StoppedOutcome of(RunState state) {
             return new StoppedOutcome(
                     state.cause().orElseThrow(),
                     RemainingChanges.describeObstacle(
                             state, RollbackObstacle.find(state).orElseThrow()),
-                    ChangedHostFinder.findChangedHosts(new TreeMap<>(state.steps()).values()),
+                    ChangedHostFinder.findChangedHosts(state.steps().values()),
                     RemainingChanges.describeAfterStop(state));
         }
     }
@@ -137,6 +156,11 @@ public sealed interface RunOutcome {
     record NotStartedOutcome(List<UnresolvedAction> reasons) implements RunOutcome {
         public NotStartedOutcome {
             reasons = List.copyOf(reasons);
+        }
+
+        @Override
+        public List<UnresolvedAction> unresolvedActions() {
+            return reasons;
         }
 
         /** Returns the outcome of a resume that cannot plan the remaining tasks. */

@@ -11,7 +11,6 @@ import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunPlan;
 import dev.runbook.engine.transport.Node;
 import dev.runbook.engine.transport.NodeJournal;
-import dev.runbook.engine.transport.NodeJournalEntry;
 import dev.runbook.engine.transport.NodeLockRequest;
 import dev.runbook.engine.transport.NodeSet;
 import java.io.IOException;
@@ -26,7 +25,6 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -297,19 +295,16 @@ public final class RunOwnershipTransfer {
     }
 
     private static long findHighestEpoch(StoredPlan storedPlan, Map<String, NodeJournal> journals) {
-        var run = storedPlan.began().run();
-        var held = journals.values().stream()
-                .flatMap(journal -> journal.holder().stream())
-                .filter(holder -> holder.run().equals(run))
-                .mapToLong(NodeLockRequest::epoch);
-        var written = journals.values().stream()
-                .flatMap(journal -> journal.records().stream())
-                .mapToLong(NodeJournalEntry::epoch);
-        return LongStream.concat(
-                        LongStream.concat(held, written),
-                        LongStream.of(storedPlan.began().epoch()))
-                .max()
-                .orElseThrow();
+        long highest = storedPlan.began().epoch();
+        for (var journal : journals.values()) {
+            var holder = journal.holder()
+                    .filter(claim -> claim.run().equals(storedPlan.began().run()));
+            highest = Math.max(highest, holder.map(NodeLockRequest::epoch).orElse(0L));
+            for (var record : journal.records()) {
+                highest = Math.max(highest, record.epoch());
+            }
+        }
+        return highest;
     }
 
     /** Returns a failure for each reachable host that stores a different plan. Changes nothing. */

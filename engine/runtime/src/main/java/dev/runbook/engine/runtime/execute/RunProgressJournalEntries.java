@@ -2,7 +2,6 @@ package dev.runbook.engine.runtime.execute;
 
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.engine.transport.NodeJournal;
-import dev.runbook.engine.transport.NodeJournalEntry;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -51,17 +50,7 @@ final class RunProgressJournalEntries {
 
     /** Returns whether a host has {@link #FAILED} or {@link #STOPPED} as a note that no resume has cancelled. */
     static boolean hasCurrentNote(NodeJournal journal, String note) {
-        for (var record : journal.records().reversed()) {
-            if (record.kind() == NodeJournalEntry.EntryType.NOTE
-                    && record.text().equals(RESUMED)) {
-                return false;
-            }
-            if (record.kind() == NodeJournalEntry.EntryType.NOTE
-                    && record.text().equals(note)) {
-                return true;
-            }
-        }
-        return false;
+        return journal.hasNoteAfter(note, RESUMED);
     }
 
     /** Returns the index of the last step that is recorded in a journal note, or -1 if there is none. */

@@ -137,7 +137,7 @@ final class StageResultCollector {
             var entry = received.get(new Key(number, host, index));
             if (entry != null) {
                 var output = entry.result().findOutput().filter(each -> !each.truncated());
-                results.add(withOutput(entry.result(), output));
+                results.add(entry.result().withOutput(output));
             } else if (isSkipped) {
                 results.add(ActionResult.UnchangedResult.NOT_NOTIFIED);
             } else {
@@ -177,7 +177,7 @@ final class StageResultCollector {
             var key = each.key();
             try {
                 var output = readOutput(key, each.step());
-                each.results().set(key.index(), withOutput(each.results().get(key.index()), output));
+                each.results().set(key.index(), each.results().get(key.index()).withOutput(output));
             } catch (NodeUnreachableException e) {
                 return Optional.of(new StopCause.HostLost(
                         key.step(), each.step().name(), key.host(), e.formatMessageWithoutHost(key.host())));
@@ -196,14 +196,5 @@ final class StageResultCollector {
                                 key.step(), step.actionsOn(key.host()), key.index()));
         return fleet.node(key.host())
                 .readCommandResult(run, number, step.actionsOn(key.host()).get(key.index()));
-    }
-
-    private static ActionResult withOutput(ActionResult result, Optional<CommandResult> output) {
-        if (result instanceof ActionResult.SuccessResult success) {
-            return new ActionResult.SuccessResult(success.took(), success.note(), output);
-        }
-        return result instanceof ActionResult.FailedResult failed
-                ? new ActionResult.FailedResult(failed.failure(), failed.took(), output)
-                : result;
     }
 }

@@ -1,7 +1,6 @@
 package dev.runbook.engine.runtime.execute;
 
 import dev.runbook.api.action.Effect;
-import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.OperationFailure;
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.engine.runtime.journal.FailureReport;
@@ -9,8 +8,6 @@ import dev.runbook.engine.runtime.journal.HostPlanFile;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunEvent.StopCause;
 import dev.runbook.engine.runtime.journal.RunPlan;
-import dev.runbook.engine.runtime.journal.StepState;
-import dev.runbook.engine.transport.LockLostException;
 import dev.runbook.engine.transport.NodeLockRequest;
 import dev.runbook.engine.transport.NodeSet;
 import java.time.Clock;
@@ -87,12 +84,13 @@ final class StageRunner {
     /** Returns the commands that may run again only with the operator's consent. */
     List<UnknownOutcomeAction> findUndecidedCommands() {
         var commands = new ArrayList<>(UnknownOutcomeAction.findAll(log.state(), nodeJournals));
-        commands.removeIf(each -> collector.hasFailureToJudge(each.step(), getStep(each.step()), each.host()));
-        if (log.state().failures().lastStop().isPresent()) {
+        boolean hasStopped = log.state().failures().lastStop().isPresent();
+        commands.removeIf(each -> {
+            var step = log.state().getStep(each.step());
             // The operator resumes a stopped run in order to repeat the command that has failed.
-            commands.removeIf(each ->
-                    !getStep(each.step()).isCleanup() && getStep(each.step()).hasKnownFailure(each.host()));
-        }
+            return collector.hasFailureToJudge(each.step(), step, each.host())
+                    || (hasStopped && !step.isCleanup() && step.hasKnownFailure(each.host()));
+        });
         return commands;
     }
 
@@ -123,8 +121,8 @@ final class StageRunner {
                 }
             }
         }
-        steps = Optional.of(new PlanStepExecutor(
-                fleet, log, clock, interrupt, claim, nodeJournals, createFileGuard(), collector, dropped));
+        var runner = new StepRunner(fleet, log, clock, interrupt, claim, collector);
+        steps = Optional.of(new PlanStepExecutor(runner, nodeJournals, createFileGuard(), dropped));
         return new Observations.PassBegun();
     }
 
@@ -213,16 +211,18 @@ final class StageRunner {
         if (outcome instanceof RunOutcome.ManualInterventionOutcome failed) {
             for (var action : failed.unresolvedActions()) {
                 if (!unavailable.contains(action.host())) {
-                    return Optional.of(new StopCause.TaskFailed(
-                            action.step(),
-                            Optional.of(action.host()),
-                            action.failure().summary()));
+                    return Optional.of(toCause(action));
                 }
             }
         }
         return outcome instanceof RunOutcome.InterruptedOutcome stopped
                 ? Optional.of(stopped.cause())
                 : Optional.empty();
+    }
+
+    private static StopCause toCause(RunOutcome.UnresolvedAction action) {
+        return new StopCause.TaskFailed(
+                action.step(), Optional.of(action.host()), action.failure().summary());
     }
 
     private static String describe(StopCause cause) {
@@ -270,10 +270,7 @@ final class StageRunner {
         new EditedFileGuard(fleet, claim, log, planned.plan()).recordInitialVersions(hosts);
         for (var failure : storeOnHosts(planned, hosts)) {
             if (!isCleanup()) {
-                return new Observations.Obstructed(new StopCause.TaskFailed(
-                        failure.step(),
-                        Optional.of(failure.host()),
-                        failure.failure().summary()));
+                return new Observations.Obstructed(toCause(failure));
             }
             excludedHosts.put(failure.host(), failure);
         }
@@ -292,24 +289,12 @@ final class StageRunner {
         var steps = planned.plan().steps();
         var name = steps.isEmpty() ? "finish the run" : steps.getFirst().name();
         var failures = NodeSet.runInParallel(entries.keySet(), host -> {
-            try {
-                fleet.node(host)
-                        .appendRunFile(
-                                claim,
-                                RunOwnershipTransfer.PLAN,
-                                Objects.requireNonNull(entries.get(host)),
-                                reservedRecords);
-                return Optional.<RunOutcome.UnresolvedAction>empty();
-            } catch (LockLostException e) {
-                throw log.markLockLost(String.valueOf(e.getMessage()));
-            } catch (NodeUnreachableException e) {
-                return Optional.of(new RunOutcome.UnresolvedAction(
-                        host,
-                        name,
-                        "store the stage",
-                        OperationFailure.of(
-                                "cannot store the next stage of the plan: " + e.formatMessageWithoutHost(host))));
-            }
+            var entry = Objects.requireNonNull(entries.get(host));
+            return log.sendWithLock(() ->
+                            fleet.node(host).appendRunFile(claim, RunOwnershipTransfer.PLAN, entry, reservedRecords))
+                    .map(e -> "cannot store the next stage of the plan: " + e.formatMessageWithoutHost(host))
+                    .map(reason -> new RunOutcome.UnresolvedAction(
+                            host, name, "store the stage", OperationFailure.of(reason)));
         });
         return failures.values().stream().flatMap(Optional::stream).toList();
     }
@@ -356,7 +341,7 @@ final class StageRunner {
     }
 
     private int findCommand(int number, String host) {
-        var actions = getStep(number).actionsOn(host);
+        var actions = log.state().getStep(number).actionsOn(host);
         for (int index = actions.size() - 1; index >= 0; index--) {
             if (actions.get(index).hasEffect(Effect.RunsCommand.class)) {
                 return index;
@@ -380,11 +365,8 @@ final class StageRunner {
                 return false;
             }
         }
-        return getStep(number)
-                .actionsOn(host)
-                .get(index)
-                .streamEffects(Effect.RunsCommand.class)
-                .allMatch(Effect.RunsCommand::isRepeatable);
+        var command = log.state().getStep(number).actionsOn(host).get(index);
+        return command.streamEffects(Effect.RunsCommand.class).allMatch(Effect.RunsCommand::isRepeatable);
     }
 
     EditedFileGuard createFileGuard() {
@@ -403,9 +385,5 @@ final class StageRunner {
 
     private RunPlan getPlan() {
         return log.state().plan().orElseThrow();
-    }
-
-    private StepState getStep(int number) {
-        return Objects.requireNonNull(log.state().steps().get(number));
     }
 }

@@ -101,13 +101,13 @@ public final class StaleCheckFinder {
                 && !step.roles().contains(StepExecutionRole.CONTINUES_AFTER_FAILURE);
     }
 
-    static boolean storesResult(Action action) {
+    /** Returns whether the action runs a command whose output a later task can use. */
+    public static boolean storesResult(Action action) {
         return action.streamEffects(Effect.RunsCommand.class).anyMatch(Effect.RunsCommand::storesResult);
     }
 
     static boolean hasBegunChange(StepState step) {
-        return step.actions().keySet().stream()
-                .anyMatch(host -> step.hasAction(host, (action, status) -> isChange(action) && status.hasEverBegun()));
+        return step.hasActionOnAnyHost((action, status) -> isChange(action) && status.hasEverBegun());
     }
 
     static boolean isChange(Action action) {
@@ -115,8 +115,7 @@ public final class StaleCheckFinder {
     }
 
     private static List<Action> listNormalActions(RunPlan.Step step) {
-        return step.actions().values().stream()
-                .flatMap(List::stream)
+        return step.streamActions()
                 .filter(action -> action.direction().appliesToNormalRun())
                 .toList();
     }

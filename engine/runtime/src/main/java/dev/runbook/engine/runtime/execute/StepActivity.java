@@ -4,7 +4,6 @@ import dev.runbook.api.action.Action;
 import dev.runbook.api.action.ActionExecutionPhase;
 import dev.runbook.api.action.Effect;
 import dev.runbook.api.action.PluginAction;
-import dev.runbook.api.action.RollbackStrategy;
 import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.action.SystemdUnitAction;
 import dev.runbook.api.action.SystemdUnitAction.ReloadUnits;
@@ -171,7 +170,7 @@ record StepActivity(List<Action> actions, Kind kind, Optional<SetUnitState> unit
             var waits = new ArrayList<Action>();
             for (var action : actions.reversed()) {
                 if (action.hasEffect(Effect.WaitsFor.class)) {
-                    (StepRollbackActions.isPrecondition(action) ? restart : waits).addAll(listUndoActions(action));
+                    (StepRollbackActions.isPrecondition(action) ? restart : waits).addAll(action.listUndoActions());
                 }
             }
             // systemd does not notice a restored unit file, because the file has its old modification time.
@@ -180,7 +179,7 @@ record StepActivity(List<Action> actions, Kind kind, Optional<SetUnitState> unit
             }
             for (var action : unitChange.isPresent() ? List.<Action>of(unitChange.get()) : actions) {
                 if (action instanceof SetUnitState || hasUndoCommand(action)) {
-                    restart.addAll(listUndoActions(action));
+                    restart.addAll(action.listUndoActions());
                 } else if (actsOnlyOnServices(action) && action.direction().appliesToNormalRun()) {
                     restart.add(action instanceof RestartUnit unit ? new RestartUnit(unit.unit()) : action);
                 }
@@ -195,9 +194,5 @@ record StepActivity(List<Action> actions, Kind kind, Optional<SetUnitState> unit
             numbered.add(new UndoAction(actions.size() + numbered.size(), firstNumber + numbered.size(), action, true));
         }
         return numbered;
-    }
-
-    private static List<Action> listUndoActions(Action action) {
-        return action.rollbackStrategy() instanceof RollbackStrategy.CompensatingActions(var undos) ? undos : List.of();
     }
 }

@@ -202,10 +202,8 @@ record StepRollbackActions(List<UndoAction> undos, Optional<IrreversibleAction> 
     static List<UndoAction> listAllPossibleUndoActions(List<Action> actions) {
         var undos = new ArrayList<UndoAction>();
         for (int index = actions.size() - 1; index >= 0; index--) {
-            if (actions.get(index).rollbackStrategy() instanceof RollbackStrategy.CompensatingActions(var by)) {
-                for (var undo : by) {
-                    undos.add(new UndoAction(index, undos.size(), undo, false));
-                }
+            for (var undo : actions.get(index).listUndoActions()) {
+                undos.add(new UndoAction(index, undos.size(), undo, false));
             }
         }
         return undos;

@@ -11,6 +11,7 @@ import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunEvent.StopCause;
 import dev.runbook.engine.transport.ActionBatch;
 import dev.runbook.engine.transport.NodeJournal;
+import dev.runbook.engine.transport.NodeLockRequest;
 import dev.runbook.engine.transport.NodeSet;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -30,8 +31,7 @@ record StepRunner(
         RunEventRecorder log,
         Clock clock,
         RunCancellationSignal interrupt,
-        String run,
-        long epoch,
+        NodeLockRequest claim,
         StageResultCollector collector) {
     /** The maximum number of times that the actions on a host are retried after the connection to the host is lost. */
     private static final int MAX_RETRIES = 2;
@@ -116,8 +116,8 @@ record StepRunner(
 
     private ActionBatch buildBatch(List<PendingAction> pending) {
         return new ActionBatch(
-                run,
-                epoch,
+                claim.run(),
+                claim.epoch(),
                 pending.stream().map(PendingAction::number).toList(),
                 pending.stream()
                         .map(each -> ActionSequenceNumbers.nameRecord(each.step(), each.index()))
@@ -177,13 +177,12 @@ record StepRunner(
                 return remaining;
             }
             int number = remaining.getFirst().step();
-            var step = Optional.ofNullable(log.state().steps().get(number)).orElseThrow();
-            return PendingAction.prependStaleChecks(number, step, host, remaining);
+            return PendingAction.prependStaleChecks(number, log.state().getStep(number), host, remaining);
         }
 
         /** Reports the actions that the host completed after the connection was lost, and returns their count. */
         private int recoverCompletedActions(List<PendingAction> inDoubt, NodeJournal journal) {
-            var afterDisconnect = new InterruptedBatchReconciler(journal, epoch);
+            var afterDisconnect = new InterruptedBatchReconciler(journal, claim.epoch());
             int completed = afterDisconnect.countCompleted(buildBatch(inDoubt).numbers());
             for (var each : inDoubt.subList(0, completed)) {
                 var result = adjustResultOfRetriedAction(each, afterDisconnect.getResult(each.number()));
@@ -213,9 +212,7 @@ record StepRunner(
 
         private Optional<StopCause> findFailureCause(List<PendingAction> pending, List<ActionResult> actionResults) {
             var last = pending.get(Math.max(0, actionResults.size() - 1));
-            var name = Optional.ofNullable(log.state().steps().get(last.step()))
-                    .orElseThrow()
-                    .name();
+            var name = log.state().getStep(last.step()).name();
             if (actionResults.isEmpty()) {
                 return Optional.of(new StopCause.HostLost(
                         last.step(), name, host, "no action was started because the connection to the host was lost"));
@@ -231,7 +228,7 @@ record StepRunner(
      * interrupted the run.
      */
     private ActionResult ignoreFailureIfStepAllows(PendingAction pending, ActionResult result) {
-        var step = Optional.ofNullable(log.state().steps().get(pending.step())).orElseThrow();
+        var step = log.state().getStep(pending.step());
         if ((result instanceof ActionResult.FailedResult || result instanceof ActionResult.PreconditionFailedResult)
                 && step.roles().contains(StepExecutionRole.CONTINUES_AFTER_FAILURE)
                 && interrupt.requestedMode() == RunCancellationSignal.CancellationMode.NONE) {
@@ -241,24 +238,16 @@ record StepRunner(
                     .reduce((_, next) -> next)
                     .map(line -> ": " + line)
                     .orElse("");
-            return new ActionResult.SuccessResult(
-                    result.took(),
-                    Optional.of(ActionResult.SuccessResult.IGNORED_FAILURE + failure.summary() + lastLine));
+            return ActionResult.SuccessResult.ofIgnoredFailure(result.took(), failure.summary() + lastLine);
         }
         return result;
     }
 
     /** The output of a command that a plan only describes is read by later steps, and may be a private file. */
     static ActionResult shortenOutput(Action action, ActionResult result) {
-        if (result instanceof ActionResult.FailedResult failed) {
-            return new ActionResult.FailedResult(failed.failure(), failed.took());
-        }
         boolean isPrivate = action.streamEffects(Effect.RunsCommand.class).anyMatch(Effect.RunsCommand::hidesOutput);
-        if (result instanceof ActionResult.SuccessResult(var took, var note, var output)) {
-            return new ActionResult.SuccessResult(
-                    took, note, isPrivate ? Optional.empty() : output.map(CommandResult::shorten));
-        }
-        return result;
+        boolean keepsOutput = result.succeeded() && !isPrivate;
+        return result.withOutput(keepsOutput ? result.findOutput().map(CommandResult::shorten) : Optional.empty());
     }
 
     private static boolean isConnectionLost(List<ActionResult> actionResults) {

@@ -1,5 +1,6 @@
 package dev.runbook.engine.runtime.journal;
 
+import dev.runbook.api.action.Action;
 import dev.runbook.engine.runtime.journal.RunState.ActionStatus;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -23,7 +24,9 @@ public final class CleanupUndoFilter {
             for (var host : entry.getValue().actions().keySet()) {
                 var step = entry.getValue();
                 var restored = restoredPaths.computeIfAbsent(host, _ -> new ArrayList<>());
-                var paths = listChangedPaths(step, host);
+                var paths = step.listActions(host, ActionStatus::hasBegun).stream()
+                        .flatMap(Action::streamAffectedPaths)
+                        .toList();
                 if (!step.isCleanup() || hasOverlap(paths, restored)) {
                     restored.addAll(paths);
                 } else {
@@ -32,17 +35,6 @@ public final class CleanupUndoFilter {
             }
         }
         return steps;
-    }
-
-    private static List<String> listChangedPaths(StepState step, String host) {
-        var paths = new ArrayList<String>();
-        var actions = step.actionsOn(host);
-        for (int index = 0; index < actions.size(); index++) {
-            if (step.status(host, index).hasBegun()) {
-                actions.get(index).streamAffectedPaths().forEach(paths::add);
-            }
-        }
-        return paths;
     }
 
     private static boolean hasOverlap(List<String> paths, List<String> others) {

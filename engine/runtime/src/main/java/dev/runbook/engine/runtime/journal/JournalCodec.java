@@ -1,7 +1,6 @@
 package dev.runbook.engine.runtime.journal;
 
 import dev.runbook.api.action.Action;
-import dev.runbook.api.action.RollbackStrategy;
 import dev.runbook.engine.formats.json.JsonErrorFormatter;
 import dev.runbook.engine.formats.json.JsonRecordMapper;
 import dev.runbook.engine.formats.json.StoredNames;
@@ -40,9 +39,7 @@ public final class JournalCodec {
     /** Returns why an action or one of its undo actions would not be read back from a journal as it was written. */
     public static Optional<String> findStorageProblem(Action action) {
         var all = new ArrayList<>(List.of(action));
-        if (action.rollbackStrategy() instanceof RollbackStrategy.CompensatingActions(var undo)) {
-            all.addAll(undo);
-        }
+        all.addAll(action.listUndoActions());
         for (var each : all) {
             var type = each.getClass().getName();
             try {

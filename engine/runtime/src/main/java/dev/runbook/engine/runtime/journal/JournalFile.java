@@ -58,7 +58,18 @@ public final class JournalFile implements RunJournal, AutoCloseable {
         Thread.ofPlatform().daemon().name("journal-start").start(() -> {
             var at = Instant.EPOCH;
             var actions = Map.of("", List.of(WithheldAction.SAMPLE));
-            var step = new RunPlan.Step(0, "", "", Set.of(), actions, false, true, Optional.empty(), Optional.empty());
+            var step = new RunPlan.Step(
+                    0,
+                    "",
+                    "",
+                    Set.of(),
+                    actions,
+                    false,
+                    true,
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty());
             var call = new RunEvent.RunInvocation("", List.of(), Map.of(), "");
             var review = new RunEvent.PlanReview(List.of(new RunEvent.FileEdit(0, "", "", List.of())), List.of());
             serializeEvent(List.of(
@@ -199,6 +210,15 @@ public final class JournalFile implements RunJournal, AutoCloseable {
             throw new IOException("line " + (lines.events().size() + 1) + " is corrupt");
         }
         return lines.events();
+    }
+
+    /** Returns the plan that the events record, or {@link RunPlan#EMPTY}. */
+    public static RunPlan replayPlan(List<RunEvent> events) {
+        // A large run has thousands of other events, which do not affect its plan.
+        var stages = events.stream()
+                .filter(event -> event instanceof RunEvent.RunPlanned || event instanceof RunEvent.StagePlanned)
+                .toList();
+        return replayEvents(stages).plan().orElse(RunPlan.EMPTY);
     }
 
     /** Returns the run state that results from applying all events in order. */

@@ -90,16 +90,16 @@ record PlanPart(List<StepContent> steps, PlanReview review, SupplementaryPlanDat
         var call = began.call();
         var supplement = call.supplementaryPlanDataOrEmpty();
         return began.withCall(new RunInvocation(
-                        call.runbookFile(),
-                        call.inventories(),
-                        selectKeys(call.inputs(), RunInvocation.OPTIONS::contains),
-                        call.artifacts(),
-                        call.runbookSha256(),
-                        call.includedSha256(),
-                        Optional.empty())
-                .withOverriddenInputs(call.listOverriddenInputs())
-                .withSupplementaryPlanData(new SupplementaryPlanData(
-                        omitFinallyActions(supplement), List.of(), Map.of(), supplement.plugins(), Optional.empty())));
+                call.runbookFile(),
+                call.inventories(),
+                selectKeys(call.inputs(), RunInvocation.OPTIONS::contains),
+                call.artifacts(),
+                call.runbookSha256(),
+                call.includedSha256(),
+                Optional.empty(),
+                Optional.of(new SupplementaryPlanData(
+                        omitFinallyActions(supplement), List.of(), Map.of(), supplement.plugins(), Optional.empty())),
+                call.overriddenInputs()));
     }
 
     private static List<SupplementaryPlanData.FinallyAction> omitFinallyActions(SupplementaryPlanData supplement) {

@@ -6,7 +6,6 @@ import dev.runbook.api.model.OperationFailure;
 import dev.runbook.api.model.StoredName;
 import dev.runbook.api.step.StepExecutionRole;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** A record in a run's journal. The intent to execute an action is always written before the action is executed. */
 public sealed interface RunEvent {
@@ -97,34 +97,26 @@ public sealed interface RunEvent {
         static final Set<String> OPTIONS = Set.of(LIMIT, TAGS, SKIP_TAGS, ALLOW_OUTAGE, ALLOW, UNREACHABLE, BECOME);
 
         public RunInvocation(
-                String runbookFile,
-                List<String> inventories,
-                Map<String, String> inputs,
-                String artifacts,
-                Optional<String> runbookSha256,
-                Map<String, String> includedSha256,
-                Optional<String> inventorySha256) {
+                String runbookFile, List<String> inventories, Map<String, String> inputs, String artifacts) {
             this(
                     runbookFile,
                     inventories,
                     inputs,
                     artifacts,
-                    runbookSha256,
-                    includedSha256,
-                    inventorySha256,
+                    Optional.empty(),
+                    Map.of(),
+                    Optional.empty(),
                     Optional.empty(),
                     Optional.empty());
-        }
-
-        public RunInvocation(
-                String runbookFile, List<String> inventories, Map<String, String> inputs, String artifacts) {
-            this(runbookFile, inventories, inputs, artifacts, Optional.empty(), Map.of(), Optional.empty());
         }
 
         public RunInvocation {
             inventories = List.copyOf(inventories);
             inputs = Map.copyOf(inputs);
             includedSha256 = Collections.unmodifiableMap(new TreeMap<>(includedSha256));
+            supplement = supplement.filter(Predicate.not(SupplementaryPlanData.NONE::equals));
+            overriddenInputs =
+                    overriddenInputs.filter(names -> !names.isEmpty()).map(List::copyOf);
         }
 
         /** Returns the SHA-256 hashes of the runbook and its included files, keyed by path, with the runbook first. */
@@ -144,21 +136,8 @@ public sealed interface RunEvent {
                     runbookSha256,
                     includedSha256,
                     inventorySha256,
-                    Optional.of(other).filter(Predicate.not(SupplementaryPlanData.NONE::equals)),
+                    Optional.of(other),
                     overriddenInputs);
-        }
-
-        public RunInvocation withOverriddenInputs(List<String> names) {
-            return new RunInvocation(
-                    runbookFile,
-                    inventories,
-                    inputs,
-                    artifacts,
-                    runbookSha256,
-                    includedSha256,
-                    inventorySha256,
-                    supplement,
-                    names.isEmpty() ? Optional.empty() : Optional.of(List.copyOf(names)));
         }
 
         public List<String> listOverriddenInputs() {
@@ -185,15 +164,8 @@ public sealed interface RunEvent {
 
         /** Returns this record with a further stage. */
         public RunPlanned append(RunPlan stage, Optional<PlanReview> stageReview) {
-            var edits = new ArrayList<FileEdit>();
-            var warnings = new ArrayList<String>();
-            for (var each : List.of(review, stageReview)) {
-                if (each.isPresent()) {
-                    edits.addAll(each.get().edits());
-                    warnings.addAll(each.get().warnings());
-                }
-            }
-            return new RunPlanned(at, plan.append(stage), Optional.of(new PlanReview(edits, warnings)), missing);
+            var reviews = Stream.concat(review.stream(), stageReview.stream()).toList();
+            return new RunPlanned(at, plan.append(stage), Optional.of(PlanReview.merge(reviews)), missing);
         }
     }
 
@@ -232,6 +204,16 @@ public sealed interface RunEvent {
         public PlanReview {
             edits = List.copyOf(edits);
             warnings = List.copyOf(warnings);
+        }
+
+        /** Joins the edits and the distinct warnings of several stages. */
+        public static PlanReview merge(List<PlanReview> reviews) {
+            return new PlanReview(
+                    reviews.stream().flatMap(each -> each.edits.stream()).toList(),
+                    reviews.stream()
+                            .flatMap(each -> each.warnings.stream())
+                            .distinct()
+                            .toList());
         }
     }
 

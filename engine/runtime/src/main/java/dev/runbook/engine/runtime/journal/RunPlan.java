@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The plan of a run as far as it is known, or some consecutive stages of that plan. It contains everything that another
@@ -26,6 +27,9 @@ public record RunPlan(List<Step> steps, List<Stage> stages) {
 
     /** The role of a step of {@code always} that runs after a failure. */
     public static final StepExecutionRole CLEANUP = new StepExecutionRole("CLEANUP");
+
+    /** Stands for the plan of a run that has stopped before recording its plan. */
+    public static final RunPlan EMPTY = new RunPlan(List.of());
 
     /** Creates a plan of one stage. */
     public RunPlan(List<Step> steps) {
@@ -67,6 +71,11 @@ public record RunPlan(List<Step> steps, List<Stage> stages) {
         LAST,
         /** The stage runs tasks of {@code always} after a failure. */
         CLEANUP
+    }
+
+    /** Returns the actions of all steps on all hosts. */
+    public Stream<Action> streamActions() {
+        return steps.stream().flatMap(Step::streamActions);
     }
 
     /** Returns whether the plan has its last stage. */
@@ -199,29 +208,6 @@ public record RunPlan(List<Step> steps, List<Stage> stages) {
             Optional<Integer> barrier,
             Optional<Map<String, List<HandlerTrigger>>> triggers,
             Optional<String> location) {
-        public Step(
-                int index,
-                String name,
-                String type,
-                Set<StepExecutionRole> roles,
-                Map<String, List<Action>> actions,
-                boolean commits,
-                boolean rollsBack,
-                Optional<ConfirmationPrompt> question,
-                Optional<Integer> barrier) {
-            this(
-                    index,
-                    name,
-                    type,
-                    roles,
-                    actions,
-                    commits,
-                    rollsBack,
-                    question,
-                    barrier,
-                    Optional.empty(),
-                    Optional.empty());
-        }
 
         public Step {
             roles = StepExecutionRole.copyOf(roles);
@@ -254,7 +240,12 @@ public record RunPlan(List<Step> steps, List<Stage> stages) {
 
         /** Returns whether the step may make a change without an undo. */
         public boolean canPreventRollback() {
-            return actions.values().stream().flatMap(List::stream).anyMatch(Action::canPreventRollback);
+            return streamActions().anyMatch(Action::canPreventRollback);
+        }
+
+        /** Returns the actions of all hosts. */
+        public Stream<Action> streamActions() {
+            return actions.values().stream().flatMap(List::stream);
         }
 
         /** Returns the steps on which the actions of a host depend, or an empty list if the actions always run. */

@@ -23,7 +23,7 @@ import java.util.stream.IntStream;
  * The state of a run, computed by replaying its events. The same logic drives a live run and recovers from a journal
  * after a crash.
  *
- * @param steps the steps started so far, by index
+ * @param steps the steps started so far, by index and in ascending order
  * @param finished the indexes of the steps that every host has finished
  * @param plan the plan, or empty if the run stopped before the plan was written
  * @param cause the reason why the run rolls back or stops
@@ -77,6 +77,11 @@ public record RunState(
             return hasBegun() || this == UNDONE;
         }
 
+        /** Returns whether the action has had its effect, or has found it in place. */
+        public boolean hasSucceeded() {
+            return this == DONE || this == ALREADY_DONE;
+        }
+
         /** Returns whether the action has begun without being known to have succeeded. */
         public boolean isUnresolved() {
             return this == FAILED || this == IN_DOUBT;
@@ -97,14 +102,11 @@ public record RunState(
             case RunEvent.RunBegan _ -> phase == RunPhase.NEW ? withPhase(RunPhase.FORWARD) : this;
             case RunEvent.RunPlanned planned -> withPlan(planned.plan());
             case RunEvent.StagePlanned staged ->
-                (isStopped() ? toResumedState() : this)
+                (isStopped() ? toForwardState(attempt) : this)
                         .withPlan(plan.orElseThrow().append(staged.plan()));
             case RunEvent.StepIntended intended -> withStepStarted(intended);
             case RunEvent.StepsReleased released -> withStepRangeStarted(released);
-            case RunEvent.StepsWithdrawn withdrawn -> {
-                var remaining = new TreeMap<>(steps).headMap(withdrawn.first());
-                yield new RunState(phase, remaining, finished, plan, cause, attempt, failures);
-            }
+            case RunEvent.StepsWithdrawn withdrawn -> withSteps(new TreeMap<>(steps).headMap(withdrawn.first()));
             case RunEvent.StepResumed resumed ->
                 withStep(resumed.step(), step -> step.withActionsResumed(resumed.actions()))
                         .withStepFinished(resumed.step(), false);
@@ -123,13 +125,13 @@ public record RunState(
                 withPhase(RunPhase.COMMITTED).withStepFinished(committed.step(), true);
             case RunEvent.RunFailed failed ->
                 withCause(RunPhase.FAILED, failed.cause()).withFailures(failures.withFailure(failed));
-            case RunEvent.RunResumed _ -> toResumedState();
+            case RunEvent.RunResumed _ -> toForwardState(attempt);
             case RunEvent.RollbackBegan rollback -> withCause(RunPhase.BACKWARD, rollback.cause());
             case RunEvent.StepUndoBegan began -> withStep(began.step(), step -> step.withUndoStarted(began.hosts()));
             case RunEvent.UndoEnded ended ->
                 withStep(ended.step(), step -> step.withUndoResult(ended.host(), ended.index(), ended.result()))
                         .withUndoNote(ended);
-            case RunEvent.RetryBegan retry -> toRetryState(retry.attempt());
+            case RunEvent.RetryBegan retry -> withSteps(keptSteps()).toForwardState(retry.attempt());
             case RunEvent.RunEnded ended ->
                 // A run that was interrupted or needs manual intervention can still be resumed or rolled back, so its
                 // phase does not change.
@@ -141,6 +143,16 @@ public record RunState(
                     case STUCK, INTERRUPTED -> this;
                 };
         };
+    }
+
+    /** Returns the state of a step that has started. */
+    public StepState getStep(int number) {
+        return Objects.requireNonNull(steps.get(number));
+    }
+
+    /** Returns the planned steps, or an empty list if the journal has no plan. */
+    public List<RunPlan.Step> listPlannedSteps() {
+        return plan.orElse(RunPlan.EMPTY).steps();
     }
 
     /** Returns whether the step is a handler that a host skips, because all notifying steps found nothing to change. */
@@ -215,7 +227,7 @@ public record RunState(
 
     /** Returns the first step that has yet to finish. */
     public Optional<RunPlan.Step> findNextStep() {
-        for (var step : plan.map(RunPlan::steps).orElse(List.of())) {
+        for (var step : listPlannedSteps()) {
             if (!finished.contains(step.index()) && !plan.orElseThrow().isSuperseded(step.index())) {
                 return Optional.of(step);
             }
@@ -304,26 +316,21 @@ public record RunState(
         return this;
     }
 
-    private RunState toResumedState() {
+    private RunState toForwardState(long nextAttempt) {
         return new RunState(
-                RunPhase.FORWARD, steps, finished, plan, Optional.empty(), attempt, failures.withoutCurrentFailure());
+                RunPhase.FORWARD,
+                steps,
+                finished,
+                plan,
+                Optional.empty(),
+                nextAttempt,
+                failures.withoutCurrentFailure());
     }
 
     private RunState toPausedState() {
         var stillFinished = new HashSet<>(finished);
         stillFinished.retainAll(keptSteps().keySet());
         return new RunState(RunPhase.PAUSED, steps, stillFinished, plan, cause, attempt, failures);
-    }
-
-    private RunState toRetryState(long nextAttempt) {
-        return new RunState(
-                RunPhase.FORWARD,
-                keptSteps(),
-                finished,
-                plan,
-                Optional.empty(),
-                nextAttempt,
-                failures.withoutCurrentFailure());
     }
 
     private RunState withPhase(RunPhase next) {
@@ -372,8 +379,7 @@ public record RunState(
     /** Refers to a step that has started, in the words of {@link RunPlan.Step#describe}. */
     public String describeStep(int number) {
         return plan().map(known -> known.steps().get(number).describe())
-                .orElseGet(() -> "step " + (number + 1) + " ("
-                        + Objects.requireNonNull(steps().get(number)).name() + ")");
+                .orElseGet(() -> "step " + (number + 1) + " (" + getStep(number).name() + ")");
     }
 
     /** Returns where a step is, see {@link RunPlan.Step#describePosition}. */

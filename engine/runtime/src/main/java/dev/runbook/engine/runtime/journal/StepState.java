@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
@@ -172,6 +173,19 @@ public record StepState(
         next.put(host, pending);
         var updated = new StepState(name, type, roles, actions, statuses, next, failures, restarts);
         return result.succeeded() ? updated.withStatus(host, index, ActionStatus.UNDONE) : updated;
+    }
+
+    /** Returns the actions on a host whose status satisfies a condition, in order. */
+    public List<Action> listActions(String host, Predicate<ActionStatus> condition) {
+        return IntStream.range(0, actionsOn(host).size())
+                .filter(index -> condition.test(status(host, index)))
+                .mapToObj(actionsOn(host)::get)
+                .toList();
+    }
+
+    /** Like {@link #hasAction}, for all hosts. */
+    public boolean hasActionOnAnyHost(BiPredicate<Action, ActionStatus> condition) {
+        return actions.keySet().stream().anyMatch(host -> hasAction(host, condition));
     }
 
     /** Returns whether any action on a host satisfies a condition on the action and its status. */

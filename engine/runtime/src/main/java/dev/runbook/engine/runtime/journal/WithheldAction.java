@@ -18,7 +18,6 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -66,8 +65,17 @@ public record WithheldAction(ActionExecutionPhase direction, List<Trait> traits,
 
     /** Returns an action without the content of the given action. */
     static Action of(Action action) {
+        return new WithheldAction(
+                action.direction(),
+                Arrays.stream(Trait.values())
+                        .filter(trait -> hasTrait(action, trait))
+                        .toList(),
+                action.listUndoActions().size());
+    }
+
+    private static boolean hasTrait(Action action, Trait trait) {
         var strategy = action.rollbackStrategy();
-        Predicate<Trait> applies = trait -> switch (trait) {
+        return switch (trait) {
             case CHANGES_HOST -> action.changesHostState();
             case NEEDS_UNDO -> action.hasEffectToUndo();
 
@@ -81,10 +89,6 @@ public record WithheldAction(ActionExecutionPhase direction, List<Trait> traits,
             case AUTHOR_COMMAND -> action.hasEffect(Effect.RunsAuthorCommand.class);
             case OMITTED -> false;
         };
-        return new WithheldAction(
-                action.direction(),
-                Arrays.stream(Trait.values()).filter(applies).toList(),
-                strategy instanceof RollbackStrategy.CompensatingActions(var undo) ? undo.size() : 0);
     }
 
     /** Returns the substitute for an action of the controller. The executor passes over it, and its changes have no undo. */
@@ -94,15 +98,9 @@ public record WithheldAction(ActionExecutionPhase direction, List<Trait> traits,
             traits.add(Trait.CHANGES_HOST);
             traits.add(Trait.PERMANENT);
         }
-        if (action.hasEffect(Effect.HasNoUndo.class)) {
-            traits.add(Trait.COMMAND_WITHOUT_UNDO);
-        }
-        if (action.canPreventRollback()) {
-            traits.add(Trait.CAN_PREVENT_ROLLBACK);
-        }
-        if (action.hasEffect(Effect.RunsAuthorCommand.class)) {
-            traits.add(Trait.AUTHOR_COMMAND);
-        }
+        Stream.of(Trait.COMMAND_WITHOUT_UNDO, Trait.CAN_PREVENT_ROLLBACK, Trait.AUTHOR_COMMAND)
+                .filter(trait -> hasTrait(action, trait))
+                .forEach(traits::add);
         return new WithheldAction(action.direction(), traits, 0);
     }
 

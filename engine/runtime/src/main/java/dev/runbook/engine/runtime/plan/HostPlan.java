@@ -2,7 +2,6 @@ package dev.runbook.engine.runtime.plan;
 
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.Effect;
-import dev.runbook.api.action.RollbackStrategy;
 import dev.runbook.api.model.PredictedHostState;
 import dev.runbook.api.step.StepPlan.FileDiff;
 import java.util.ArrayList;
@@ -95,12 +94,9 @@ public record HostPlan(
 
     /** Returns whether the actions, or their undo actions, are more than the journal of a host can number. */
     static boolean exceedsLimit(List<Action> actions) {
-        int undos = 0;
-        for (var action : actions) {
-            if (action.rollbackStrategy() instanceof RollbackStrategy.CompensatingActions(var undo)) {
-                undos += undo.size();
-            }
-        }
+        int undos = actions.stream()
+                .mapToInt(action -> action.listUndoActions().size())
+                .sum();
         return Math.max(actions.size(), undos) > MAX_ACTIONS;
     }
 }

@@ -146,6 +146,8 @@ class RollbackOrderTest {
                 false,
                 true,
                 Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
                 Optional.empty());
         steps.add(step);
         state = state.applyEvent(step.toWriteAheadEvent(Instant.EPOCH))

@@ -517,6 +517,8 @@ class RunDecisionTest {
                     letter == 'c',
                     true,
                     question,
+                    Optional.empty(),
+                    Optional.empty(),
                     Optional.empty()));
         }
         var stage = new RunPlan.Stage(firstStep, kind, false, List.of(), 0, Optional.empty());

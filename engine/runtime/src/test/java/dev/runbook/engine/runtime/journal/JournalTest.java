@@ -95,6 +95,28 @@ public class JournalTest {
     }
 
     @Test
+    void recognizesIgnoredFailureInJournalOfEarlierVersion() throws IOException {
+        var json = """
+                {"kind":"result.success","took":"PT0S","note":"continuing after a failure: exit status 1"}""";
+
+        assertThat(JournalCodec.decodeValue(json, ActionResult.class).isIgnoredFailure())
+                .isTrue();
+    }
+
+    @Test
+    void doesNotMistakeMessageForIgnoredFailure() throws IOException {
+        var failure = ActionResult.SuccessResult.ofIgnoredFailure(Duration.ZERO, "exit status 1");
+        var message = new ActionResult.SuccessResult(Duration.ZERO, failure.note());
+
+        assertThat(JournalCodec.decodeValue(JournalCodec.encodeValue(failure), ActionResult.class)
+                        .isIgnoredFailure())
+                .isTrue();
+        assertThat(JournalCodec.decodeValue(JournalCodec.encodeValue(message), ActionResult.class)
+                        .isIgnoredFailure())
+                .isFalse();
+    }
+
+    @Test
     protected void readsBackEveryEventTypeWrittenToJournal() throws IOException {
         var path = directory.resolve("journal");
         try (var journal = JournalFile.open(path)) {

@@ -57,6 +57,8 @@ class RunStateTest {
                     false,
                     true,
                     Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
                     Optional.empty()));
         }
         return new RunPlan(

@@ -550,10 +550,10 @@ final class ActionBatchExecution {
                     output.map(this::maskOutput));
         } else if (unmasked instanceof ActionResult.PreconditionFailedResult(var failure, var took)) {
             result = new ActionResult.PreconditionFailedResult(mask(failure, masker), took);
-        } else if (unmasked instanceof ActionResult.SuccessResult(var took, var note, var output)) {
+        } else if (unmasked instanceof ActionResult.SuccessResult(var took, var note, var output, var ignored)) {
             boolean quotesOutput = batch.actions().get(results.size()) instanceof ControllerEvaluatedAction;
             result = new ActionResult.SuccessResult(
-                    took, quotesOutput ? note.map(masker) : note, output.map(this::maskOutput));
+                    took, quotesOutput ? note.map(masker) : note, output.map(this::maskOutput), ignored);
         }
         // The description and the output of an action can quote a user's values. The journal has both.
         LOG.debug(

@@ -14,6 +14,7 @@ import dev.runbook.api.model.CommandResult;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.SecretText;
 import dev.runbook.api.model.Sha256;
+import dev.runbook.engine.formats.ssh.HostConnectionConfig;
 import dev.runbook.engine.formats.ssh.HostConnectionConfig.PrivilegeEscalation;
 import dev.runbook.engine.formats.text.Secrets;
 import dev.runbook.engine.transport.ActionBatch;
@@ -28,6 +29,8 @@ import dev.runbook.engine.transport.NodeLockResult;
 import dev.runbook.engine.transport.RetainedDirectory;
 import dev.runbook.engine.transport.RetentionRecords;
 import dev.runbook.engine.transport.ShellRefusedException;
+import dev.runbook.engine.transport.local.LocalEnvironment;
+import dev.runbook.engine.transport.local.LocalTransport;
 import dev.runbook.engine.transport.shell.result.ActionResultParser;
 import dev.runbook.engine.transport.shell.result.CommandResultParser;
 import dev.runbook.engine.transport.shell.script.BatchScriptRenderer;
@@ -131,6 +134,16 @@ public final class RemoteShellNode implements Node {
         this.services =
                 Stream.of(services).map(factory -> factory.createService(this)).toList();
         shared.registerHost(this);
+    }
+
+    /** Returns a shell of the current user on the controller, for work that needs neither a lock nor a journal. */
+    public static RemoteShellNode onController(LocalEnvironment environment) {
+        return new RemoteShellNode(
+                "localhost",
+                "the current user",
+                new HostConnectionConfig.PrivilegeEscalation.NoPrivilegeEscalation(),
+                () -> LocalTransport.inRootDirectory(environment),
+                ShellSettings.defaults());
     }
 
     @Override

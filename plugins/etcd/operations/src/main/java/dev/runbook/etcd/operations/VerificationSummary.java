@@ -72,7 +72,7 @@ public final class VerificationSummary {
             recordVerification(ended.host(), findAction(ended), ended.result());
             recordRetainedArtifact(ended.host(), findAction(ended));
             if (isEtcdWriteCheck(findAction(ended))
-                    && ended.result() instanceof ActionResult.SuccessResult(var _, var note, var _)) {
+                    && ended.result() instanceof ActionResult.SuccessResult(var _, var note, var _, var _)) {
                 remainingAlarm = note;
                 if (note.isEmpty()) {
                     verified.values().forEach(checks -> checks.remove(TOLERATED_ALARMS));
@@ -102,7 +102,7 @@ public final class VerificationSummary {
             return VerifyTrialApiServer.findWarning(ended.host(), ended.result());
         }
         if (event instanceof RunEvent.ActionEnded ended
-                && ended.result() instanceof ActionResult.SuccessResult(var took, var _, var _)) {
+                && ended.result() instanceof ActionResult.SuccessResult(var took, var _, var _, var _)) {
             for (var capability : EtcdPlugin.CAPABILITIES) {
                 var warning = capability.checkActionDuration(ended.host(), findAction(ended), took);
                 if (warning.isPresent()) {
@@ -111,7 +111,7 @@ public final class VerificationSummary {
             }
         }
         return event instanceof RunEvent.ActionEnded ended
-                        && ended.result() instanceof ActionResult.SuccessResult(var _, var note, var _)
+                        && ended.result() instanceof ActionResult.SuccessResult(var _, var note, var _, var _)
                         && findAction(ended) instanceof WaitForProbeAction
                 ? note.map(text -> Problem.onHost(ended.host(), "verified-with-warnings", text, "")
                         .asWarning())
@@ -175,7 +175,7 @@ public final class VerificationSummary {
             Optional.ofNullable(verified.get(host)).ifPresent(checks -> checks.remove(toCheckDeduplicationKey(probe)));
             return;
         }
-        var caveat = result instanceof ActionResult.SuccessResult(var _, var note, var _)
+        var caveat = result instanceof ActionResult.SuccessResult(var _, var note, var _, var _)
                 ? note.map(text -> "; however, " + text).orElse("")
                 : "";
         // An optional check that produced a warning does not count as passed. The warning is reported at the end of the

@@ -75,10 +75,10 @@ class VerificationSummaryTest {
                 new Probe.HttpsHealthProbe("127.0.0.1", 443, "/", Optional.empty()),
                 Duration.ZERO,
                 ActionExecutionPhase.FORWARD);
-        var failure = Optional.of(ActionResult.SuccessResult.IGNORED_FAILURE + "server returned 503");
+        var failure = ActionResult.SuccessResult.ofIgnoredFailure(Duration.ZERO, "server returned 503");
 
         text.processEvent(actionEndedEvent(text, check, new ActionResult.SuccessResult(Duration.ZERO)));
-        text.processEvent(actionEndedEvent(text, check, new ActionResult.SuccessResult(Duration.ZERO, failure)));
+        text.processEvent(actionEndedEvent(text, check, failure));
 
         assertThat(text.render()).isEmpty();
     }

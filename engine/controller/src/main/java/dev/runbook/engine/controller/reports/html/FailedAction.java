@@ -71,26 +71,16 @@ record FailedAction(String host, String step, String action, OperationFailure fa
     }
 
     private static List<FailedAction> fromOutcome(RunOutcome outcome, RunReportData data) {
-        return switch (outcome) {
-            case RunOutcome.ManualInterventionOutcome stuck ->
-                stuck.unresolvedActions().stream().map(FailedAction::of).toList();
-            case RunOutcome.NotStartedOutcome(var reasons) ->
-                reasons.stream().map(FailedAction::of).toList();
-            case RunOutcome.DecisionRequiredOutcome(var programs) ->
-                programs.stream()
-                        .map(each -> new FailedAction(
-                                each.host(),
-                                data.describeStep(each.step(), each.stepName()),
-                                each.program().describe(),
-                                OperationFailure.of("the command may have run completely or partially")))
-                        .toList();
-            case RunOutcome.SuccessOutcome _,
-                    RunOutcome.RolledBackOutcome _,
-                    RunOutcome.CheckpointOutcome _,
-                    RunOutcome.StoppedOutcome _,
-                    RunOutcome.InterruptedOutcome _,
-                    RunOutcome.LockLostOutcome _ -> List.of();
-        };
+        if (outcome instanceof RunOutcome.DecisionRequiredOutcome(var programs)) {
+            return programs.stream()
+                    .map(each -> new FailedAction(
+                            each.host(),
+                            data.describeStep(each.step(), each.stepName()),
+                            each.program().describe(),
+                            OperationFailure.of("the command may have run completely or partially")))
+                    .toList();
+        }
+        return outcome.unresolvedActions().stream().map(FailedAction::of).toList();
     }
 
     private static FailedAction of(RunOutcome.UnresolvedAction left) {

@@ -7,7 +7,6 @@ import dev.runbook.engine.controller.reports.ActionRecord;
 import dev.runbook.engine.controller.reports.ActionState;
 import dev.runbook.engine.controller.reports.ReportExtension;
 import dev.runbook.engine.runtime.execute.RetainedDirectoryFinder;
-import dev.runbook.engine.runtime.journal.RunEvent;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -34,14 +33,13 @@ record RetainedArtifacts(RunReportData data) {
 
     private Map<String, List<Artifact>> groupArtifactsByHost() {
         var hosts = new LinkedHashMap<List<Artifact>, List<String>>();
-        if (data.events().stream().anyMatch(RunEvent.RunPlanned.class::isInstance)) {
-            RetainedDirectoryFinder.findRetainedDirectories(data.events()).forEach((host, directories) -> {
-                var found = directories.stream()
-                        .flatMap(directory -> findArtifactsInDirectory(directory, host))
-                        .toList();
-                hosts.computeIfAbsent(found, _ -> new ArrayList<>()).add(host);
-            });
-        }
+
+        RetainedDirectoryFinder.findRetainedDirectories(data.events()).forEach((host, directories) -> {
+            var found = directories.stream()
+                    .flatMap(directory -> findArtifactsInDirectory(directory, host))
+                    .toList();
+            hosts.computeIfAbsent(found, _ -> new ArrayList<>()).add(host);
+        });
         var byLocation = new LinkedHashMap<String, List<Artifact>>();
         hosts.forEach((found, hostNames) -> byLocation.put(String.join(", ", hostNames), found));
         byLocation.put(CONTROLLER, findLocalArtifacts());

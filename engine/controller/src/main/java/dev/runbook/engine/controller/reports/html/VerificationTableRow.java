@@ -72,7 +72,7 @@ record VerificationTableRow(
     private static VerificationTableRow buildRow(VerifiedValue each, String host, ActionRecord record) {
         return record.result()
                 .map(result -> switch (result) {
-                    case ActionResult.SuccessResult(var _, var note, var _) ->
+                    case ActionResult.SuccessResult(var _, var note, var _, var _) ->
                         toRow(
                                 each,
                                 host,

@@ -126,7 +126,7 @@ public final class RunJsonOutputMapper {
                 toRunStatus(outcome, run.events()),
                 exitCode,
                 toFailureCause(outcome).map(RunJsonOutputMapper::toFailureCause),
-                getUnresolvedActions(outcome).stream()
+                outcome.unresolvedActions().stream()
                         .map(left -> new RunJsonOutput.UnresolvedAction(
                                 left.host(), left.step(), left.action(), JsonOutputMapper.of(left.failure())))
                         .toList(),
@@ -135,17 +135,8 @@ public final class RunJsonOutputMapper {
                                 .map(RunJsonOutputMapper::convertInDoubtActionToJson)
                                 .toList()
                         : List.of(),
-                switch (outcome) {
-                    case RunOutcome.RolledBackOutcome rolledBack -> rolledBack.remainingChanges();
-                    case RunOutcome.CheckpointOutcome checkpoint -> checkpoint.remainingChanges();
-                    case RunOutcome.StoppedOutcome stopped -> stopped.unfinishedWork();
-                    case RunOutcome _ -> List.of();
-                },
-                switch (outcome) {
-                    case RunOutcome.CheckpointOutcome checkpoint -> checkpoint.changedHosts();
-                    case RunOutcome.StoppedOutcome stopped -> stopped.changedHosts();
-                    case RunOutcome _ -> List.of();
-                },
+                outcome.remainingChanges(),
+                outcome.changedHosts(),
                 verifiedChecks,
                 run.isRunCommitted(),
                 lockedHosts,
@@ -173,20 +164,6 @@ public final class RunJsonOutputMapper {
         };
     }
 
-    private static List<RunOutcome.UnresolvedAction> getUnresolvedActions(RunOutcome outcome) {
-        return switch (outcome) {
-            case RunOutcome.ManualInterventionOutcome stuck -> stuck.unresolvedActions();
-            case RunOutcome.NotStartedOutcome(var reasons) -> reasons;
-            case RunOutcome.SuccessOutcome _,
-                    RunOutcome.RolledBackOutcome _,
-                    RunOutcome.InterruptedOutcome _,
-                    RunOutcome.CheckpointOutcome _,
-                    RunOutcome.StoppedOutcome _,
-                    RunOutcome.LockLostOutcome _,
-                    RunOutcome.DecisionRequiredOutcome _ -> List.of();
-        };
-    }
-
     private static RunJsonOutput.InDoubtAction convertInDoubtActionToJson(UnknownOutcomeAction action) {
         return new RunJsonOutput.InDoubtAction(
                 action.host(),
@@ -197,7 +174,7 @@ public final class RunJsonOutputMapper {
 
     /** Converts a run to the JSON output record that represents it in a list of runs. */
     public static RunJsonOutput.Run of(String run, List<RunEvent> events) {
-        var began = RunHistoryFormatter.findRunStartEvent(events);
+        var began = RunHistory.findFirst(events, RunEvent.RunBegan.class);
         return new RunJsonOutput.Run(
                 run,
                 RunHistoryFormatter.findFinalRunState(events)
@@ -255,30 +232,22 @@ public final class RunJsonOutputMapper {
                         Optional.empty(),
                         JsonOutputMapper.of(OperationFailure.of(lost.reason())));
             case RunEvent.StopCause.TaskFailed failed ->
-                new RunEventJsonOutput.FailureCause(
-                        JsonOutputEnums.CauseKind.TASK_FAILED,
-                        OptionalInt.empty(),
-                        Optional.empty(),
-                        failed.host(),
-                        Optional.empty(),
-                        JsonOutputMapper.of(OperationFailure.of(failed.describe())));
+                toCauseWithoutStep(JsonOutputEnums.CauseKind.TASK_FAILED, failed.host(), failed.describe());
             case RunEvent.StopCause.LoginFailed failed ->
-                new RunEventJsonOutput.FailureCause(
+                toCauseWithoutStep(
                         JsonOutputEnums.CauseKind.LOGIN_FAILED,
-                        OptionalInt.empty(),
-                        Optional.empty(),
                         failed.reasons().keySet().stream().findFirst(),
-                        Optional.empty(),
-                        JsonOutputMapper.of(OperationFailure.of(failed.describe())));
+                        failed.describe());
             case RunEvent.StopCause.StopRequested(var by) ->
-                new RunEventJsonOutput.FailureCause(
-                        JsonOutputEnums.CauseKind.REQUESTED,
-                        OptionalInt.empty(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        JsonOutputMapper.of(OperationFailure.of(by)));
+                toCauseWithoutStep(JsonOutputEnums.CauseKind.REQUESTED, Optional.empty(), by);
         };
+    }
+
+    private static RunEventJsonOutput.FailureCause toCauseWithoutStep(
+            JsonOutputEnums.CauseKind kind, Optional<String> host, String reason) {
+        var failure = JsonOutputMapper.of(OperationFailure.of(reason));
+        return new RunEventJsonOutput.FailureCause(
+                kind, OptionalInt.empty(), Optional.empty(), host, Optional.empty(), failure);
     }
 
     private static JsonOutputEnums.ActionResultKind toActionResultKind(ActionResult result) {

@@ -51,6 +51,8 @@ class PageSafetyTest {
                 false,
                 true,
                 Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
                 Optional.empty())));
         return RunReportPage.render(
                 List.of(

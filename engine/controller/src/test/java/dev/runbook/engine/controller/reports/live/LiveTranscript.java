@@ -69,6 +69,8 @@ public final class LiveTranscript extends Clock {
                         false,
                         true,
                         Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
                         Optional.empty()))
                 .toList();
         run.accept(new RunEvent.RunPlanned(instant(), new RunPlan(steps), Optional.empty()));

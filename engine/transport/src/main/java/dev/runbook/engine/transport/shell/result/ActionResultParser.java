@@ -32,12 +32,12 @@ public final class ActionResultParser {
         var elapsed = watch.elapsed();
         var output = CommandResultParser.findCommandResult(outcome);
         if (outcome.status() == 0) {
-            var note = outcome.findMarker("tolerated")
-                    .map(_ -> ActionResult.SuccessResult.IGNORED_FAILURE + describeFailure(action, outcome))
-                    .or(outcome::collectNotes);
+            var success = outcome.findMarker("tolerated").isPresent()
+                    ? ActionResult.SuccessResult.ofIgnoredFailure(elapsed, describeFailure(action, outcome))
+                    : new ActionResult.SuccessResult(elapsed, outcome.collectNotes());
             return outcome.findMarker("already").isPresent()
                     ? new ActionResult.UnchangedResult(elapsed)
-                    : new ActionResult.SuccessResult(elapsed, note, output);
+                    : success.withOutput(output);
         }
         var program = outcome.findMarker("program");
         var code = program.isPresent() ? OptionalInt.of(program.get().getIntArgument(0)) : OptionalInt.empty();

@@ -160,7 +160,7 @@ public final class ApiDowntimeCalculator implements DowntimeTracker {
             return false;
         }
         boolean served = await.probe() instanceof AuthenticatedApiRequestProbe
-                && !(result instanceof ActionResult.SuccessResult(var _, var note, var _) && note.isPresent());
+                && !(result instanceof ActionResult.SuccessResult(var _, var note, var _, var _) && note.isPresent());
         endDescription = Optional.of("API downtime ended when "
                 + (served
                         ? "the last API server accepted an authenticated request."

@@ -106,6 +106,8 @@ class OutageTest {
                 false,
                 true,
                 Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
                 Optional.empty());
         outage.processEvent(new RunEvent.RunPlanned(BEGIN, new RunPlan(List.of(start)), Optional.empty()));
         outage.processEvent(
