@@ -26,6 +26,7 @@ import dev.runbook.engine.controller.reports.PlanConsequences;
 import dev.runbook.engine.controller.reports.RunProgressFormatter;
 import dev.runbook.engine.controller.reports.RunTimingReport;
 import dev.runbook.engine.controller.reports.html.PlanReportPage;
+import dev.runbook.engine.controller.revert.RepeatableCommands;
 import dev.runbook.engine.controller.runs.PreviousRun;
 import dev.runbook.engine.controller.runs.RunResult;
 import dev.runbook.engine.controller.sequence.RunSequence;
@@ -34,7 +35,10 @@ import dev.runbook.engine.controller.store.RunIdentityGenerator;
 import dev.runbook.engine.controller.store.RunStore;
 import dev.runbook.engine.formats.text.CountFormatter;
 import dev.runbook.engine.language.RunbookLoadRequest;
+import dev.runbook.engine.runtime.execute.RunOutcome;
 import dev.runbook.engine.runtime.journal.JournalFile;
+import dev.runbook.engine.runtime.journal.RunPlan;
+import dev.runbook.engine.runtime.plan.Planner;
 import dev.runbook.engine.runtime.plan.UnreachableHostPolicy;
 import dev.runbook.engine.runtime.planfile.SavedPlan;
 import dev.runbook.etcd.cluster.components.UnreleasedHolds;
@@ -47,6 +51,8 @@ import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
 
 /** Implements the {@code apply} workflow: prepares a plan, shows it, asks for confirmation, and executes it. */
@@ -61,6 +67,8 @@ public final class ApplyWorkflow {
 
     /** The run that the caller is reverting, and whose components the caller starts afterwards. */
     private Optional<String> revertedRun = Optional.empty();
+
+    private Optional<RunResult> lastResult = Optional.empty();
 
     public ApplyWorkflow(ReportCollector reporting, RunStore store) {
         this(reporting, store, CliHostConnector::new);
@@ -356,6 +364,7 @@ public final class ApplyWorkflow {
                 view.shortenOutput();
             }
             result = engine.apply(ready, view);
+            lastResult = Optional.of(result);
             var events = view.events();
             events.forEach(reporting::recordEvent);
             reporting.recordRunOutcome(result.outcome());
@@ -383,27 +392,97 @@ public final class ApplyWorkflow {
     }
 
     /**
-     * Offers to revert a run on the hosts that it has locked out, before their sessions close. {@code --yes} does not
-     * accept this revert, because the operator has not seen it.
+     * Offers to revert a run on the hosts that it has locked out, before their sessions close. If the earlier files are
+     * back and a login is still closed, offers to repeat commands. {@code --yes} accepts neither, because the operator has
+     * not seen them.
      */
     public void offerRevertThroughOpenSessions(Engine engine, RunResult result) throws UsageException, IOException {
         if (result.lockOut().isEmpty() || terminal.environment().console().isEmpty()) {
             return;
         }
         var run = engine.findRun(result.run());
+        var lockOut = result.lockOut().get();
+        var hosts = result.logins().rescuableHosts();
+        // The reports and the exit status describe the run that has failed.
+        var repair = new ApplyWorkflow(ReportCollector.none(terminal, clock), store, connectors);
         if (!run.canRevertFromRecords(engine.catalog())) {
+            if (result.outcome() instanceof RunOutcome.RolledBackOutcome
+                    || result.outcome() instanceof RunOutcome.CheckpointOutcome) {
+                repair.offerToRepeatCommands(engine, run, lockOut, hosts);
+            }
             return;
         }
-        var hosts = String.join(", ", result.logins().rescuableHosts());
-        terminal.printLines(List.of(
-                "",
-                "The session to " + hosts
-                        + " is still open, and may be the last one. It closes when this command ends.",
-                "Run " + run.runId() + " can be reverted on " + hosts + " through that session:"));
-        var planned = engine.planRevertThroughOpenSessions(run, result.lockOut().get(), planning);
-        // The reports and the exit status describe the run that has failed.
-        var revert = new ApplyWorkflow(ReportCollector.none(terminal, clock), store, connectors);
-        var _ = usePlan(
-                planned, ready -> revert.confirmAndExecute(engine, ready, new ApplySettings(false, false, true)));
+        announceOpenSessions(hosts);
+        terminal.println(
+                "Run " + run.runId() + " can be reverted on " + String.join(", ", hosts) + " through that session:");
+        var _ = usePlan(engine.planRevertThroughOpenSessions(run, lockOut, planning), ready -> {
+            var code = repair.confirmAndExecute(engine, ready, new ApplySettings(false, false, true));
+            var reverted = repair.lastResult.filter(each -> each.outcome() instanceof RunOutcome.SuccessOutcome);
+            if (reverted.isPresent()) {
+                repair.offerToRepeatCommands(
+                        engine, run, lockOut, reverted.get().logins().closedHosts());
+            }
+            return code;
+        });
+    }
+
+    private void announceOpenSessions(List<String> hosts) {
+        terminal.println("");
+        terminal.println("The session to " + String.join(", ", hosts)
+                + " is still open, and may be the last one. It closes when this command ends.");
+    }
+
+    /**
+     * Offers the handlers, and then the other commands for the hosts that still refuse a login. Each group is one run,
+     * because every denied login brings a ban by fail2ban closer.
+     */
+    private void offerToRepeatCommands(Engine engine, PreviousRun run, RunResult.LockOut lockOut, List<String> hosts)
+            throws UsageException, IOException {
+        var closedHosts = new ArrayList<>(hosts);
+        for (boolean isHandler : List.of(true, false)) {
+            var steps = new ArrayList<>(RepeatableCommands.list(run.state(), closedHosts));
+            steps.removeIf(step -> step.roles().contains(Planner.HANDLER) != isHandler);
+            if (steps.isEmpty()) {
+                continue;
+            }
+            announceOpenSessions(closedHosts);
+            terminal.println(
+                    "The earlier files are back, but new logins still fail. A service such as sshd may have to read its files again.");
+            terminal.println(
+                    isHandler
+                            ? "These handlers can run again through that session:"
+                            : "These commands are not handlers, and may be unsafe to repeat. Accept only a command that reloads a configuration:");
+            steps.removeIf(step -> !confirmRepetition(step));
+            if (!steps.isEmpty()) {
+                closedHosts.removeAll(repeatCommands(engine, run, lockOut, steps));
+            }
+        }
+    }
+
+    private boolean confirmRepetition(RunPlan.Step step) {
+        step.actions()
+                .forEach((host, commands) ->
+                        commands.forEach(command -> terminal.println("  " + host + ": " + command.describe())));
+        return terminal.confirm("Repeat " + step.describe() + "?");
+    }
+
+    /** Returns the hosts that accept a new login afterwards. Leaves the plan open, because it shares the sessions. */
+    private Set<String> repeatCommands(
+            Engine engine, PreviousRun run, RunResult.LockOut lockOut, List<RunPlan.Step> steps)
+            throws UsageException, IOException {
+        if (!(engine.planRepetitionThroughOpenSessions(run, lockOut, steps, planning) instanceof PreparedPlan ready)) {
+            return Set.of();
+        }
+        var settings = new ApplySettings(true, false, false);
+        if (execute(engine, ready, new DowntimeEstimate(Optional.empty()), settings, false) != ExitCode.DONE) {
+            return Set.of();
+        }
+        var reopened = new TreeSet<String>();
+        steps.forEach(step -> reopened.addAll(step.actions().keySet()));
+        reopened.removeAll(lastResult.orElseThrow().logins().closedHosts());
+        if (!reopened.isEmpty()) {
+            terminal.println("A new login to " + String.join(", ", reopened) + " works again.");
+        }
+        return reopened;
     }
 }

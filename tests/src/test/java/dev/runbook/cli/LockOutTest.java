@@ -156,6 +156,30 @@ class LockOutTest {
         assertOnlyFirstHostWasTouchedAndAcceptsLogin();
     }
 
+    @Test
+    void offersToRepeatHandlerIfLoginStaysClosedAfterRevert() throws Exception {
+        var arguments = buildArguments("""
+                - {copy: {dest: /etc/ssh/sshd_config.d/users.conf, content: AllowUsers admin}, notify: Restart}
+                - shell: echo once >>/run/touched
+                handlers:
+                - {name: Restart, command: systemctl restart ssh}
+                """);
+        try (var terminal = new ClosableTerminal(cli, directory, arguments, "; echo status=$?.")) {
+            terminal.awaitText("[yes/no]");
+            terminal.type("yes\n");
+            terminal.awaitText("Repeat task \"Restart");
+            terminal.type("yes\n");
+            terminal.awaitText("status=3.");
+            assertThat(terminal.readScreen()).contains("A new login to " + first.name() + " works again");
+        }
+
+        assertOnlyFirstHostWasTouchedAndAcceptsLogin();
+        assertThat(first.exec("cat /run/touched")
+                        .requireSuccess("read the trace")
+                        .lines())
+                .containsExactly("once");
+    }
+
     private void assertRollsBack(Way way, String... options) throws Exception {
         var arguments = buildArguments(way.tasks);
         arguments.addAll(List.of(options));

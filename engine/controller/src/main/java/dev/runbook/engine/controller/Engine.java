@@ -58,6 +58,7 @@ import dev.runbook.engine.runtime.execute.UnknownOutcomeAction;
 import dev.runbook.engine.runtime.journal.JournalFile;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunJournal;
+import dev.runbook.engine.runtime.journal.RunPlan;
 import dev.runbook.engine.runtime.journal.RunState;
 import dev.runbook.engine.runtime.plan.UnreachableHostPolicy;
 import dev.runbook.engine.runtime.planfile.SavedPlan;
@@ -374,6 +375,19 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
     public PlanResult planRevertThroughOpenSessions(PreviousRun run, RunResult.LockOut lockOut, PlanListener listener)
             throws UsageException {
         return reportPlanningErrors(new RevertRunPreparer(context(), run, listener).prepare(lockOut), listener);
+    }
+
+    /**
+     * Builds the plan of a new run that repeats commands on the hosts that a run of this process has locked out. Closing
+     * the plan closes the sessions.
+     *
+     * @param steps some of the steps from {@code RepeatableCommands.list}
+     */
+    public PlanResult planRepetitionThroughOpenSessions(
+            PreviousRun run, RunResult.LockOut lockOut, List<RunPlan.Step> steps, PlanListener listener)
+            throws UsageException {
+        return reportPlanningErrors(
+                new RevertRunPreparer(context(), run, listener).prepareRepetition(lockOut, steps), listener);
     }
 
     /**

@@ -79,7 +79,12 @@ public sealed interface StepWhenCondition {
      *
      * @param origin empty for a step of a runbook
      */
-    record TaskCondition(Map<String, HostTask> hosts, Optional<TaskOrigin> origin) implements StepWhenCondition {
+    record TaskCondition(Map<String, HostTask> hosts, Optional<TaskOrigin> origin, boolean isHandler)
+            implements StepWhenCondition {
+        public TaskCondition(Map<String, HostTask> hosts, Optional<TaskOrigin> origin) {
+            this(hosts, origin, false);
+        }
+
         /** A condition on planned outputs, with the values that its variables had when the interpreter reached it. */
         public record PlannedCondition(StepWhenCondition condition, Map<String, Object> taskVariables) {}
 

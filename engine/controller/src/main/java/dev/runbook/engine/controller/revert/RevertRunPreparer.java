@@ -1,7 +1,9 @@
 package dev.runbook.engine.controller.revert;
 
 import dev.runbook.api.action.NodeUnreachableException;
+import dev.runbook.api.facts.Facts;
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.step.RunIdentity;
 import dev.runbook.engine.controller.caller.PlanListener;
 import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.controller.context.EngineContext;
@@ -28,6 +30,7 @@ import dev.runbook.engine.runtime.execute.RevertPlanBuilder;
 import dev.runbook.engine.runtime.execute.RunOwnershipTransfer;
 import dev.runbook.engine.runtime.facts.FactCollector;
 import dev.runbook.engine.runtime.journal.RunEvent;
+import dev.runbook.engine.runtime.journal.RunPlan;
 import dev.runbook.engine.runtime.plan.Planner;
 import dev.runbook.engine.transport.LocalFileReader;
 import dev.runbook.engine.transport.NodeSet;
@@ -81,17 +84,40 @@ public record RevertRunPreparer(EngineContext engine, PreviousRun earlier, PlanL
                 () -> InventoryFingerprint.of(inventory),
                 // A later check reports the missing secrets.
                 names -> resolver.resolve(names, _ -> {}));
-        return PlanPreparer.runPhaseAndDisconnectOnFailure(fleet.get(), () -> plan(fleet.get(), sources));
+        return PlanPreparer.runPhaseAndDisconnectOnFailure(
+                fleet.get(),
+                () -> plan(
+                        fleet.get(),
+                        sources,
+                        new RevertPlanBuilder(fleet.get(), earlier.runId(), earlier.state())::build));
     }
 
-    /** The login is closed already, so the revert must not roll back if a command keeps it closed. */
     public PlanResult prepare(RunResult.LockOut lockOut) throws UsageException {
+        return planThroughOpenSessions(
+                lockOut, new RevertPlanBuilder(lockOut.sessions(), earlier.runId(), earlier.state())::build);
+    }
+
+    /** Prepares the run that repeats steps from {@link RepeatableCommands#list}. */
+    public PlanResult prepareRepetition(RunResult.LockOut lockOut, List<RunPlan.Step> steps) throws UsageException {
+        return planThroughOpenSessions(
+                lockOut,
+                (identity, facts) -> new Planner.PlanningResult.SuccessfulPlan(
+                        RepeatableCommands.buildPlan(earlier.runId(), steps, identity, facts)));
+    }
+
+    private interface PlanBuilder {
+        Planner.PlanningResult build(RunIdentity identity, Facts facts);
+    }
+
+    /** The login is closed already, so the new run must not roll back if the login stays closed. */
+    private PlanResult planThroughOpenSessions(RunResult.LockOut lockOut, PlanBuilder builder) throws UsageException {
         var call = earlier.startEvent().call();
         var options = new LinkedHashMap<>(RecordedArguments.selectConnectionSettings(call.inputs()));
         options.putAll(RecordedArguments.listAllowedProblems(true));
         return plan(
                 lockOut.sessions(),
-                new Sources(call.inventories(), options, Map.of(), TreeMap::new, _ -> lockOut.secrets()));
+                new Sources(call.inventories(), options, Map.of(), TreeMap::new, _ -> lockOut.secrets()),
+                builder);
     }
 
     /** What a revert takes from the inventory and the command line. */
@@ -128,15 +154,14 @@ public record RevertRunPreparer(EngineContext engine, PreviousRun earlier, PlanL
         }
     }
 
-    private PlanResult plan(NodeSet fleet, Sources sources) throws UsageException {
+    private PlanResult plan(NodeSet fleet, Sources sources, PlanBuilder builder) throws UsageException {
         var gathered = FactCollector.collectFacts(fleet, sources.groups(), engine.clock(), List.of(), _ -> {});
         if (!gathered.unreachable().isEmpty()) {
             return new PlanResult.PreflightFailure(gathered.unreachable());
         }
         requireOwnPlans(fleet);
         var identity = RunIdentityGenerator.createRunIdentity(engine.store(), engine.clock());
-        return switch (new RevertPlanBuilder(fleet, earlier.runId(), earlier.state())
-                .build(identity, gathered.facts())) {
+        return switch (builder.build(identity, gathered.facts())) {
             case Planner.PlanningResult.RejectedPlan(var problems) -> new PlanResult.PreflightFailure(problems);
             case Planner.PlanningResult.SuccessfulPlan(var plan) -> {
                 var call = new RunEvent.RunInvocation(

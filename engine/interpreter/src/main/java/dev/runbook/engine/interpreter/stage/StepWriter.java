@@ -74,6 +74,7 @@ public final class StepWriter {
     private Optional<TaskOrigin> origin = Optional.empty();
 
     private boolean runsOnce;
+    private boolean isHandler;
 
     public StepWriter(int nextIndex) {
 
@@ -96,6 +97,11 @@ public final class StepWriter {
                 : Optional.empty();
         typed = definition;
         runsOnce = hasRunOnce && definition.isPresent();
+    }
+
+    /** Sets whether the following steps belong to a handler. */
+    public void setHandler(boolean isInHandler) {
+        isHandler = isInHandler;
     }
 
     /** Replaces the name of the current task, as it is written, with the evaluated name. */
@@ -139,7 +145,7 @@ public final class StepWriter {
                     nextIndex++,
                     first.name(),
                     first.kind(),
-                    Optional.of(new StepWhenCondition.TaskCondition(tasks, origin)),
+                    Optional.of(new StepWhenCondition.TaskCondition(tasks, origin, isHandler)),
                     call);
             parts.forEach(part -> part.assignTo(step.index()));
             pendingEffects.addAll(effects);

@@ -37,7 +37,8 @@ final class UnfinishedSteps {
                 }
             }
             if (!parts.isEmpty()) {
-                var step = written.step().withCondition(new TaskCondition(tasks, original.origin()));
+                var step =
+                        written.step().withCondition(new TaskCondition(tasks, original.origin(), original.isHandler()));
                 remaining.add(new StepWriter.Written(step, parts, written.isJudged(), written.effects()));
             }
         }

@@ -42,6 +42,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Plans every step on every host, based on the state that the earlier steps are predicted to leave. */
 public final class Planner {
+    /** The role of a step of a handler. */
+    public static final StepExecutionRole HANDLER = new StepExecutionRole("HANDLER");
+
     public sealed interface PlanningResult {
         record SuccessfulPlan(Plan plan) implements PlanningResult {}
 
@@ -718,6 +721,9 @@ public final class Planner {
         }
         if (step.onFailure() == Step.FailurePolicy.CONTINUE) {
             roles.add(StepExecutionRole.CONTINUES_AFTER_FAILURE);
+        }
+        if (step.when().orElse(null) instanceof StepWhenCondition.TaskCondition task && task.isHandler()) {
+            roles.add(HANDLER);
         }
         return roles;
     }
