@@ -254,7 +254,7 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
             warnAboutUnreleasedLocks(result.lockedHosts());
             terminal.println("The old members may be running, and a majority of them would form a second cluster."
                     + " Keep clients away from their hosts, because a rejoin does not carry over their writes.");
-            terminal.println("Done. To rejoin each host to the cluster, try "
+            terminal.println("Rolled back. To rejoin each host to the cluster, try "
                     + SuggestedCommand.apply("rejoin").withInputs("member=HOST").inBackticks() + ".");
             return ExitCode.DONE;
         }

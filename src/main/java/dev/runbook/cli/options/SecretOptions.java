@@ -4,6 +4,7 @@ import dev.runbook.api.model.Problem;
 import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.engine.formats.text.Secrets;
 import dev.runbook.engine.language.AllowedProblems;
+import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.language.RunbookLoader;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,15 +23,23 @@ public final class SecretOptions {
      * Reads the runbook's secret inputs from the {@code -e} arguments, and reports errors and warnings to the consumer.
      */
     public Secrets loadSecrets(CommandEnvironment environment, Consumer<Problem> problems) {
-        var request = RunbookTargetOptions.buildInventoryRequest(environment, List.of())
-                .withValues(RunbookTargetOptions.toInputArguments(secretValues));
-        if (RunbookLoader.listInputNames(request).contains(AllowedProblems.NAME)) {
+        var request = buildRequest(environment);
+        if (!AllowedProblems.listCodes(request).stream().allMatch(AllowedProblems.UNIT_RUNNING::equals)) {
             problems.accept(Problem.onCommandLine(
                             "unknown-input",
-                            "`allow` has no effect, because a run keeps the inputs with which it began",
+                            "`allow` has no effect except for `unit-running`, because a run keeps the inputs with which it began",
                             "to accept other problems, end this run, and pass `-e allow=CODE` to `runbook apply`")
                     .asWarning());
         }
         return RunbookLoader.loadSecrets(request, problems);
+    }
+
+    public boolean allowsRunningUnits(CommandEnvironment environment) {
+        return AllowedProblems.listCodes(buildRequest(environment)).contains(AllowedProblems.UNIT_RUNNING);
+    }
+
+    private RunbookLoadRequest buildRequest(CommandEnvironment environment) {
+        return RunbookTargetOptions.buildInventoryRequest(environment, List.of())
+                .withValues(RunbookTargetOptions.toInputArguments(secretValues));
     }
 }

@@ -41,6 +41,7 @@ public final class ResumeCommand extends AbstractRunRecoveryCommand {
 
     @Override
     ExitCode finishRun(RunRecoveryWorkflow session, PreviousRun run) throws UsageException, IOException {
+        run.setAllowsRunningUnits(secrets.allowsRunningUnits(environment));
         return session.resume(run, inDoubt.parseDecisions());
     }
 }

@@ -1,5 +1,6 @@
 package dev.runbook.cli.runs;
 
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.cli.apply.ApplyWorkflow;
 import dev.runbook.cli.apply.RunProgressPrinter;
 import dev.runbook.cli.options.ConnectionOptions;
@@ -9,6 +10,7 @@ import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.Engine;
 import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.controller.reports.FailureFormatter;
+import dev.runbook.engine.controller.reports.RunHistoryFormatter;
 import dev.runbook.engine.controller.reports.json.RunJsonOutputMapper;
 import dev.runbook.engine.controller.runs.PreviousRun;
 import dev.runbook.engine.controller.runs.RunResult;
@@ -18,12 +20,15 @@ import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.runtime.execute.ChangedHostFinder;
 import dev.runbook.engine.runtime.execute.PendingRollbackHostFinder;
 import dev.runbook.engine.runtime.execute.RemainingChanges;
+import dev.runbook.engine.runtime.execute.RevertPlanBuilder;
 import dev.runbook.engine.runtime.execute.RunDecision;
 import dev.runbook.engine.runtime.execute.RunOutcome;
 import dev.runbook.engine.runtime.execute.ServiceHolds;
 import dev.runbook.engine.runtime.execute.UnknownOutcomeAction;
+import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunState;
 import dev.runbook.engine.transport.NodeSet;
+import dev.runbook.etcd.operations.EtcdRunSummary;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -50,17 +55,25 @@ record RunRecoveryWorkflow(
     ExitCode resume(PreviousRun run, List<UnknownOutcomeAction.UserDecision> decisions)
             throws UsageException, IOException {
         if (run.hasEnded() && !run.goesForward()) {
-            return reportRunAlreadyFinished(
-                    run, "Run " + run.runId() + " has already finished; there is nothing to do.");
+            return reportRunThatCannotBeResumed(run);
         }
-        if (engine.store().findSupersedingRun(run.runId()).isPresent()) {
-            return rollBack(run, decisions);
-        }
+        var code = engine.store().findSupersedingRun(run.runId()).isPresent()
+                ? rollBack(run, decisions)
+                : continueRun(run, decisions);
+        // A superseded run can only be rolled back, which is no success for a resume. The hosts may have revealed that.
+        return code == ExitCode.DONE
+                        && engine.store().findSupersedingRun(run.runId()).isPresent()
+                ? ExitCode.ROLLED_BACK
+                : code;
+    }
+
+    private ExitCode continueRun(PreviousRun run, List<UnknownOutcomeAction.UserDecision> decisions)
+            throws UsageException, IOException {
         run.requireResumable();
         run.describeStaleResults().ifPresent(terminal::printNote);
         if (run.state().isStopped()) {
-            RemainingChanges.describeRisksOfResume(run.state())
-                    .forEach(risk -> terminal.printNote("warning: " + risk + "."));
+            RemainingChanges.describeRiskOfResume(run.state())
+                    .ifPresent(risk -> terminal.printNote("warning: " + risk + "."));
         }
         var hosts = String.join(", ", run.startEvent().hosts());
         var question = RunDecision.resumesRollback(run.state())
@@ -72,6 +85,40 @@ record RunRecoveryWorkflow(
                 question,
                 (fleet, view) -> engine.resume(run, fleet, decisions, view),
                 RunProgressPrinter::printRunResult);
+    }
+
+    /** Returns 0 only if the work of the run is in place, so that a job that resumes a failed run does not report success. */
+    private ExitCode reportRunThatCannotBeResumed(PreviousRun run) throws UsageException, IOException {
+        var name = "Run " + run.runId();
+        if (run.state().cause().isPresent()) {
+            var target = run.state().findLastCheckpoint().isPresent() ? " to its last checkpoint" : "";
+            return reportRunAlreadyFinished(
+                    run,
+                    name + " was rolled back" + target + ", so it cannot be resumed. See "
+                            + SuggestedCommand.of("runs", "show", run.runId()).inBackticks()
+                            + " for the cause, and then start a new run.",
+                    ExitCode.ROLLED_BACK);
+        }
+        if (!RunHistoryFormatter.findFinalRunState(run.events()).equals(Optional.of(RunEvent.ExitState.SUCCEEDED))) {
+            return reportRunAlreadyFinished(
+                    run,
+                    name + " has ended before its first step, so it cannot be resumed. Start a new run.",
+                    ExitCode.PREFLIGHT);
+        }
+        var revert = engine.store().findRevertingRun(run.runId());
+        if (revert.isPresent()) {
+            return reportRunAlreadyFinished(
+                    run,
+                    name + " was reverted by run " + revert.get() + ", so it cannot be resumed. Start a new run.",
+                    ExitCode.ROLLED_BACK);
+        }
+        var remaining = RevertPlanBuilder.isPartialRevert(run.events())
+                ? Optional.of("The changes of the commands without an undo remain. Take them back by hand.")
+                : EtcdRunSummary.explainMissingBackup(run.createCommandSuggester());
+        return remaining.isPresent()
+                ? reportRunAlreadyFinished(run, name + " has already finished. " + remaining.get(), ExitCode.STUCK)
+                : reportRunAlreadyFinished(
+                        run, name + " has already succeeded; there is nothing to do.", ExitCode.DONE);
     }
 
     /** Starts the components that a reverted run keeps stopped. The user has confirmed this with the revert. */
@@ -111,7 +158,8 @@ record RunRecoveryWorkflow(
                     run,
                     run.state().findLastCheckpoint().isPresent()
                             ? "Run " + run.runId() + " has already ended at a checkpoint."
-                            : "Run " + run.runId() + " has already been rolled back.");
+                            : "Run " + run.runId() + " has already been rolled back.",
+                    ExitCode.DONE);
         }
         var successor = engine.store().findSupersedingRun(run.runId());
         var pending = PendingRollbackHostFinder.findHostsWithChanges(run.state());
@@ -202,7 +250,7 @@ record RunRecoveryWorkflow(
     }
 
     /** Also releases the run's host locks, in case the process that executed the run crashed before releasing them. */
-    private ExitCode reportRunAlreadyFinished(PreviousRun run, String message) throws UsageException {
+    private ExitCode reportRunAlreadyFinished(PreviousRun run, String message, ExitCode status) throws UsageException {
         terminal.emitJson(RunJsonOutputMapper.of(run.runId(), run.events()));
         var state = run.state();
         if (state.isStopped()) {
@@ -215,7 +263,7 @@ record RunRecoveryWorkflow(
         } else {
             terminal.println(message);
         }
-        var code = state.isStopped() ? ExitCode.STUCK : ExitCode.DONE;
+        var code = state.isStopped() ? ExitCode.STUCK : status;
         return engine.releaseLocks(run, inventory, printer())
                 .map(locked -> locked.isEmpty() ? code : ExitCode.PREFLIGHT)
                 .orElse(ExitCode.BAD_INPUT);

@@ -78,6 +78,34 @@ class EditedFileTest {
     }
 
     @Test
+    void resumeOfEndedRunSucceedsOnlyIfItsWorkIsInPlace() throws IOException {
+        var cli = runner("first");
+        var failed = apply(WRITE + CHECK).expect(ExitCode.ROLLED_BACK).runId();
+        assertThat(cli.run("resume", failed, "--yes")
+                        .expect(ExitCode.ROLLED_BACK)
+                        .stdout())
+                .contains("was rolled back");
+        cli.run("rollback", failed, "--yes").expect(ExitCode.DONE);
+
+        var succeeded = apply(WRITE).expect(ExitCode.DONE).runId();
+        cli.run("resume", succeeded, "--yes").expect(ExitCode.DONE);
+        cli.run("revert", succeeded, "--yes").expect(ExitCode.DONE);
+        assertThat(cli.run("resume", succeeded, "--yes")
+                        .expect(ExitCode.ROLLED_BACK)
+                        .stdout())
+                .contains("was reverted");
+
+        var partial = apply(WRITE + "  - checkpoint:\n" + CHECK)
+                .expect(ExitCode.INTERRUPTED)
+                .runId();
+        cli.run("rollback", partial, "--yes").expect(ExitCode.DONE);
+        assertThat(cli.run("resume", partial, "--yes")
+                        .expect(ExitCode.ROLLED_BACK)
+                        .stdout())
+                .contains("to its last checkpoint");
+    }
+
+    @Test
     void warnsThatResumeIgnoresAllow() throws IOException {
         var run =
                 apply("  - checkpoint:\n" + CHECK).expect(ExitCode.INTERRUPTED).runId();

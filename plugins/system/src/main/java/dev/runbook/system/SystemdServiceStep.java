@@ -159,11 +159,15 @@ public final class SystemdServiceStep extends AbstractStepType<SystemdServiceSte
     private static StepPlan.PlannedActions planState(
             String unit, Optional<InspectedUnit> inspected, DesiredState state, StepContext context) {
 
-        if (isKnownToBeInState(unit, state, context)) {
+        boolean isInState = isKnownToBeInState(unit, state, context);
+        if (isInState && state == DesiredState.STARTED) {
             return StepPlan.PlannedActions.noOp(unit + " is already in the desired state");
         }
-        if (inspected.filter(found -> isSteadilyInState(found, state)).isPresent() && isBeforeFirstChange(context)) {
-            // The unit may start or stop between the plan and the run.
+        if (isInState
+                || (inspected.filter(found -> isSteadilyInState(found, state)).isPresent()
+                        && isBeforeFirstChange(context))) {
+            // The unit may start or stop between the plan and the run. The check also tells a resume that the later
+            // steps expect a stopped unit.
             return StepPlan.PlannedActions.of(List.of(new WaitForProbeAction(
                     state == DesiredState.STARTED
                             ? new Probe.SystemdUnitActiveProbe(unit)

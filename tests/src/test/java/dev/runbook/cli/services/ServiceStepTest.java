@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.services.SystemdHost.Ending;
 import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.testing.CliResult;
 import dev.runbook.cli.testing.CliRunner;
+import dev.runbook.cli.testing.ClosableTerminal;
 import dev.runbook.cli.testing.ControlPlane;
 import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.FleetGuard;
@@ -157,6 +159,109 @@ class ServiceStepTest {
         host.exec("systemctl stop app");
         var started = host.applyPlaybook(steps.formatted("start"));
         assertThat(host.readState("app")).as(started.details()).isEqualTo("inactive");
+    }
+
+    @Test
+    void refusesToResumeWhileStoppedUnitRuns() throws Exception {
+        var playbook = writePlaybook("""
+                - {service: {name: "{{ item }}", state: stopped}, loop: [app]}
+                - command: test -e /run/app.fixed
+                - command: mv /etc/app.conf /etc/app.moved
+                """);
+        var run = runCli("apply", playbook, "-y").expect(ExitCode.STUCK).runId();
+        host.exec("touch /run/app.fixed; systemctl start app");
+
+        var refused = runCli("resume", run, "-y").expect(ExitCode.PREFLIGHT);
+
+        assertThat(refused.stdout())
+                .contains("expect app.service to be stopped", "`systemctl stop app.service`", "allow=unit-running");
+        host.exec("test -e /etc/app.conf");
+
+        runCli("resume", run, "-y", "-e", "allow=unit-running").expect(ExitCode.DONE);
+        host.exec("test -e /etc/app.moved");
+    }
+
+    @ParameterizedTest
+    @Tag("thorough")
+    @ValueSource(
+            strings = {
+                "- {service: {name: app, state: stopped}, vars: {runbook_checkpoint: true}}\n- {command: test -e /run/app.fixed, changed_when: false}",
+                "- block: [{service: {name: app, state: stopped}}, {command: test -e /run/app.fixed}]\n  always: [{service: {name: app, state: started}}]",
+                "- {command: 'true', notify: Stop}\n- meta: flush_handlers\n- command: test -e /run/app.fixed\nhandlers: [{name: Stop, systemd: {name: app, state: stopped}}]",
+                "- service: {name: app.target, state: stopped}\n- command: test -e /run/app.fixed",
+                "- shell: systemctl stop app\n- command: test -e /run/app.fixed"
+            })
+    void resumesOnlyAfterUnitIsStoppedAgain(String tasks) throws Exception {
+        host.installUnit("app.target", "[Unit]\nWants=app.service");
+        host.installUnit("app.service", APP + "[Unit]\nPartOf=app.target");
+        host.exec("systemctl daemon-reload; systemctl start app.target");
+        var run = runCli("apply", writePlaybook(tasks), "-y").runId();
+        host.exec("touch /run/app.fixed; systemctl start app");
+
+        assertThat(runCli("resume", run, "-y").expect(ExitCode.PREFLIGHT).stdout())
+                .contains("expect app.service to be stopped");
+
+        host.exec("systemctl stop app");
+        runCli("resume", run, "-y").expect(ExitCode.DONE);
+    }
+
+    /** The first unit is stopped before the run, and the playbook starts the last unit again with a command. */
+    @Test
+    void checksOnlyUnitsThatTheRunHasLeftStoppedAfterTakeover() throws Exception {
+        for (var name : List.of("app-idle", "app-command")) {
+            host.installUnit(name + ".service", "[Service]\nExecStart=/bin/sleep infinity");
+        }
+        var playbook = writePlaybook("""
+                - service: {name: app-idle, state: stopped}
+                - command: systemctl stop app-command
+                - service: {name: app, state: stopped}
+                - shell: systemctl daemon-reload && systemctl start app
+                - command: test -e /run/app.fixed
+                """);
+        var run = runCli("apply", playbook, "-y").expect(ExitCode.STUCK).runId();
+        host.exec("touch /run/app.fixed; systemctl start app-idle app-command");
+
+        var other = new CliRunner(host.directory().resolve("other"));
+        var refused = other.runTrustingStoredPlan(buildArguments(
+                "resume",
+                run,
+                "-y",
+                "--from-node",
+                host.node().name(),
+                "--assume-not-done=5:" + host.node().name()));
+
+        assertThat(refused.expect(ExitCode.PREFLIGHT).stdout())
+                .contains("expect app-idle.service", "expect app-command.service")
+                .doesNotContain("expect app.service");
+        host.exec("systemctl stop app-idle app-command");
+        other.run(buildArguments("resume", run, "-y")).expect(ExitCode.DONE);
+    }
+
+    /** Without {@code register}, the task is a confirmation within a stage. With it, the interpreter waits. */
+    @ParameterizedTest
+    @ValueSource(strings = {"", ", register: answer"})
+    void interruptsRunIfStoppedUnitStartsDuringPause(String keywords) throws Exception {
+        var playbook = writePlaybook("""
+                - service: {name: app, state: stopped}
+                - {pause: {prompt: "{{ 'Move' }} it?"}%s}
+                - command: mv /etc/app.conf /etc/app.moved
+                """.formatted(keywords));
+        try (var terminal = new ClosableTerminal(
+                createCli(), host.directory(), buildArguments("apply", playbook), "; echo status=$?.")) {
+            terminal.awaitText("[yes/no]");
+            terminal.type("yes\n");
+            terminal.await(
+                    "the prompt appears",
+                    () -> terminal.readScreen().matches("(?s).*\\[yes/no].*(?<!input: )Move it\\?.*"));
+            host.exec("systemctl start app");
+            terminal.type("yes\n");
+            terminal.await("the command ends", () -> terminal.readScreen().matches("(?s).*status=\\d.*"));
+
+            assertThat(terminal.readScreen()).contains("expect app.service to be stopped", "status=4.");
+            host.exec("test -e /etc/app.conf");
+        } finally {
+            host.exec("rm -rf /var/lib/runbook/lock");
+        }
     }
 
     @Test
@@ -632,6 +737,29 @@ class ServiceStepTest {
         assertThat(result.ending()).as(result.details()).isEqualTo(Ending.ROLLED_BACK);
         assertThat(result.details()).contains("would interrupt etcd.service");
         assertThat(member.exec("systemctl show --property=InvocationID etcd")).isEqualTo(before);
+    }
+
+    private String writePlaybook(String tasks) throws IOException {
+        return Files.writeString(
+                        host.directory().resolve("site.yml"),
+                        "- hosts: " + host.node().name() + "\n  gather_facts: false\n  tasks:\n" + tasks.indent(2))
+                .toString();
+    }
+
+    private CliRunner createCli() {
+        return new CliRunner(host.directory().resolve("state"));
+    }
+
+    private CliResult runCli(String... arguments) {
+        return createCli().run(buildArguments(arguments));
+    }
+
+    private static List<String> buildArguments(String... arguments) {
+        var all = new ArrayList<>(List.of(arguments));
+        all.addAll(List.of(
+                "--inventory=" + serverInventory,
+                "--known-hosts=" + server.directory().resolve("known_hosts")));
+        return all;
     }
 
     private SystemdHost selectFirstMember(ControlPlane cluster) {

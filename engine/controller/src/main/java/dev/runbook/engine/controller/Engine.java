@@ -642,6 +642,7 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
                         store::hasEnded,
                         listener::confirm);
                 configure(executor, run.startEvent().call(), listener);
+                executor.setAllowsRunningUnits(run.allowsRunningUnits());
                 executor.setStageSource(source);
                 executor.setOutageGuard(createOutageGuard(run, listener));
                 if (source instanceof StageDriver driver) {

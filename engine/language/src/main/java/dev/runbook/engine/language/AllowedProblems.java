@@ -12,15 +12,23 @@ public final class AllowedProblems {
     /** The code of a host that refuses new logins. Every run accepts this code, even if its file has no such input. */
     public static final String LOGIN_CLOSED = "login-closed";
 
+    /** The code of a unit that runs although a task has stopped it. Only a resume accepts this code. */
+    public static final String UNIT_RUNNING = "unit-running";
+
     public static final String NAME = "allow";
 
     private AllowedProblems() {}
 
     /** Returns whether the command line, or the value of a runbook's input, accepts {@link #LOGIN_CLOSED}. */
     public static boolean allowsClosedLogin(RunbookLoadRequest request, Map<String, Object> inputs) {
-        var provided = findValue(request.values(), request.environment());
-        return (provided != null && listCodes(provided).contains(LOGIN_CLOSED))
+        return listCodes(request).contains(LOGIN_CLOSED)
                 || (inputs.get(NAME) instanceof List<?> codes && codes.contains(LOGIN_CLOSED));
+    }
+
+    /** Returns the codes that the command line accepts. */
+    public static List<?> listCodes(RunbookLoadRequest request) {
+        var provided = findValue(request.values(), request.environment());
+        return provided == null ? List.of() : listCodes(provided);
     }
 
     /** Returns whether a value from the command line is meant only for the engine, and so needs no declared input. */

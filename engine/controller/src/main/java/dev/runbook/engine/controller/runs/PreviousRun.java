@@ -56,6 +56,7 @@ public final class PreviousRun {
     /** Whether the run's local files have been verified. This is done only once, because hashing is slow. */
     private boolean filesChecked;
 
+    private boolean allowsRunningUnits;
     private Secrets secrets = Secrets.NONE;
 
     private Optional<RunbookLoadRequest> inventory = Optional.empty();
@@ -391,6 +392,15 @@ public final class PreviousRun {
         if (lock.isPresent()) {
             lock.get().close();
         }
+    }
+
+    /** Sets whether a resume continues although a unit runs that a task of the run has stopped. */
+    public void setAllowsRunningUnits(boolean isAllowed) {
+        allowsRunningUnits = isAllowed;
+    }
+
+    public boolean allowsRunningUnits() {
+        return allowsRunningUnits;
     }
 
     public Optional<RunLock> lock() {

@@ -67,6 +67,8 @@ public final class PlaybookHostReader implements HostReader, AutoCloseable {
     /** Empty until the operator has confirmed the run. */
     private Optional<RunListener> operator = Optional.empty();
 
+    private Runnable pauseListener = () -> {};
+
     /** Each request to stop the run ends one pause, prompt or script. */
     private final Semaphore stopRequests = new Semaphore(0);
 
@@ -86,6 +88,15 @@ public final class PlaybookHostReader implements HostReader, AutoCloseable {
         runNodes = fleet.nodes();
         isSimulated = fleet.isSimulated();
         interrupt.addListener(stopRequests::release);
+    }
+
+    void setPauseListener(Runnable listener) {
+        pauseListener = listener;
+    }
+
+    @Override
+    public void announcePause() {
+        pauseListener.run();
     }
 
     @Override

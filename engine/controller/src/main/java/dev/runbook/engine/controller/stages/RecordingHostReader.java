@@ -83,6 +83,13 @@ record RecordingHostReader(HostReader live, ResultsFile results) implements Host
     }
 
     @Override
+    public void announcePause() {
+        if (!results.isReplaying()) {
+            live.announcePause();
+        }
+    }
+
+    @Override
     public void pause(Duration duration) throws InterruptedException {
         if (!results.isReplaying()) {
             live.pause(duration);

@@ -217,6 +217,11 @@ public final class StageDriver implements StageSource, AutoCloseable {
     }
 
     @Override
+    public void setPauseListener(Runnable listener) {
+        reader.setPauseListener(listener);
+    }
+
+    @Override
     public Answer beginCleanup(RunState state, Set<String> unavailableHosts) {
         return answer(
                 state,

@@ -9,6 +9,7 @@ import dev.runbook.engine.formats.io.OwnerOnly;
 import dev.runbook.engine.runtime.execute.LocalPathRewriter;
 import dev.runbook.engine.runtime.execute.RunDecision;
 import dev.runbook.engine.runtime.journal.JournalFile;
+import dev.runbook.engine.runtime.journal.MarkRevertedAction;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunState;
 import dev.runbook.engine.runtime.journal.UnsupportedJournalException;
@@ -346,6 +347,26 @@ public record RunStore(Path directory) {
     /** Returns the later run because of which a run is abandoned. */
     public Optional<String> findOverwritingRun(String run) throws IOException {
         return readMarker(run, ABANDONED);
+    }
+
+    /** Returns the run of this controller that has reverted a run on some host, unless that revert was reverted too. */
+    public Optional<String> findRevertingRun(String run) throws IOException {
+        for (var later : listRuns()) {
+            var events = readEventsBeforeCorruption(later);
+            boolean hasSucceeded = events.stream()
+                    .anyMatch(event ->
+                            event instanceof RunEvent.RunEnded ended && ended.ending() == RunEvent.ExitState.SUCCEEDED);
+            var mark = JournalFile.replayEvents(events).steps().values().stream()
+                    .flatMap(step -> step.actions().values().stream().flatMap(List::stream))
+                    .filter(MarkRevertedAction.class::isInstance)
+                    .map(MarkRevertedAction.class::cast)
+                    .filter(action -> action.run().endsWith(run))
+                    .findFirst();
+            if (hasSucceeded && mark.isPresent()) {
+                return Optional.of(later).filter(_ -> mark.get().isReverted());
+            }
+        }
+        return Optional.empty();
     }
 
     private Optional<String> readMarker(String run, String name) throws IOException {

@@ -765,6 +765,9 @@ final class PlayRun {
                     .anyMatch(call -> call instanceof ModuleCall.Pause || call instanceof ModuleCall.Prompt);
             stages.end(
                     Progress.Boundary.of(task, pauses ? "waits" : "has a result that decides how the play continues"));
+            if (pauses) {
+                reads.announcePause();
+            }
             reads.pause(Collections.max(waiting.stream().map(ItemRun::pause).toList()));
             reads.readTogether(
                     () -> waiting.stream()

@@ -61,6 +61,9 @@ public interface HostReader {
         return source.get();
     }
 
+    /** Reports that the earlier tasks have finished, and that a {@code pause} task is about to wait. */
+    default void announcePause() {}
+
     /** Waits between two attempts or items of a task. A replay does not wait. */
     default void pause(Duration duration) throws InterruptedException {
         Thread.sleep(duration);

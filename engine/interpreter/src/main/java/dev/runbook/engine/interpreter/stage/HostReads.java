@@ -292,6 +292,13 @@ public final class HostReads {
         }
     }
 
+    /** See {@link HostReader#announcePause}. */
+    public void announcePause() {
+        if (stages.hasStarted()) {
+            reader.announcePause();
+        }
+    }
+
     /** See {@link HostReader#ask}. */
     public Optional<String> ask(String prompt, boolean echoes) {
         return reader.ask(prompt, echoes);

@@ -141,20 +141,13 @@ public final class RemainingChanges {
         return lines;
     }
 
-    /** Describes what the remaining tasks of a stopped run rely on, and what may have changed since its failure. */
-    public static List<String> describeRisksOfResume(RunState state) {
+    /** Describes what the remaining tasks of a stopped run rely on, if no guard can observe it. */
+    public static Optional<String> describeRiskOfResume(RunState state) {
         var plan = state.plan().orElseThrow();
-        var lines = new ArrayList<String>();
-        findStoppedServices(new TreeMap<>(state.steps())
-                        .headMap(plan.countForwardSteps())
-                        .values())
-                .forEach((service, hosts) -> lines.add("the remaining tasks expect " + service + " to be stopped on "
-                        + String.join(", ", hosts) + ". If it has been started since the failure, stop it first"));
-        if (plan.countForwardSteps() < plan.steps().size()) {
-            lines.add(
-                    "the run continues within a block whose `always` section has already run, and then runs that section again. If the block needs something that the section has taken back, restore it first");
-        }
-        return lines;
+        return plan.countForwardSteps() < plan.steps().size()
+                ? Optional.of(
+                        "the run continues within a block whose `always` section has already run, and then runs that section again. If the block needs something that the section has taken back, restore it first")
+                : Optional.empty();
     }
 
     /** Returns the hosts on which the given steps have stopped a service and have not started it, by service. */

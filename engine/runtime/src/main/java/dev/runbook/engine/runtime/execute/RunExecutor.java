@@ -37,6 +37,7 @@ public final class RunExecutor {
     final RunLockManager locks;
     final StageRunner stages;
     final LoginGuard logins;
+    final StoppedUnitGuard units;
     OutageGuard outageGuard = OutageGuard.NONE;
     RunIntent intent = new RunIntent.Resume(List.of());
 
@@ -82,6 +83,7 @@ public final class RunExecutor {
         this.locks = new RunLockManager(fleet, claim, hasRunEnded);
         this.logins = new LoginGuard(fleet, log, interrupt);
         this.stages = new StageRunner(fleet, log, clock, interrupt, claim, locks, logins);
+        this.units = new StoppedUnitGuard(fleet, log, claim.run());
         this.operator = operator;
         state.plan().ifPresent(locks::requireActions);
         interrupt.addListener(this::cancelInterruptibleActions);
@@ -125,6 +127,10 @@ public final class RunExecutor {
         outageGuard = guard;
     }
 
+    public void setAllowsRunningUnits(boolean isAllowed) {
+        units.setAllowsRunningUnits(isAllowed);
+    }
+
     public void setLoginPolicy(LoginPolicy policy) {
         logins.setPolicy(policy);
     }
@@ -152,6 +158,7 @@ public final class RunExecutor {
     /** Sets the source of further stages. Without one, a run can only finish its last stage or roll back. */
     public void setStageSource(StageSource source) {
         stages.setSource(source);
+        source.setPauseListener(this::beginPause);
     }
 
     /** Executes a plan of one stage, like {@link #applyStages}. */
@@ -285,14 +292,28 @@ public final class RunExecutor {
         return switch (answer) {
             case StepDecision.BeginPass _ -> Optional.of(stages.beginPass());
             case StepDecision.ObserveBefore(var guard, var steps) -> guard.observe(this, log.state(), steps);
-            case StepDecision.Confirm(var step, var _) ->
-                Optional.of(stages.getSteps().confirm(step, operator));
+            case StepDecision.Confirm(var step, var _) -> Optional.of(confirm(step));
             case StepDecision.Perform(var steps, var mode) ->
                 Optional.of(stages.getSteps().perform(steps, mode));
             case StepDecision.PlanStage _ -> Optional.of(stages.planStage());
             case StepDecision.BeginStage(var stage) -> Optional.of(stages.beginStage(stage));
             case StepDecision.PlanCleanup(var latest) -> Optional.of(stages.planCleanup(latest));
         };
+    }
+
+    private Result confirm(RunPlan.Step step) {
+        beginPause();
+        var answer = stages.getSteps().confirm(step, operator);
+        if (answer instanceof Observations.Confirmed(var hasWaited) && !hasWaited) {
+            units.cancelPause();
+        }
+        return answer;
+    }
+
+    private void beginPause() {
+        if (RunDecision.findStepMode(log.state()) != RunDecision.StepMode.CLEANUP) {
+            units.beginPause(listAvailableHosts());
+        }
     }
 
     private Optional<Result> begin() {

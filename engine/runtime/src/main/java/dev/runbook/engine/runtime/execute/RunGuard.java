@@ -127,6 +127,18 @@ record RunGuard(String name, Moment moment, Set<Course> courses, String observes
                     "A command of the failed task is still running.",
                     new Refuses(true, RunExecutor::findRunningCommands)),
             new RunGuard(
+                    "running unit",
+                    Moment.AFTER_RECONCILING,
+                    EnumSet.range(Course.FORWARD, Course.RETRY),
+                    "A unit that a task has stopped, and has not started again, is running or cannot be queried.",
+                    new Refuses(false, (run, _) -> run.units.checkBeforeResume(run.listAvailableHosts(), run.intent))),
+            new RunGuard(
+                    "start during pause",
+                    Moment.BEFORE_STEP,
+                    EnumSet.range(Course.NEW_RUN, Course.RETRY),
+                    "A unit that a task has stopped has started during a `pause` task.",
+                    new Fails(false, (run, steps) -> run.units.checkAfterPause(steps.getFirst()))),
+            new RunGuard(
                     "new login",
                     Moment.BEFORE_STEP,
                     EnumSet.range(Course.NEW_RUN, Course.RETRY),
@@ -152,6 +164,12 @@ record RunGuard(String name, Moment moment, Set<Course> courses, String observes
                     EnumSet.range(Course.NEW_RUN, Course.RETRY),
                     "Somebody has edited a file that the remaining steps rely on.",
                     new Fails(false, (run, steps) -> run.stages.getSteps().findEditedFile(steps.getFirst()))),
+            new RunGuard(
+                    "start during prompt",
+                    Moment.AFTER_PROMPT,
+                    EnumSet.range(Course.NEW_RUN, Course.RETRY),
+                    "A unit that a task has stopped has started while the run was waiting for the answer.",
+                    new Fails(false, (run, steps) -> run.units.checkAfterPause(steps.getFirst()))),
             new RunGuard(
                     "last login",
                     Moment.AFTER_LAST_STEP,

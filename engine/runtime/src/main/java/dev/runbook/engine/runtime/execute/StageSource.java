@@ -42,6 +42,9 @@ public interface StageSource {
         return Optional.empty();
     }
 
+    /** Sets what to call before the source waits for a {@code pause} task, during which people may act on the hosts. */
+    default void setPauseListener(Runnable listener) {}
+
     /** Returns a source that answers every call with {@link Unavailable}. */
     static StageSource unavailable(String reason) {
         return new StageSource() {

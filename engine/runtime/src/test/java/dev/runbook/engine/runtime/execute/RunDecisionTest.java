@@ -222,14 +222,14 @@ class RunDecisionTest {
             return;
         }
         assertThat(journal.finished()).doesNotContain(step.index());
-        assertThat(trail.guards()).contains("new login");
+        assertThat(trail.guards()).contains("new login", "start during pause");
         if (journal.phase() != RunPhase.COMMITTED) {
             assertThat(journal.findNextStep()).contains(step);
             assertThat(now.seen().interrupt()).isEqualTo(CancellationMode.NONE);
             assertThat(trail.guards()).contains("outage");
         }
         if (trail.hasWaited()) {
-            assertThat(trail.guards()).contains("edit during prompt");
+            assertThat(trail.guards()).contains("edit during prompt", "start during prompt");
         }
         if (stages.getFirst().startsWith("v")
                 && journal.steps().values().stream().noneMatch(StaleCheckFinder::hasBegunChange)) {
@@ -280,6 +280,7 @@ class RunDecisionTest {
         }
         if (next instanceof StepDecision.Perform && goesForward && now.journal().phase() != RunPhase.FAILED) {
             required.add("edited file");
+            required.add("running unit");
             if (start.isStopped()) {
                 required.add("running command");
             }
