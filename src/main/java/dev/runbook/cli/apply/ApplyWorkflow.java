@@ -332,6 +332,7 @@ public final class ApplyWorkflow {
                 return true;
             }
         }
+        ready.noteWait();
         return terminal.confirm(
                 "Apply this plan to " + CountFormatter.format(plan.hosts().size(), "host") + "?");
     }

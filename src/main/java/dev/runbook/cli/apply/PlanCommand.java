@@ -21,6 +21,7 @@ import dev.runbook.engine.controller.reports.json.CliJsonOutput;
 import dev.runbook.engine.controller.reports.json.JsonOutputEnums;
 import dev.runbook.engine.controller.runs.RunSecrets;
 import dev.runbook.engine.controller.sequence.RunSequence;
+import dev.runbook.engine.controller.stages.StageDriver;
 import dev.runbook.engine.controller.store.DecryptedFileCleaner;
 import dev.runbook.engine.controller.store.RunIdentityGenerator;
 import dev.runbook.engine.controller.store.RunStore;
@@ -147,7 +148,7 @@ public final class PlanCommand extends AbstractPlanningCommand {
                                         ready.call(),
                                         ready.inventory().get(),
                                         impact.detailLines())
-                                .withTasks(ready.listTasks()),
+                                .withTasks(ready.listTasks(), ready.driver().map(StageDriver::saveEvaluation)),
                         !ready.secrets().values().isEmpty());
             }
             boolean pending = detailedExitCode && (ready.plan().hasChanges() || sequence.isPresent());

@@ -263,13 +263,20 @@ class PlaybooksTest extends LocalShellsTestBase {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"slurp: {src: DIR/version}", "stat: {path: DIR/new}", "command: echo creates=DIR/new"})
+    @ValueSource(
+            strings = {
+                "{slurp: {src: DIR/version}, register: r}\n    - command: echo {{ r.content }}",
+                "{stat: {path: DIR/new}, register: r}\n    - {command: echo, when: r.stat.exists}",
+                "command: echo creates=DIR/new"
+            })
     void refusesToStartIfReadOfThePlanIsOutOfDate(String read) throws Exception {
         write("version", "1");
         try (var plan = prepare(PLAY + "    - " + read + "\n    - command: touch DIR/ran")) {
             write("version", "2");
             write("new", "");
-            assertThat(engine.apply(plan, listener).outcome()).asString().contains("the result of", "has changed");
+            assertThat(engine.apply(plan, listener).outcome())
+                    .asString()
+                    .contains("a value that decides task", "has changed");
         }
 
         assertThat(directory.resolve("ran")).doesNotExist();

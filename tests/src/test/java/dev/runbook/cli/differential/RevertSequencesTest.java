@@ -240,6 +240,7 @@ class RevertSequencesTest {
                 prepared.secrets(),
                 Optional.empty(),
                 Optional.empty(),
-                prepared.excluded());
+                prepared.excluded(),
+                Optional.empty());
     }
 }

@@ -81,8 +81,8 @@ public sealed interface ModuleCall {
      * @param fact the name of the fact that the task sets. Its value is in the field {@code ansible_facts}.
      * @param skipCheck a read whose result replaces that of the command if it prints anything, as for {@code creates}
      * @param returnsPrivateData decides whether other users of the host cannot read what the command has read
-     * @param isStable whether a run refuses to start if the output of this read, up to its first comma, is no longer
-     *     that of the plan
+     * @param isStable whether even a run that has not waited compares the output of this read, up to its first comma,
+     *     with that of the plan
      */
     record Command(
             RunCommandAction action,

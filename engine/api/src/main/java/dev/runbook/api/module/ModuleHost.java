@@ -81,7 +81,7 @@ public interface ModuleHost {
 
     /**
      * Returns the standard output of a command that changes nothing, after the earlier tasks have run. The run refuses
-     * to start if that output differs from the plan's. A forecast and a simulated host return the empty string.
+     * to start if a change of that output changes a decision. A forecast and a simulated host return the empty string.
      *
      * @param subject completes "needs", such as {@code the type of the path in `src`}
      */

@@ -208,7 +208,7 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
                 new SupersededRunTracker(store, UnreachableHostPolicy.findHostsDeclaredUnreachable(plan.warnings()));
         store.create(plan.run());
         var journaled = prepared.moveHiddenText(HiddenText.load(store, run));
-        RunSecrets.of(journaled.plan(), journaled.call()).distribute(journaled.secrets(), fleet);
+
         try (var lock = RunLock.acquire(store, run, clock);
                 var journal = JournalFile.open(store.journalPath(run));
                 var _ = listener.onRunStarted(fleet, interrupt)) {
@@ -232,9 +232,11 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
                 first = driver.begin(journaled.plan());
                 executor.setStageSource(driver);
             }
+            RunSecrets.of(journaled.plan(), journaled.call()).distribute(journaled.secrets(), fleet);
             var check = new PreApplyDriftCheck(catalog, journaled, time, listener);
             executor.setOutageGuard(check.createOutageGuard());
             var outcome = lock.adjustForTakeover(executor.applyStages(first, prepared.call(), check));
+            prepared.driver().ifPresent(driver -> driver.observeStop(outcome));
             deleteUnusableResults(run, events);
             var unfinishedRuns =
                     events.isEmpty() ? List.<String>of() : superseded.recordEndOf(PreviousRun.of(run, events));
@@ -650,6 +652,9 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
                 }
                 store.findUntrustedPlanDigest(id).ifPresent(executor::requireStoredPlan);
                 var outcome = lock.adjustForTakeover(operation.apply(executor));
+                if (source instanceof StageDriver driver) {
+                    driver.observeStop(outcome);
+                }
                 var secrets = source instanceof StageDriver driver ? driver.secrets() : run.secrets();
                 return createResult(id, outcome, executor, List.of(), fleet, secrets);
             }

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.security.DigestOutputStream;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
@@ -91,6 +92,35 @@ public final class LocalFileReader implements ControllerFileAccess {
     }
 
     private record TreeKey(Path directory, boolean followsLinks) {}
+
+    /**
+     * The hash of a file, or of the names and links in a directory.
+     *
+     * @param followsLinks present for a directory
+     */
+    public record Digest(Path path, Optional<Boolean> followsLinks, String sha256) {
+        /** Reads the path again, and returns whether it has the same hash. */
+        public boolean isCurrent() {
+            var reader = new LocalFileReader();
+            try {
+                var _ = followsLinks.isPresent() ? reader.listTree(path, followsLinks.get()) : reader.read(path);
+            } catch (IOException _) {
+                return false;
+            }
+            return reader.listDigests().contains(this);
+        }
+    }
+
+    /** Returns the hashes of the files and directories that have been read. */
+    public List<Digest> listDigests() {
+        var digests = new ArrayList<Digest>();
+        new TreeMap<>(files)
+                .forEach((path, file) ->
+                        file.ifPresent(found -> digests.add(new Digest(path, Optional.empty(), found.sha256()))));
+        trees.forEach((key, tree) -> digests.add(
+                new Digest(key.directory(), Optional.of(key.followsLinks()), Sha256.hashText(tree.toString()))));
+        return digests;
+    }
 
     private static void addDirectory(Path directory, boolean followsLinks, Map<Path, Optional<String>> tree)
             throws IOException {

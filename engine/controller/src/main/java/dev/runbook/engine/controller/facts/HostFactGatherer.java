@@ -192,6 +192,10 @@ public final class HostFactGatherer {
                                         .collect(Collectors.joining("\n"))))));
     }
 
+    public static boolean checksHostFacts(SupplementaryPlanData.RecordedProbeResult check) {
+        return check.probe().equals(PROBE);
+    }
+
     /** Repeats those of {@link #streamChecks} that belong to a node, and describes the changes. Removes its secrets. */
     public static List<String> findChanges(List<SupplementaryPlanData.RecordedProbeResult> checks, Node node) {
         if (checks.isEmpty()) {
@@ -212,14 +216,14 @@ public final class HostFactGatherer {
 
     private static Optional<String> findChange(SupplementaryPlanData.RecordedProbeResult check, ActionResult result) {
         if (!(result instanceof ActionResult.SuccessResult success)) {
-            return Optional.of("cannot " + (check.probe().equals(PROBE) ? "read the host facts" : check.probe())
-                    + " again (" + result.findFailure().orElseThrow().summary() + ")");
+            return Optional.of("cannot " + (checksHostFacts(check) ? "read the host facts" : check.probe()) + " again ("
+                    + result.findFailure().orElseThrow().summary() + ")");
         }
         return Sha256.hashText(success.output().orElseThrow().stdout())
                         .equals(check.digests().get("stdout"))
                 ? Optional.empty()
                 : Optional.of(
-                        check.probe().equals(PROBE)
+                        checksHostFacts(check)
                                 ? "a host fact, such as the name or an address, has changed"
                                 : "the result of \"" + check.probe() + "\" has changed");
     }

@@ -3,7 +3,6 @@ package dev.runbook.engine.controller.planning;
 import dev.runbook.api.facts.Facts;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SuggestedCommand;
-import dev.runbook.api.step.ControllerFileAccess;
 import dev.runbook.api.step.RunIdentity;
 import dev.runbook.engine.controller.caller.PlanListener;
 import dev.runbook.engine.controller.caller.UsageException;
@@ -47,7 +46,6 @@ import dev.runbook.engine.runtime.planfile.StalePlanCheck;
 import dev.runbook.engine.transport.LocalFileReader;
 import dev.runbook.engine.transport.Node;
 import dev.runbook.engine.transport.NodeSet;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -63,7 +61,7 @@ public final class PlanPreparer {
     private final boolean appliesPlan;
     private final PlanListener listener;
     private final PlanningProgress planningProgress;
-    private final ControllerFileAccess files;
+    private final LocalFileReader files;
     private final List<FactProvider> providers;
 
     private final FilePrefetch prefetch = new FilePrefetch();
@@ -189,12 +187,6 @@ public final class PlanPreparer {
                     loaded.options(),
                     loaded.unreachable(),
                     List.copyOf(problems));
-        }
-
-        List<Path> listSources() {
-            var sources = new ArrayList<>(first.runbook().runbook().includedFiles());
-            sources.addAll(forecast.sources());
-            return sources;
         }
 
         StageContext createContext() {
@@ -376,7 +368,7 @@ public final class PlanPreparer {
                         .acceptFirstStage(
                                 stages.get().first(),
                                 new StagePlanner.PlannedStage(plan, first.layout()),
-                                stages.get().listSources());
+                                files.listDigests());
             }
             return completePlan(loaded, plan, fleet, resolver, stages.map(Stages::driver));
         } catch (StagePlanner.RejectedStageException e) {
@@ -438,7 +430,8 @@ public final class PlanPreparer {
                 secrets,
                 driver,
                 Optional.empty(),
-                excluded);
+                excluded,
+                Optional.empty());
     }
 
     /** Adds the inventory warnings, because an ignored setting may be the reason why a host is unreachable. */

@@ -3,6 +3,7 @@ package dev.runbook.engine.controller.planning;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.ControllerFileAccess;
 import dev.runbook.engine.controller.caller.UsageException;
+import dev.runbook.engine.controller.stages.SavedDecisions;
 import dev.runbook.engine.controller.stages.StageDriver;
 import dev.runbook.engine.controller.store.HiddenText;
 import dev.runbook.engine.formats.text.Secrets;
@@ -33,6 +34,7 @@ public sealed interface PlanResult {
      * @param driver present if the run needs its interpreter after the first stage has been planned
      * @param savedTasks the tasks of a playbook whose plan was read from a file
      * @param excluded the hosts that must prove unreachable before the run starts
+     * @param savedDecisions present if the tasks of a saved plan can be evaluated again
      */
     record PreparedPlan(
             NodeSet fleet,
@@ -45,7 +47,8 @@ public sealed interface PlanResult {
             Secrets secrets,
             Optional<StageDriver> driver,
             Optional<List<TaskRecord>> savedTasks,
-            ExcludedHosts excluded)
+            ExcludedHosts excluded,
+            Optional<SavedDecisions> savedDecisions)
             implements PlanResult, AutoCloseable {
         /**
          * Throws unless the plan is all that the run needs.
@@ -90,7 +93,23 @@ public sealed interface PlanResult {
                 Secrets secrets,
                 ExcludedHosts excluded) {
             return new PreparedPlan(
-                    fleet, plan, call, fingerprints, inventory, files, saved, secrets, driver, savedTasks, excluded);
+                    fleet,
+                    plan,
+                    call,
+                    fingerprints,
+                    inventory,
+                    files,
+                    saved,
+                    secrets,
+                    driver,
+                    savedTasks,
+                    excluded,
+                    savedDecisions);
+        }
+
+        /** Notes that time passes before the plan is applied, as at a prompt. The run then repeats the reads of its tasks. */
+        public void noteWait() {
+            driver.ifPresent(StageDriver::noteWait);
         }
 
         /** Returns the tasks of the first stage of a playbook. Returns empty for a runbook. */

@@ -8,6 +8,7 @@ import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.engine.controller.caller.RunListener;
 import dev.runbook.engine.controller.facts.HostFactGatherer;
 import dev.runbook.engine.controller.runs.RunSecrets;
+import dev.runbook.engine.controller.stages.StageDriver;
 import dev.runbook.engine.language.catalog.Catalog;
 import dev.runbook.engine.runtime.execute.OutageGuard;
 import dev.runbook.engine.runtime.execute.RevertCheck;
@@ -27,6 +28,7 @@ import java.io.IOException;
 import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** Checks the hosts again just before the first action, because they may have changed since planning. */
 public record PreApplyDriftCheck(Catalog catalog, PlanResult.PreparedPlan ready, Clock clock, RunListener listener)
@@ -36,6 +38,7 @@ public record PreApplyDriftCheck(Catalog catalog, PlanResult.PreparedPlan ready,
         // Skip the check if the plan depends only on the login user, because the user cannot change on an open
         // connection.
         return ready.saved()
+                || ready.driver().flatMap(StageDriver::findChangeDuringWait).isPresent()
                 || isRevert()
                 || !ready.excluded().names().isEmpty()
                 || !ready.call().supplementaryPlanDataOrEmpty().probes().isEmpty()
@@ -74,7 +77,7 @@ public record PreApplyDriftCheck(Catalog catalog, PlanResult.PreparedPlan ready,
         if (!used.isEmpty()) {
             return used;
         }
-        var changedProbes = rerunProbes();
+        var changedProbes = repeatReads();
         RunSecrets.of(plan, ready.call()).distribute(ready.secrets(), ready.fleet());
         if (!changedProbes.isEmpty()) {
             return changedProbes;
@@ -156,14 +159,36 @@ public record PreApplyDriftCheck(Catalog catalog, PlanResult.PreparedPlan ready,
         }
     }
 
-    private List<RunOutcome.UnresolvedAction> rerunProbes() {
+    /** Where the tasks can be evaluated again, a read that has changed counts only if a decision changes with it. */
+    private List<RunOutcome.UnresolvedAction> repeatReads() {
+        var change = ready.driver().flatMap(StageDriver::findChangeDuringWait);
+        if (change.isEmpty() && ready.savedDecisions().isEmpty()) {
+            var changed = rerunProbes(_ -> true);
+            if (changed.isEmpty() || ready.driver().isEmpty()) {
+                return changed;
+            }
+        }
+        var changedFacts = rerunProbes(HostFactGatherer::checksHostFacts);
+        if (!changedFacts.isEmpty()) {
+            return changedFacts;
+        }
+        return change
+                .or(() -> ready.driver().flatMap(StageDriver::findChange))
+                .or(() -> ready.savedDecisions().flatMap(saved -> saved.findChange(ready.fleet())))
+                .map(found -> buildStalePlanReason(found.host(), ready.secrets().mask(found.description())))
+                .stream()
+                .toList();
+    }
+
+    private List<RunOutcome.UnresolvedAction> rerunProbes(
+            Predicate<SupplementaryPlanData.RecordedProbeResult> isSelected) {
         var fleet = ready.fleet();
         var probes = fleet.isSimulated()
                 ? List.<SupplementaryPlanData.RecordedProbeResult>of()
                 : ready.call().supplementaryPlanDataOrEmpty().probes();
         return NodeSet.runInParallel(fleet.nodes().keySet(), host -> {
                     var own = probes.stream()
-                            .filter(probe -> probe.host().equals(host))
+                            .filter(probe -> probe.host().equals(host) && isSelected.test(probe))
                             .toList();
                     return HostFactGatherer.findChanges(own, fleet.node(host)).stream()
                             .map(change -> buildStalePlanReason(host, change))

@@ -10,7 +10,9 @@ import dev.runbook.engine.controller.retention.RunRetention;
 import dev.runbook.engine.controller.retention.SeriesEntry;
 import dev.runbook.engine.controller.runs.LocalFileHash;
 import dev.runbook.engine.controller.runs.RecordedArguments;
+import dev.runbook.engine.controller.runs.ReplayException;
 import dev.runbook.engine.controller.runs.RunSecrets;
+import dev.runbook.engine.controller.stages.SavedDecisions;
 import dev.runbook.engine.controller.store.RunIdentityGenerator;
 import dev.runbook.engine.formats.text.Secrets;
 import dev.runbook.engine.language.AllowedProblems;
@@ -37,6 +39,7 @@ import java.util.Optional;
 public record SavedPlanPreparer(EngineContext engine, PlanListener listener) {
     public PlanResult prepare(SavedPlan saved, RunbookLoadRequest inventory) throws UsageException {
         var plan = saved.plan();
+        var request = RecordedArguments.addConnectionSettings(inventory, saved.call());
         var loaded = RunbookLoader.loadInventory(
                 RecordedArguments.addConnectionSettings(inventory.withValues(List.of()), saved.call()));
         var problems = new ArrayList<Problem>(loaded.problems());
@@ -70,6 +73,7 @@ public record SavedPlanPreparer(EngineContext engine, PlanListener listener) {
                     + AllowedProblems.LOGIN_CLOSED + "`");
         }
         RunSecrets.of(plan, saved.call()).requireSecretsForSavedPlan(plan.run().id(), secrets);
+        var decisions = loadDecisions(saved, request);
         listener.onProblems(plan.warnings());
         listener.onProblems(problems.stream()
                 .filter(problem -> !plan.warnings().contains(problem))
@@ -79,10 +83,35 @@ public record SavedPlanPreparer(EngineContext engine, PlanListener listener) {
         var excluded = ExcludedHosts.start(engine.connector(), declared);
         var fleet = engine.connector().open(hosts);
         SimulatedNodeFactory.notifyIfHostsAreSimulated(fleet, listener::onNotice);
-        return PlanPreparer.runPhaseAndDisconnectOnFailure(fleet, () -> checkHosts(saved, fleet, secrets, excluded));
+        return PlanPreparer.runPhaseAndDisconnectOnFailure(
+                fleet, () -> checkHosts(saved, fleet, secrets, excluded, decisions));
     }
 
-    private PlanResult checkHosts(SavedPlan saved, NodeSet fleet, Secrets secrets, ExcludedHosts excluded) {
+    /** A plan can be applied without its sources, unless it rests on a read that nothing else checks. */
+    private Optional<SavedDecisions> loadDecisions(SavedPlan saved, RunbookLoadRequest request) throws UsageException {
+        if (saved.evaluation().isEmpty()
+                || RunIdentityGenerator.isSimulatedRunId(saved.plan().run().id())) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(SavedDecisions.load(engine, saved, request));
+        } catch (ReplayException e) {
+            if (saved.evaluation().get().needsSources()) {
+                throw new UsageException(Problem.onCommandLine(
+                        "plan-is-stale",
+                        "cannot repeat the reads on which the plan rests: " + e.getMessage(),
+                        "provide the playbook and the secret arguments of -e, or apply the playbook directly"));
+            }
+            return Optional.empty();
+        }
+    }
+
+    private PlanResult checkHosts(
+            SavedPlan saved,
+            NodeSet fleet,
+            Secrets secrets,
+            ExcludedHosts excluded,
+            Optional<SavedDecisions> decisions) {
         var plan = saved.plan();
         FactCollector.Result gathered;
         try (var progress = listener.onFactGathering(fleet)) {
@@ -119,7 +148,8 @@ public record SavedPlanPreparer(EngineContext engine, PlanListener listener) {
                     secrets,
                     Optional.empty(),
                     saved.tasks(),
-                    excluded);
+                    excluded,
+                    decisions);
         }
         return new PlanResult.PreflightFailure(problems);
     }

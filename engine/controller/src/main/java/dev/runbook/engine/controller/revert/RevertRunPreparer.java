@@ -185,7 +185,8 @@ public record RevertRunPreparer(EngineContext engine, PreviousRun earlier, PlanL
                         secrets,
                         Optional.empty(),
                         Optional.empty(),
-                        ExcludedHosts.NONE);
+                        ExcludedHosts.NONE,
+                        Optional.empty());
             }
         };
     }

@@ -305,6 +305,7 @@ public final class PreviousRun {
     /** Deletes the private files that the run no longer needs, because they can hold secrets. */
     public void deleteUnneededResults(RunStore store) throws IOException {
         if (Files.exists(store.resultsPath(id)) && !needsResults()) {
+            Files.deleteIfExists(store.readsPath(id));
             Files.delete(store.resultsPath(id));
         }
         if (Files.exists(store.hiddenTextPath(id)) && !canContinue()) {

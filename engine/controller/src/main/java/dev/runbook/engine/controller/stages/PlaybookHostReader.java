@@ -81,12 +81,16 @@ public final class PlaybookHostReader implements HostReader, AutoCloseable {
         this.allowsCommands = allowsCommands;
     }
 
-    /** Switches to the connections of a run that is about to execute. */
-    void attach(NodeSet fleet, RunCancellationSignal interrupt, RunListener listener) {
+    void useConnections(NodeSet fleet) {
         close();
-        operator = Optional.of(listener);
         runNodes = fleet.nodes();
         isSimulated = fleet.isSimulated();
+    }
+
+    /** Switches to the connections of a run that is about to execute. */
+    void attach(NodeSet fleet, RunCancellationSignal interrupt, RunListener listener) {
+        useConnections(fleet);
+        operator = Optional.of(listener);
         interrupt.addListener(stopRequests::release);
     }
 

@@ -97,6 +97,11 @@ record RecordingHostReader(HostReader live, ResultsFile results) implements Host
     }
 
     @Override
+    public void noteUnstableRead() {
+        live.noteUnstableRead();
+    }
+
+    @Override
     public void requireSameOutput(InventoryHost host, RunCommandAction command, String stdout) {
         live.requireSameOutput(host, command, stdout);
     }

@@ -105,6 +105,18 @@ record RunSources(
         });
     }
 
+    /** Returns a source that has been edited. */
+    Optional<String> findEditedFile() {
+        return files.keySet().stream()
+                .filter(file -> !hash(Path.of(file)).equals(files.get(file)))
+                .findFirst();
+    }
+
+    /** Returns whether a source is a pipe, for example, which cannot be read again. */
+    boolean hasUnreadableFile() {
+        return files.containsValue(UNREADABLE);
+    }
+
     private static String hash(Path file) {
         try {
             return LocalFileHash.hashFiles(List.of(file)).orElse(UNREADABLE);
@@ -126,19 +138,21 @@ record RunSources(
         if (!inputs.isEmpty()) {
             all.add(new InputArgument(JsonMapper.shared().writeValueAsString(inputs), "secret input"));
         }
-        var inventories = new ArrayList<Path>();
-        for (var path : current.inventories()) {
-            inventories.add(Path.of(HostListParser.makeInventoryPathAbsolute(path, current.environment())));
-        }
         return new RunbookLoadRequest(
                 Path.of(runbook),
-                inventories,
+                listAbsoluteInventories(current),
                 all,
                 limit,
                 new RunOptions(tags, skippedTags.orElse(Set.of()), allowsOutage.orElse(false)),
                 unreachable,
                 current.environment().withWorkingDirectory(workingDirectory),
                 current.sudoPassword());
+    }
+
+    static List<Path> listAbsoluteInventories(RunbookLoadRequest request) {
+        return request.inventories().stream()
+                .map(path -> Path.of(HostListParser.makeInventoryPathAbsolute(path, request.environment())))
+                .toList();
     }
 
     /** Loads the result of {@link #toRequest}. Throws {@link ReplayException} if a source differs. */
@@ -148,17 +162,23 @@ record RunSources(
             throw new ReplayException("the tasks need the secret inputs " + String.join(", ", secretInputs)
                     + ", which are never stored. Pass them with -e @FILE");
         }
-        var loader = new RunbookLoader(catalog);
-        var loaded = requireValid(loader.load(request));
-        if (loaded.runbook().usesHostFacts()) {
-            loaded = requireValid(loader.applyHostFacts(
-                    request, loaded, HostFactGatherer.restore(hostFacts).toVariables()));
-        }
+        var loaded = loadTasks(catalog, request, hostFacts);
         if (!InventoryFingerprint.ofTaskVariables(loaded.inventory()).equals(inventory)) {
             throw new ReplayException(
                     "the hosts, groups or variables of the inventory differ from those with which the run was planned. Use the original inventory, and the same vault password or key");
         }
         return loaded;
+    }
+
+    /** Throws {@link ReplayException} if the runbook is missing or invalid. */
+    static RunbookLoadResult.LoadedRunbook loadTasks(
+            Catalog catalog, RunbookLoadRequest request, Map<String, String> hostFacts) {
+        var loader = new RunbookLoader(catalog);
+        var loaded = requireValid(loader.load(request));
+        return loaded.runbook().usesHostFacts()
+                ? requireValid(loader.applyHostFacts(
+                        request, loaded, HostFactGatherer.restore(hostFacts).toVariables()))
+                : loaded;
     }
 
     private static RunbookLoadResult.LoadedRunbook requireValid(RunbookLoadResult result) {

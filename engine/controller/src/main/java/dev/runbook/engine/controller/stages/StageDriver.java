@@ -3,6 +3,7 @@ package dev.runbook.engine.controller.stages;
 import dev.runbook.api.facts.Facts;
 import dev.runbook.api.model.OperationFailure;
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.SecretMasker;
 import dev.runbook.api.step.RunIdentity;
 import dev.runbook.engine.controller.caller.RunListener;
 import dev.runbook.engine.controller.caller.UsageException;
@@ -15,12 +16,14 @@ import dev.runbook.engine.controller.store.HiddenText;
 import dev.runbook.engine.formats.text.Secrets;
 import dev.runbook.engine.interpreter.Interpreter;
 import dev.runbook.engine.interpreter.stage.Forecast;
+import dev.runbook.engine.interpreter.stage.HostReader;
 import dev.runbook.engine.interpreter.stage.Progress;
 import dev.runbook.engine.interpreter.stage.StepResult;
 import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.language.RunbookLoadResult;
 import dev.runbook.engine.language.inventory.SecretResolver;
 import dev.runbook.engine.runtime.execute.RunCancellationSignal;
+import dev.runbook.engine.runtime.execute.RunOutcome;
 import dev.runbook.engine.runtime.execute.StageResults;
 import dev.runbook.engine.runtime.execute.StageSource;
 import dev.runbook.engine.runtime.journal.FailureReport;
@@ -35,12 +38,13 @@ import dev.runbook.engine.runtime.plan.Plan;
 import dev.runbook.engine.runtime.plan.Planner;
 import dev.runbook.engine.runtime.plan.StageContext;
 import dev.runbook.engine.runtime.plan.StageLayout;
+import dev.runbook.engine.runtime.planfile.SavedEvaluation;
 import dev.runbook.engine.transport.LocalFileReader;
+import dev.runbook.engine.transport.Node;
 import dev.runbook.engine.transport.NodeSet;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -62,15 +66,26 @@ import tools.jackson.core.JacksonException;
 public final class StageDriver implements StageSource, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StageDriver.class);
     private static final String SOURCES = "sources";
+    private static final String STOP = "stop";
 
     private final EngineContext engine;
     private final RunbookLoadRequest request;
     private final RunbookLoadResult.LoadedRunbook loaded;
     private final Map<String, String> factsAtLoad;
-    private final ResultsFile results;
+
     private final PlaybookHostReader reader;
     private final Set<Problem> reportedWarnings = new HashSet<>();
     private RunIdentity run;
+    private ResultsFile results;
+    private FirstStageReader firstReader;
+    private Forecast forecast = Forecast.NONE;
+    private Optional<StagePlanner.PlannedStage> firstPlan = Optional.empty();
+    private List<LocalFileReader.Digest> uploads = List.of();
+    private boolean hasWaited;
+    /** Whether the run continues with the content that it has read from the controller's files. */
+    private boolean keepsRecordedFiles;
+
+    private Optional<PlanChange> changeDuringWait = Optional.empty();
     private Evaluation evaluation;
     private NodeSet fleet = new NodeSet(new LinkedHashMap<>());
     private Consumer<List<Problem>> warnings = _ -> {};
@@ -101,6 +116,8 @@ public final class StageDriver implements StageSource, AutoCloseable {
                 facts,
                 new SecretResolver(loaded.inventory(), secrets),
                 allowsCommands);
+        firstReader = new FirstStageReader(reader, Answers.ofConstants(Map.of()));
+        firstReader.setInFirstStage(false);
         evaluation = createEvaluation();
     }
 
@@ -111,7 +128,7 @@ public final class StageDriver implements StageSource, AutoCloseable {
 
     private Evaluation createEvaluation() {
         return new Evaluation(
-                new Interpreter(engine.catalog(), request, loaded, new RecordingHostReader(reader, results), run),
+                new Interpreter(engine.catalog(), request, loaded, new RecordingHostReader(firstReader, results), run),
                 results);
     }
 
@@ -143,6 +160,7 @@ public final class StageDriver implements StageSource, AutoCloseable {
                     results);
             release = driver::close;
             driver.rewindTo(run.state());
+            driver.keepsRecordedFiles = true;
             release = () -> {};
             return driver;
         } catch (IOException | UncheckedIOException e) {
@@ -165,11 +183,13 @@ public final class StageDriver implements StageSource, AutoCloseable {
 
     /** Evaluates the tasks of the first stage. */
     public Progress start() {
+        firstReader.setInFirstStage(true);
         return evaluation.start();
     }
 
     public Forecast forecast() {
-        return evaluation.forecast(reader);
+        forecast = evaluation.forecast(firstReader.forForecast());
+        return forecast;
     }
 
     /** Hands the connections of the first reads back to the connection pool, from which the plan and its run take them. */
@@ -183,12 +203,197 @@ public final class StageDriver implements StageSource, AutoCloseable {
     }
 
     /** Records the plan of the first stage, and the state of the files that the operator is about to confirm. */
-    public void acceptFirstStage(Progress.Stage stage, StagePlanner.PlannedStage planned, List<Path> sourceFiles) {
+    public void acceptFirstStage(
+            Progress.Stage stage, StagePlanner.PlannedStage planned, List<LocalFileReader.Digest> files) {
         run = planned.plan().run();
-        sources = Optional.of(RunSources.of(run, request, loaded, sourceFiles, factsAtLoad));
-        evaluation.recordPlan(stage, planned);
+        firstPlan = Optional.of(planned);
+        uploads = files;
+        recordFirstStage(stage);
         reportedWarnings.addAll(planned.plan().warnings());
         rememberLogins(planned.plan().facts());
+    }
+
+    private void recordFirstStage(Progress.Stage stage) {
+        var sourceFiles = new ArrayList<>(stage.runbook().runbook().includedFiles());
+        sourceFiles.addAll(forecast.sources());
+        sources = Optional.of(RunSources.of(run, request, loaded, sourceFiles, factsAtLoad));
+        evaluation.recordPlan(stage, firstPlan.orElseThrow());
+    }
+
+    /** Returns what a saved plan needs in order to repeat its reads. Leaves out the values that may be secret. */
+    public SavedEvaluation saveEvaluation() {
+        var origin = sources.orElseThrow();
+        var given = origin.values().stream()
+                .filter(value -> !value.equals(Interpreter.ESCALATION))
+                .map(RunbookLoadRequest.InputArgument::text)
+                .toList();
+        var arguments = given.stream()
+                .filter(text -> text.startsWith("@") ? !origin.hasUnreadableFile() : !mayBeSecret(text))
+                .toList();
+        var constants = new TreeMap<>(firstReader.answers().constants());
+        constants
+                .entrySet()
+                .removeIf(entry -> entry.getKey().startsWith(HostReader.ENVIRONMENT)
+                        && mayBeSecret(entry.getKey() + "=" + String.join("", entry.getValue())));
+        return new SavedEvaluation(
+                origin.workingDirectory(),
+                origin.runbook(),
+                arguments,
+                arguments.size() < given.size()
+                        || constants.size() < firstReader.answers().constants().size(),
+                origin.unreachable(),
+                constants,
+                Decisions.of((Progress.Stage) evaluation.progress(), forecast, Map.of())
+                        .all(),
+                uploads,
+                factsAtLoad,
+                firstReader.hasUnstableRead());
+    }
+
+    private static boolean mayBeSecret(String assignment) {
+        return SecretMasker.mentionsSecret(assignment)
+                || !SecretMasker.maskSecrets(assignment).equals(assignment);
+    }
+
+    /** Makes {@link #begin} repeat the reads of the first stage. */
+    public void noteWait() {
+        hasWaited = true;
+    }
+
+    /** Returns what {@link #begin} has found. The run must not start after such a change. */
+    public Optional<PlanChange> findChangeDuringWait() {
+        return changeDuringWait;
+    }
+
+    /** Repeats the reads of the first stage, and compares the decisions. Removes the secrets from the nodes. */
+    public Optional<PlanChange> findChange() {
+        if (sources.orElseThrow().hasUnreadableFile()) {
+            return compareReads();
+        }
+        try (var now = evaluateAgain()) {
+            return findChange(now);
+        }
+    }
+
+    /** Without the sources, every difference counts. */
+    private Optional<PlanChange> compareReads() {
+        createReevaluation().removeMasks();
+        return firstReader
+                        .readAgain()
+                        .retainDifferencesFrom(firstReader.answers())
+                        .hasReads()
+                ? Optional.of(new PlanChange("localhost", "a value that the tasks have read has changed"))
+                : Optional.empty();
+    }
+
+    private Reevaluation createReevaluation() {
+        return new Reevaluation(engine.catalog(), request, loaded, run, reader, fleet);
+    }
+
+    private Reevaluation.Result evaluateAgain() {
+        return createReevaluation()
+                .evaluate(Answers.ofConstants(firstReader.answers().constants()));
+    }
+
+    private Optional<PlanChange> findChange(Reevaluation.Result now) {
+        var first = (Progress.Stage) evaluation.progress();
+        return now.findChangeFrom(Decisions.of(first, forecast, first.secrets()), /* includesSecrets= */ true)
+                .or(() -> SavedDecisions.findChangedUpload(uploads))
+                // A forecast does not show every effect of an edit.
+                .or(() -> first.isLast()
+                        ? Optional.empty()
+                        : sources.orElseThrow()
+                                .findEditedFile()
+                                .map(file -> new PlanChange("localhost", file + " has changed")));
+    }
+
+    /** If the decisions still hold, continues with the new evaluation, so that the later stages use the new values. */
+    private void repeatReads() {
+        if (sources.orElseThrow().hasUnreadableFile()) {
+            changeDuringWait = compareReads();
+            return;
+        }
+        var now = evaluateAgain();
+        changeDuringWait = findChange(now);
+        if (changeDuringWait.isPresent()) {
+            now.close();
+            return;
+        }
+        evaluation.close();
+        evaluation = now.evaluation();
+        results = now.results();
+        firstReader = now.reader();
+        forecast = now.forecast();
+        recordFirstStage(now.stage());
+    }
+
+    /** Repeats the reads of the first stage when a run stops, so that a resume can tell later changes from those of the run. */
+    public void observeStop(RunOutcome outcome) {
+        if (!(outcome instanceof RunOutcome.StoppedOutcome || outcome instanceof RunOutcome.CheckpointOutcome)) {
+            return;
+        }
+
+        if (!firstReader.answers().hasReads()
+                || fleet.isSimulated()
+                || sources.filter(RunSources::hasUnreadableFile).isPresent()
+                || !fleet.nodes().values().stream().allMatch(Node::hasOpenSession)) {
+            return;
+        }
+        createReevaluation().removeMasks();
+        try (var file = new ResultsFile()) {
+            var path = engine.store().readsPath(run.id());
+            Files.deleteIfExists(path);
+            file.create(path, STOP, new Reevaluation.Stop(firstReader.answers(), firstReader.readAgain()));
+        } catch (PlaybookHostReader.UnreadableHostException | IOException | UncheckedIOException e) {
+            // The report of the stop matters more.
+            LOG.debug("cannot record the reads at the stop", e);
+        }
+    }
+
+    @Override
+    public List<RunOutcome.UnresolvedAction> findChangedDecisions(RunState state) {
+        var path = engine.store().readsPath(run.id());
+        if (!Files.exists(path)) {
+            return List.of();
+        }
+        try (var file = ResultsFile.open(path)) {
+            var change = file.peek(STOP, Reevaluation.Stop.class).flatMap(stop -> findChangeSince(stop, state));
+            if (change.isEmpty()) {
+                // The run goes on to change the hosts, so the answers of this stop no longer separate its changes.
+                Files.delete(path);
+            }
+            return change.map(
+                            found -> refuseResume(
+                                    found.host(),
+                                    found.description()
+                                            + " since the run stopped. Apply the playbook again to use the new value, or undo that change and resume"))
+                    .orElse(List.of());
+        } catch (PlaybookHostReader.UnreadableHostException e) {
+            return refuseResume("localhost", toCause(e.problems).orElseThrow().describe());
+        } catch (IOException e) {
+            return refuseResume("localhost", "cannot read " + path + ": " + e.getMessage());
+        } finally {
+            new RunSecrets(state.plan().orElseThrow(), supplement).distribute(secrets(), fleet);
+        }
+    }
+
+    private List<RunOutcome.UnresolvedAction> refuseResume(String host, String reason) {
+        return List.of(new RunOutcome.UnresolvedAction(
+                host,
+                "resume",
+                "confirm that the remaining tasks are up to date",
+                OperationFailure.of(secrets().mask(reason))));
+    }
+
+    private Optional<PlanChange> findChangeSince(Reevaluation.Stop stop, RunState state) {
+        var reevaluation = createReevaluation();
+        try (var planned = reevaluation.evaluate(stop.planned().with(stop.planned()))) {
+            if (planned.failure().isPresent()) {
+                return Optional.empty();
+            }
+            firstReader.adoptReadsOf(planned.reader());
+            return reevaluation.findChangeSince(stop, planned, state, keepsRecordedFiles);
+        }
     }
 
     /** Makes the driver use the connections and the secrets of the run that is about to execute. */
@@ -207,6 +412,14 @@ public final class StageDriver implements StageSource, AutoCloseable {
 
     /** Creates the results file in the directory of the run, and returns the first stage for the executor. */
     public NextStage begin(Plan first) throws IOException {
+        if (hasWaited && !fleet.isSimulated()) {
+            try {
+                repeatReads();
+            } catch (PlaybookHostReader.UnreadableHostException e) {
+                changeDuringWait = Reevaluation.describeError(e.problems);
+            }
+        }
+        firstReader.setInFirstStage(false);
         results.create(engine.store().resultsPath(run.id()), SOURCES, sources.orElseThrow());
         return toNextStage((Progress.Stage) evaluation.progress(), first);
     }
@@ -580,7 +793,8 @@ public final class StageDriver implements StageSource, AutoCloseable {
 
     @Override
     public void close() {
-        try (results;
+        var file = results;
+        try (file;
                 reader) {
             evaluation.close();
         }

@@ -69,6 +69,11 @@ public record RunStore(Path directory) {
         return runDirectory(run).resolve("results");
     }
 
+    /** Returns the private file with what the first stage has read, for the plan and again when the run stopped. */
+    public Path readsPath(String run) {
+        return runDirectory(run).resolve("reads");
+    }
+
     /** Returns the private file of {@link HiddenText}. */
     public Path hiddenTextPath(String run) {
         return runDirectory(run).resolve("hidden");

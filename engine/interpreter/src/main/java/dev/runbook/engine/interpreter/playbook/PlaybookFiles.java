@@ -95,6 +95,9 @@ public final class PlaybookFiles {
     /** The paths on the controller at or below which the earlier stages may have written. */
     private final Set<Path> writtenPaths = new HashSet<>();
 
+    /** The same for the hosts that are reached over SSH, and may be the controller. */
+    private final Set<Path> sharedPaths = new HashSet<>();
+
     public PlaybookFiles(InvocationEnvironment environment, Inventory inventory, Stages stages, HostReader reader) {
         this.stages = stages;
         this.reader = reader;
@@ -241,7 +244,12 @@ public final class PlaybookFiles {
     }
 
     public String readText(Path path) {
-        return readOnce("file " + path, () -> List.of(readTextNow(path))).getFirst();
+        return readOnce(toContentKey(path), () -> List.of(readTextNow(path))).getFirst();
+    }
+
+    /** Returns the key under which {@link HostReader#readOnController} reads the content of a file. */
+    public static String toContentKey(Path path) {
+        return "file " + path;
     }
 
     /** Reads from the controller once in each stage, in a way that a resumed run can replay. */
@@ -355,9 +363,12 @@ public final class PlaybookFiles {
     /** Forgets what has been read, because a stage with the given destinations on the controller is about to run. */
     public void recordStage(List<Path> destinations) {
         writtenPaths.addAll(destinations);
+        var all = new ArrayList<>(stages.writer().listPendingSharedPaths(""));
+        sharedPaths.addAll(all);
         if (!stages.isForecast()) {
-            templates.keySet().removeIf(path -> isAffected(List.of(path), destinations));
-            documents.keySet().removeIf(path -> isAffected(List.of(path), destinations));
+
+            templates.keySet().removeIf(path -> isAffected(List.of(path), destinations) || overlap(List.of(path), all));
+            documents.keySet().removeIf(path -> isAffected(List.of(path), destinations) || overlap(List.of(path), all));
             answers.clear();
             unencryptedTrees.clear();
         }
@@ -408,6 +419,23 @@ public final class PlaybookFiles {
         }
     }
 
+    /** Like {@link #requireCurrentFiles}, for the steps that may write the given paths through SSH. */
+    public void requireCurrentSharedFiles(List<Path> paths, String host) {
+        if (overlap(paths, stages.writer().listPendingSharedPaths(host))) {
+            throw MissingValueException.pending(WRITTEN_FILE);
+        }
+        if (stages.isForecast() && overlap(paths, sharedPaths)) {
+            throw MissingValueException.unknown(WRITTEN_FILE);
+        }
+    }
+
+    /** Returns the paths at which a task would look for a file. */
+    public List<Path> listCandidates(String subdirectory, String name, Task task, Play play) {
+        return name.chars().anyMatch(Character::isISOControl)
+                ? List.of()
+                : listCandidates(listSearchPath(task, play), subdirectory, name);
+    }
+
     /**
      * Finds a file or directory for a task, first in the given subdirectory of each place.
      *
@@ -432,6 +460,10 @@ public final class PlaybookFiles {
                 .stream()
                 .map(Path::of)
                 .findFirst();
+        // The host is more often a container than the controller, so the files of a role or a playbook need no stage.
+        if (name.startsWith("/") || name.startsWith("~") || (found.isEmpty() && !subdirectory.matches("tasks|vars"))) {
+            requireCurrentSharedFiles(candidates, host);
+        }
         if (stages.isForecast() && isAffected(candidates, writtenPaths)) {
             // A run rarely changes the files of its own playbook, so a forecast shows their present content.
             if (found.isEmpty() || searchPath.stream().noneMatch(found.get()::startsWith)) {

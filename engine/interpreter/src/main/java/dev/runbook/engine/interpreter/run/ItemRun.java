@@ -412,12 +412,12 @@ final class ItemRun {
             }
             case ModuleCall.Pause(var duration, var prompt, var fields) -> {
                 new ItemWriter(this)
-                        .writeMessage("pausing for " + duration.toSeconds() + " s"
+                        .writePause("pausing for " + duration.toSeconds() + " s"
                                 + prompt.map(text -> ": " + text).orElse(""));
                 continueAfterStage(duration, () -> judge.judge(TaskResults.createPartial(fields)));
             }
             case ModuleCall.Prompt prompt -> {
-                new ItemWriter(this).writeMessage("asking for input: " + prompt.text());
+                new ItemWriter(this).writePause("asking for input: " + prompt.text());
                 continueAfterStage(Duration.ZERO, () -> judge.judge(ask(prompt)));
             }
             case ModuleCall.Message message -> printMessage(message);
@@ -565,6 +565,8 @@ final class ItemRun {
                 .filter(output -> !output.truncated() && !isPrivate(command, output));
         if (found.isPresent() && command.isStable()) {
             sources.reads().checkAgainBeforeRun(getTarget(), command.action(), found.get());
+        } else if (found.isPresent()) {
+            sources.reads().noteUnstableRead();
         }
         return found.map(StepResult::ofRead);
     }

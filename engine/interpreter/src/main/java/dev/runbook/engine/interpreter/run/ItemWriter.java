@@ -55,11 +55,20 @@ record ItemWriter(ItemRun item) {
     }
 
     void writeMessage(String shown) {
+        writeMessage(shown, StepWriter.Effects.NONE);
+    }
+
+    /** Announces a wait, during which the operator may change anything. */
+    void writePause(String shown) {
+        writeMessage(shown, new StepWriter.Effects(true, Optional.of(PlaybookFiles.ANYWHERE)));
+    }
+
+    private void writeMessage(String shown, StepWriter.Effects effects) {
         var action = new ControllerEvaluatedAction.PrintMessage(shown);
         write(
                 new StepWriter.Kind(ActionStep.MESSAGE, Optional.empty(), false, Optional.empty()),
                 new ActionStep.Parameters(List.of(action)),
-                StepWriter.Effects.NONE);
+                effects);
     }
 
     /** Writes a step without actions, which only a forecast shows. */
@@ -85,14 +94,31 @@ record ItemWriter(ItemRun item) {
         // A step such as snapshot writes on the controller.
         boolean mayDownload = item.has(ModuleTrait.WRITES_ON_CONTROLLER)
                 || typed.filter(StepSafeguards::mustSucceed).isPresent();
-        if (!isLocal(item.getTarget()) && !mayDownload) {
-            return new StepWriter.Effects(true, Optional.empty());
-        }
+        // During a pause, the operator may change any file of the controller.
+        boolean pauses = item.has(ModuleTrait.NEEDS_NO_HOST)
+                || typed.filter(step -> step.call().type().name().equals("confirm"))
+                        .isPresent();
+        boolean isOnController = isLocal(item.getTarget()) || mayDownload || pauses;
         var path = destination
                 .filter(text -> text.matches("/\\p{Print}*"))
                 .map(Path::of)
-                .orElse(PlaybookFiles.ANYWHERE);
-        return new StepWriter.Effects(true, Optional.of(path.normalize()));
+                .orElse(PlaybookFiles.ANYWHERE)
+                .normalize();
+        boolean mayWrite = destination.isPresent()
+                || (item.findCall().orElse(null) instanceof ModuleCall.Command command
+                        && command.purpose() == ModuleCall.Purpose.PROGRAM);
+        return new StepWriter.Effects(
+                true,
+                Optional.of(path).filter(_ -> isOnController),
+                Optional.of(path).filter(_ -> mayWrite && mayBeController(item.getTarget())),
+                path.equals(PlaybookFiles.ANYWHERE) || path.equals(Path.of("/etc/passwd")));
+    }
+
+    /** Returns whether a host is reached over SSH at an address of this machine. A forwarded port looks the same. */
+    private static boolean mayBeController(InventoryHost host) {
+        return host.connection() instanceof HostConnectionConfig.SshConnection ssh
+                && ssh.jumps().isEmpty()
+                && OwnAddresses.includes(ssh.address());
     }
 
     private HostStep write(StepWriter.Kind kind, Record parameters, StepWriter.Effects effects) {

@@ -243,6 +243,10 @@ public final class PlaybookRun {
         public void forgetReads(List<Path> destinations) {
             files.recordStage(destinations);
             sources.reads().forgetAnswers();
+            // Without pending steps, the operator has resumed the run.
+            if (stages.writer().hasPendingAccountChanges() || stages.writer().countSteps() == 0) {
+                sources.reads().forgetAccounts();
+            }
         }
 
         @Override

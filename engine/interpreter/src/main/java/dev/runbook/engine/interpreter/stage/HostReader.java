@@ -18,6 +18,13 @@ import java.util.function.Supplier;
  * interpreter and reaches the caller of the interpreter.
  */
 public interface HostReader {
+    /** The key of a read of the controller's clock. */
+    String CLOCK = "clock";
+    /** The key with which each random seed is drawn. */
+    String RANDOM_SEED = "random seed";
+    /** The prefix of the key of an environment variable of the controller. */
+    String ENVIRONMENT = "env ";
+
     /** The exit status and the standard output of a script on the controller. */
     record ScriptOutput(int status, String stdout) {
         /** Omits the output, which may be a secret. */
@@ -45,7 +52,10 @@ public interface HostReader {
         return hosts.stream().map(InventoryHost::name).toList();
     }
 
-    /** Makes the run refuse to start unless a read-only command still has the given standard output. */
+    /** Notes that the first stage rests on a read whose output changes on a healthy host. */
+    default void noteUnstableRead() {}
+
+    /** Makes the run check its decisions before it starts, unless a read-only command still has the given standard output. */
     default void requireSameOutput(InventoryHost host, RunCommandAction command, String stdout) {}
 
     /** Returns whether the user permits a forecast to run the tasks that have {@code check_mode: false}. */

@@ -13,11 +13,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.function.Supplier;
 
@@ -34,6 +36,8 @@ public final class HostReads {
         private final Map<Query, Optional<CommandResult>> results = new HashMap<>();
         private final Map<List<String>, List<String>> orders = new HashMap<>();
     }
+
+    private static final String HOME_SCRIPT = "echo \"home=$(getent passwd \"$0\" | cut -d : -f 6)\"";
 
     private record Query(String host, RunCommandAction action) {}
 
@@ -70,6 +74,8 @@ public final class HostReads {
     private final FirstStage firstStage;
     private final Map<String, Map<String, Object>> latestFacts = new HashMap<>();
     private final Map<Query, List<String>> answers = new HashMap<>();
+    /** The answers from before the last change of the accounts. */
+    private final Set<Query> staleAnswers = new HashSet<>();
 
     /** The answers within {@link #readTogether} since the last stage. */
     private final Map<Query, Optional<CommandResult>> recentResults = new HashMap<>();
@@ -100,6 +106,11 @@ public final class HostReads {
             readAhead = Optional.empty();
             recentResults.clear();
         }
+    }
+
+    /** Makes {@link #getCurrentHome} ask again. */
+    public void forgetAccounts() {
+        staleAnswers.addAll(answers.keySet());
     }
 
     /** Forgets the answers that a step or an operator may have made wrong. */
@@ -182,9 +193,23 @@ public final class HostReads {
         return users.isEmpty() ? List.of("root", "root") : users;
     }
 
+    /** Returns the home directory of a user as the earlier tasks leave it. */
+    public String getCurrentHome(InventoryHost host, String user) {
+        if (stages.writer().hasPendingAccountChanges()) {
+            throw MissingValueException.pending("the home directory of " + user);
+        }
+        var query = new Query(host.name(), ModuleHost.createScript(HOME_SCRIPT, user));
+        if (staleAnswers.contains(query)) {
+            answers.remove(query);
+        }
+        var home = getHome(host, user);
+        staleAnswers.remove(query);
+        return home;
+    }
+
+    /** Returns a home directory of any age, such as that in which a login starts. */
     public String getHome(InventoryHost host, String user) {
-        var script = "echo \"home=$(getent passwd \"$0\" | cut -d : -f 6)\"";
-        var lines = query(host, script, user);
+        var lines = query(host, HOME_SCRIPT, user);
         if (lines.isEmpty()) {
             // A simulated host does not answer.
             return user.equals("root") ? "/root" : "/home/" + user;
@@ -193,7 +218,7 @@ public final class HostReads {
             return lines.getFirst().substring("home=".length());
         }
         // An earlier task may create the user.
-        answers.remove(new Query(host.name(), ModuleHost.createScript(script, user)));
+        answers.remove(new Query(host.name(), ModuleHost.createScript(HOME_SCRIPT, user)));
         if (stages.writer().hasPendingChanges()) {
             throw MissingValueException.pending("the home directory of " + user);
         }
@@ -278,6 +303,11 @@ public final class HostReads {
                         read.description(),
                         read.options()),
                 output.stdout().replaceAll(",.*", ""));
+    }
+
+    /** See {@link HostReader#noteUnstableRead}. */
+    public void noteUnstableRead() {
+        reader.noteUnstableRead();
     }
 
     /** Waits between two attempts or items of a task. Only a run waits. */

@@ -38,9 +38,16 @@ public final class StepWriter {
      * What a later read could observe of a step.
      *
      * @param controllerPath the path on the controller at or below which the step may write
+     * @param sharedPath the same for a host that is reached over SSH, and may be the controller
+     * @param affectsAccounts whether the step may change the home directory of a user
      */
-    public record Effects(boolean affectsReads, Optional<Path> controllerPath) {
+    public record Effects(
+            boolean affectsReads, Optional<Path> controllerPath, Optional<Path> sharedPath, boolean affectsAccounts) {
         public static final Effects NONE = new Effects(false, Optional.empty());
+
+        public Effects(boolean affectsReads, Optional<Path> controllerPath) {
+            this(affectsReads, controllerPath, Optional.empty(), affectsReads);
+        }
     }
 
     /** One step on one host. {@code key} is the name of the module in the source. */
@@ -259,6 +266,19 @@ public final class StepWriter {
         return pendingEffects.stream()
                 .flatMap(effects -> effects.controllerPath().stream())
                 .toList();
+    }
+
+    /** Like {@link #listPendingControllerPaths(String)}, for the hosts that may be the controller. */
+    public List<Path> listPendingSharedPaths(String host) {
+        return Stream.concat(
+                        pendingEffects.stream(),
+                        entries.getOrDefault(host, List.of()).stream().map(Entry::effects))
+                .flatMap(effects -> effects.sharedPath().stream())
+                .toList();
+    }
+
+    public boolean hasPendingAccountChanges() {
+        return pendingEffects.stream().anyMatch(Effects::affectsAccounts);
     }
 
     /** Creates a step with the hosts and the settings of the current task. */

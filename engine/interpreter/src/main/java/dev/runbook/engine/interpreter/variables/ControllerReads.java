@@ -1,6 +1,7 @@
 package dev.runbook.engine.interpreter.variables;
 
 import dev.runbook.api.model.Sha256;
+import dev.runbook.engine.interpreter.stage.HostReader;
 import dev.runbook.engine.jinja.ControllerAccess;
 import dev.runbook.engine.jinja.ControllerAccess.PathProperty;
 import dev.runbook.engine.jinja.JinjaException;
@@ -39,7 +40,7 @@ public record ControllerReads(TaskScope scope, Optional<Path> template) implemen
     @Override
     public ZonedDateTime readClock() {
         scope.sources.stages().limits().noteEstimateIf(!scope.sources.stages().isUpToDate());
-        return ZonedDateTime.parse(readOnce("clock", () -> ZonedDateTime.now(ZoneId.systemDefault())));
+        return ZonedDateTime.parse(readOnce(HostReader.CLOCK, () -> ZonedDateTime.now(ZoneId.systemDefault())));
     }
 
     @Override
@@ -54,7 +55,7 @@ public record ControllerReads(TaskScope scope, Optional<Path> template) implemen
         var files = scope.sources.files();
         return files
                 .readOnce(
-                        "env " + name,
+                        HostReader.ENVIRONMENT + name,
                         () -> Stream.ofNullable(files.environment().ansible().get(name))
                                 .toList())
                 .stream()
@@ -104,7 +105,9 @@ public record ControllerReads(TaskScope scope, Optional<Path> template) implemen
         }
         var files = scope.sources.files();
         files.requireCurrentFiles(scope.host().name());
-        return files.environment().workingDirectory().resolve(name.endsWith("/") ? name + "." : name);
+        var path = files.environment().workingDirectory().resolve(name.endsWith("/") ? name + "." : name);
+        files.requireCurrentSharedFiles(List.of(path.normalize()), scope.host().name());
+        return path;
     }
 
     private String readOnce(String key, Supplier<Object> source) {

@@ -17,7 +17,7 @@ public record HostPaths(TaskScope scope) {
                         findVariable(match.group(1).replaceAll("[{}]", "")).orElse(match.group())));
         return TILDE.matcher(expanded)
                 .replaceFirst(match -> Matcher.quoteReplacement(
-                        match.group(1) == null ? findVariable("HOME").orElseThrow() : getHome(match.group(1))));
+                        match.group(1) == null ? findVariable("HOME").orElseThrow() : getCurrentHome(match.group(1))));
     }
 
     /** Expands a path and makes it absolute. Ansible starts in the home directory of the login, or locally next to the playbook. */
@@ -34,6 +34,10 @@ public record HostPaths(TaskScope scope) {
 
     private List<String> listUsers() {
         return scope.sources.reads().getUsers(new TaskUser(scope).findHost());
+    }
+
+    private String getCurrentHome(String user) {
+        return scope.sources.reads().getCurrentHome(new TaskUser(scope).findHost(), user);
     }
 
     private String getHome(String user) {
@@ -53,7 +57,7 @@ public record HostPaths(TaskScope scope) {
             return Optional.of(resolve("."));
         }
         if (other.isPresent() && name.matches("HOME|USER|LOGNAME")) {
-            return name.equals("HOME") ? other.map(this::getHome) : other;
+            return name.equals("HOME") ? other.map(this::getCurrentHome) : other;
         }
         return scope.sources.reads().findEnvironmentVariable(user.findHost(), name);
     }

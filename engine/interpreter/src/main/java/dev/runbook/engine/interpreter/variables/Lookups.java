@@ -84,6 +84,11 @@ record Lookups(TaskScope scope) {
         Refusals.requireNoneLeft(options);
         if (name.equals("file") || name.equals("fileglob")) {
             files.requireCurrentFiles(scope.host().name());
+            // A pattern matches only within its directory.
+            var paths = streamNames(terms)
+                    .map(file -> name.equals("file") ? file : file.substring(0, file.lastIndexOf('/') + 1))
+                    .flatMap(file -> files.listCandidates("files", file, scope.task(), scope.play()).stream());
+            files.requireCurrentSharedFiles(paths.toList(), scope.host().name());
         }
         Stream<?> found = switch (name) {
             case "list" -> terms.stream();

@@ -24,7 +24,8 @@ public final class RandomSeeds {
 
     String draw() {
         var seed = seeds.computeIfAbsent(draws++, _ -> createSeed());
-        return reader.readOnController("random seed", () -> List.of(seed)).getFirst();
+        return reader.readOnController(HostReader.RANDOM_SEED, () -> List.of(seed))
+                .getFirst();
     }
 
     private static String createSeed() {

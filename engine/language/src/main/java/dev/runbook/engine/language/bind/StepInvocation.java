@@ -196,6 +196,13 @@ public final class StepInvocation<P extends Record> {
         return Optional.of(new ParameterValue.UnfinishedParameters(rest, capture.apply(rest.references())));
     }
 
+    /** Returns the parameters that the interpreter has evaluated for a host. */
+    public Optional<Record> findParametersOf(String host) {
+        return parameters instanceof ParameterValue.HostParameters(var records)
+                ? Optional.ofNullable(records.get(host))
+                : Optional.empty();
+    }
+
     /** Returns this invocation with the result of {@link #bindTask} for each host. */
     public StepInvocation<P> withHostParameters(Map<String, Record> bound) {
         return new StepInvocation<>(type, conditions, new ParameterValue.HostParameters(bound), entry, environment);

@@ -133,6 +133,12 @@ record RunGuard(String name, Moment moment, Set<Course> courses, String observes
                     "A unit that a task has stopped, and has not started again, is running or cannot be queried.",
                     new Refuses(false, (run, _) -> run.units.checkBeforeResume(run.listAvailableHosts(), run.intent))),
             new RunGuard(
+                    "changed read",
+                    Moment.AFTER_RECONCILING,
+                    EnumSet.of(Course.AFTER_STOP, Course.RETRY),
+                    "A value that the remaining tasks rest on has changed since the run stopped, and decides them differently.",
+                    new Refuses(true, (run, _) -> run.stages.findChangedDecisions())),
+            new RunGuard(
                     "start during pause",
                     Moment.BEFORE_STEP,
                     EnumSet.range(Course.NEW_RUN, Course.RETRY),

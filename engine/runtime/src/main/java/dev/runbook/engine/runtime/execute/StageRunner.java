@@ -81,6 +81,10 @@ final class StageRunner {
         return getPlan().hasLastStage() ? Optional.empty() : source.findObstacle();
     }
 
+    List<RunOutcome.UnresolvedAction> findChangedDecisions() {
+        return source.findChangedDecisions(log.state());
+    }
+
     /** Returns the commands that may run again only with the operator's consent. */
     List<UnknownOutcomeAction> findUndecidedCommands() {
         var commands = new ArrayList<>(UnknownOutcomeAction.findAll(log.state(), nodeJournals));

@@ -45,6 +45,11 @@ public interface StageSource {
     /** Sets what to call before the source waits for a {@code pause} task, during which people may act on the hosts. */
     default void setPauseListener(Runnable listener) {}
 
+    /** Returns how a change since the run stopped would decide the remaining tasks differently. */
+    default List<RunOutcome.UnresolvedAction> findChangedDecisions(RunState state) {
+        return List.of();
+    }
+
     /** Returns a source that answers every call with {@link Unavailable}. */
     static StageSource unavailable(String reason) {
         return new StageSource() {

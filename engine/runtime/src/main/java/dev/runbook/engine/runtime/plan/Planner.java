@@ -679,6 +679,12 @@ public final class Planner {
                                 Optional.empty(),
                                 hidesNotes ? Optional.empty() : planned.routineNote()));
                 planned.question().ifPresent(questions::add);
+                if (planned.question().isPresent()
+                        && step.when().orElse(null) instanceof StepWhenCondition.TaskCondition(var _, var origin, var _)
+                        && origin.isPresent()) {
+                    // The operator may change any host before the answer, so no later task may be planned as done.
+                    states.replaceAll((_, known) -> known.withStaleFiles());
+                }
                 yield planned.commits();
             }
         };

@@ -31,6 +31,7 @@ import java.util.stream.Stream;
  * @param inventory the hashes of the inventory entries of the plan's hosts
  * @param impact sentences that describe the impact on the current data, if that is known
  * @param tasks for a playbook, the tasks that its run prints and counts
+ * @param evaluation present if the interpreter has evaluated the tasks
  */
 public record SavedPlan(
         Plan plan,
@@ -38,7 +39,8 @@ public record SavedPlan(
         SequencedMap<String, HostFingerprint> fingerprints,
         SortedMap<String, String> inventory,
         List<String> impact,
-        Optional<List<TaskRecord>> tasks) {
+        Optional<List<TaskRecord>> tasks,
+        Optional<SavedEvaluation> evaluation) {
     public SavedPlan {
         impact = List.copyOf(impact);
         inventory = Collections.unmodifiableSortedMap(new TreeMap<>(inventory));
@@ -65,11 +67,12 @@ public record SavedPlan(
                 new StalePlanCheck(catalog).computeFingerprints(facts),
                 inventory,
                 impact,
+                Optional.empty(),
                 Optional.empty());
     }
 
-    public SavedPlan withTasks(Optional<List<TaskRecord>> records) {
-        return new SavedPlan(plan, call, fingerprints, inventory, impact, records);
+    public SavedPlan withTasks(Optional<List<TaskRecord>> records, Optional<SavedEvaluation> evaluated) {
+        return new SavedPlan(plan, call, fingerprints, inventory, impact, records, evaluated);
     }
 
     public List<Problem> findChangedFiles(Catalog catalog, ControllerFileAccess files) {

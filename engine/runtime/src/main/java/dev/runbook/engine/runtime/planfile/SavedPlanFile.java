@@ -74,7 +74,8 @@ public final class SavedPlanFile {
             List<Problem> warnings,
             Optional<List<String>> impact,
             Optional<List<InspectedPath>> paths,
-            Optional<List<TaskRecord>> tasks) {}
+            Optional<List<TaskRecord>> tasks,
+            Optional<SavedEvaluation> evaluation) {}
 
     private record StepEntry(
             int index,
@@ -187,7 +188,8 @@ public final class SavedPlanFile {
                 plan.warnings(),
                 Optional.of(saved.impact()).filter(impact -> !impact.isEmpty()),
                 Optional.of(plan.facts().paths()).filter(paths -> !paths.isEmpty()),
-                saved.tasks());
+                saved.tasks(),
+                saved.evaluation());
     }
 
     private static StepEntry convertStep(PlannedStep step) {
@@ -226,7 +228,8 @@ public final class SavedPlanFile {
                 fingerprints,
                 content.inventory(),
                 content.impact().orElse(List.of()),
-                content.tasks());
+                content.tasks(),
+                content.evaluation());
     }
 
     private static PlannedStep convertStep(StepEntry step) {

@@ -1,0 +1,231 @@
+package dev.runbook.embedded;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.runbook.api.model.ConfirmationPrompt;
+import dev.runbook.engine.controller.caller.RunListener;
+import dev.runbook.engine.controller.planning.PlanResult;
+import dev.runbook.engine.controller.stages.StageDriver;
+import dev.runbook.engine.controller.testing.LocalShellsTestBase;
+import dev.runbook.engine.language.RunbookLoadRequest;
+import dev.runbook.engine.runtime.execute.RunOutcome;
+import dev.runbook.engine.runtime.journal.RunEvent;
+import dev.runbook.engine.runtime.planfile.SavedPlan;
+import dev.runbook.engine.runtime.planfile.SavedPlanFile;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests that a run which has waited repeats the reads on which its remaining tasks rest. */
+class RepeatedReadsTest extends LocalShellsTestBase {
+    private static final String PLAY = "- hosts: a\n  tasks:\n";
+    private static final String FIND = "  - {find: {paths: DIR/data}, register: found}\n";
+    private static final String GUARDED = "  - {shell: echo erased >DIR/out, when: found.matched == 1}\n";
+
+    @BeforeEach
+    void writeFiles() throws IOException {
+        Files.createDirectory(directory.resolve("data"));
+        Files.writeString(directory.resolve("data/old.yml"), "value: old");
+    }
+
+    private void changeFiles() {
+        try {
+            Files.writeString(directory.resolve("data/old.yml"), "value: newer");
+            Files.writeString(directory.resolve("data/new.yml"), "value: new");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private RunOutcome applyAfterConfirmation(String tasks) throws Exception {
+        try (var plan = prepare(PLAY + tasks)) {
+            plan.noteWait();
+            changeFiles();
+            return engine.apply(plan, listener).outcome();
+        }
+    }
+
+    private String save(String tasks) throws Exception {
+        try (var plan = prepare(PLAY + tasks)) {
+            var saved = SavedPlan.of(
+                    engine.catalog(), plan.plan(), plan.call(), plan.inventory().get(), List.of());
+            return SavedPlanFile.write(
+                    engine.catalog(),
+                    saved.withTasks(plan.listTasks(), plan.driver().map(StageDriver::saveEvaluation)));
+        }
+    }
+
+    private RunOutcome applySaved(String text) throws Exception {
+        var read = (SavedPlanFile.ParseResult.ParsedPlan) SavedPlanFile.read(engine.catalog(), "plan", text);
+        try (var plan = (PlanResult.PreparedPlan) engine.plan(read.saved(), createRequest(), problems::addAll)) {
+            return engine.apply(plan, listener).outcome();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                FIND + GUARDED,
+                FIND + "  - assert: {that: found.matched == 1}\n  - shell: echo >DIR/out",
+                "  - {stat: {path: DIR/data/old.yml}, register: s}\n  - {shell: echo >DIR/out, when: s.stat.size == 10}",
+                "  - copy: {dest: DIR/out, content: \"{{ lookup('file', 'DIR/data/old.yml') }}\"}",
+                "  - {shell: 'echo {{ item }} >DIR/out', with_fileglob: 'DIR/data/*'}",
+                "  - {template: {src: '{{ item }}', dest: DIR/out}, with_first_found: [DIR/data/new.yml, DIR/data/old.yml]}"
+            })
+    void refusesPlanWhoseDecisionHasChanged(String tasks) throws Exception {
+        var saved = save(tasks);
+
+        assertThat(applyAfterConfirmation(tasks)).isInstanceOf(RunOutcome.NotStartedOutcome.class);
+        assertThat(applySaved(saved)).isInstanceOf(RunOutcome.NotStartedOutcome.class);
+        assertThat(directory.resolve("out")).doesNotExist();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "  - include_vars: DIR/data/old.yml\n  - copy: {dest: DIR/out, content: '{{ value }}'}",
+                "  - copy: {dest: DIR/out, src: DIR/data/}"
+            })
+    void refusesConfirmedPlanWhoseSourceHasChanged(String tasks) throws Exception {
+        assertThat(applyAfterConfirmation(tasks)).isInstanceOf(RunOutcome.NotStartedOutcome.class);
+    }
+
+    @Test
+    void ignoresChangesThatDecideNothing() throws Exception {
+        extraVariables.add(new RunbookLoadRequest.InputArgument("greeting=hello", "-e"));
+        var tasks = FIND + """
+              - {slurp: {src: DIR/data/old.yml}, register: log}
+              - debug: {msg: '{{ log.content }} {{ found.matched }}'}
+              - shell: "echo {{ greeting }} {{ now() }} {{ ansible_date_time.iso8601_micro }} {{ 999999 | random }} >>DIR/out"
+                when: found.matched > 0 and 'value' in log.content | b64decode
+            """;
+        var saved = save(tasks);
+
+        assertThat(applyAfterConfirmation(tasks)).isInstanceOf(RunOutcome.SuccessOutcome.class);
+        extraVariables.clear();
+        assertThat(applySaved(saved)).isInstanceOf(RunOutcome.SuccessOutcome.class);
+    }
+
+    @Test
+    void laterStageUsesTheRepeatedRead() throws Exception {
+        var outcome = applyAfterConfirmation(FIND + """
+              - {command: 'true', register: first}
+              - shell: echo {{ first.rc }} {{ found.matched }} >DIR/out
+            """);
+
+        assertThat(outcome).isInstanceOf(RunOutcome.SuccessOutcome.class);
+        assertThat(directory.resolve("out")).hasContent("0 2");
+    }
+
+    @Test
+    void savedPlanStoresNoSecretArgumentAndNeedsItForItsGuard() throws Exception {
+        extraVariables.add(new RunbookLoadRequest.InputArgument("db_password=hunter2", "-e"));
+        var saved = save(FIND + GUARDED);
+        extraVariables.clear();
+
+        assertThat(saved).doesNotContain("hunter2");
+        assertThatThrownBy(() -> applySaved(saved)).hasMessageContaining("cannot repeat the reads");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{prompt: Ready}", "{prompt: Ready}, register: answer"})
+    void tasksAfterPauseReadNewFiles(String pause) throws Exception {
+        var operator = new RunListener() {
+            @Override
+            public void accept(RunEvent event) {}
+
+            @Override
+            public Future<Boolean> confirm(ConfirmationPrompt question) {
+                changeFiles();
+                return CompletableFuture.completedFuture(true);
+            }
+
+            @Override
+            public Future<String> ask(String prompt, boolean echoes) {
+                changeFiles();
+                return CompletableFuture.completedFuture("");
+            }
+        };
+        Files.writeString(directory.resolve("inventory.yml"), "all: {hosts: {a: {ansible_host: 192.0.2.1}}}");
+        try (var plan = prepare(PLAY + """
+              - template: {src: DIR/data/old.yml, dest: DIR/before}
+              - {pause: %s}
+              - template: {src: DIR/data/old.yml, dest: DIR/after}
+              - copy: {dest: DIR/out, content: "{{ lookup('file', 'DIR/data/new.yml') }}"}
+            """.formatted(pause))) {
+            assertThat(engine.apply(plan, operator).outcome()).isInstanceOf(RunOutcome.SuccessOutcome.class);
+        }
+
+        assertThat(directory.resolve("after")).hasContent("value: newer");
+        assertThat(directory.resolve("out")).hasContent("value: new");
+    }
+
+    @Test
+    void lookupFollowsCommandOnControllerThatIsReachedOverSsh() throws Exception {
+        Files.writeString(directory.resolve("inventory.yml"), "all: {hosts: {a: {ansible_host: 127.0.0.1}}}");
+
+        apply(PLAY + """
+              - shell: echo new >DIR/data/old.yml
+              - copy: {dest: DIR/out, content: "{{ lookup('file', 'data/old.yml') }}"}
+            """);
+
+        assertThat(directory.resolve("out")).hasContent("new");
+    }
+
+    @Test
+    void expandsHomeDirectoryAfterEarlierCommand() throws Exception {
+        var getent = Files.createDirectory(directory.resolve("bin")).resolve("getent");
+        Files.writeString(getent, "#!/bin/sh\necho app:x:1:1::$(cat " + directory + "/home):/bin/sh\n");
+        assertThat(getent.toFile().setExecutable(true)).isTrue();
+        Files.writeString(directory.resolve("home"), directory.toString());
+        shellWrapper = "PATH=" + getent.getParent() + ":$PATH; ";
+
+        apply(PLAY + """
+              - copy: {dest: ~app/first, content: text}
+              - shell: echo DIR/data >DIR/home
+              - copy: {dest: ~app/second, content: text}
+            """);
+
+        assertThat(directory.resolve("first")).exists();
+        assertThat(directory.resolve("data/second")).exists();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "  - shell: test -e DIR/ready\n",
+                "  - {copy: {dest: DIR/kept, content: a}, vars: {runbook_checkpoint: true}}\n"
+                        + "  - {shell: test -e DIR/ready, changed_when: false}\n"
+            })
+    void resumeRefusesWhileGuardHasChanged(String failing) throws Exception {
+        var run = apply(PLAY + FIND + failing + GUARDED).run();
+        Files.createFile(directory.resolve("ready"));
+        changeFiles();
+
+        assertThat(resume(run)).isInstanceOf(RunOutcome.NotStartedOutcome.class);
+        assertThat(directory.resolve("out")).doesNotExist();
+
+        Files.delete(directory.resolve("data/new.yml"));
+        assertThat(resume(run)).isInstanceOf(RunOutcome.SuccessOutcome.class);
+        assertThat(engine.store().readsPath(run)).doesNotExist();
+    }
+
+    @Test
+    void resumeIgnoresChangesOfTheRunItself() throws Exception {
+        var run = apply(PLAY + FIND + "  - shell: touch DIR/data/own; test -e DIR/ready\n" + GUARDED)
+                .run();
+        Files.createFile(directory.resolve("ready"));
+        Files.writeString(directory.resolve("data/own"), "grown");
+
+        assertThat(resume(run)).isInstanceOf(RunOutcome.SuccessOutcome.class);
+        assertThat(directory.resolve("out")).exists();
+    }
+}
