@@ -244,15 +244,7 @@ public final class RunTakeover {
                             && !state.steps().containsKey(step.index()))
                     .forEach(step ->
                             events.add(step.toWriteAheadEvent(engine.clock().instant())));
-            var afterRollback = state.findLastCheckpoint().isPresent()
-                    ? RunEvent.ExitState.PARTLY_APPLIED
-                    : RunEvent.ExitState.ROLLED_BACK;
-            if (RunDecision.findReasonToStop(state).isPresent()) {
-                afterRollback = RunEvent.ExitState.STOPPED;
-            }
-            events.add(new RunEvent.RunEnded(
-                    engine.clock().instant(),
-                    state.cause().isPresent() ? afterRollback : RunEvent.ExitState.SUCCEEDED));
+            events.add(new RunEvent.RunEnded(engine.clock().instant(), RunDecision.inferEnding(state)));
         }
         return new RunOwnershipTransfer.TakeoverResult.SuccessfulTakeover(events, taken.claim(), taken.unreachable());
     }

@@ -5,6 +5,7 @@ import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.OperationFailure;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.engine.runtime.journal.HostPlanFile.StoredPlan;
+import dev.runbook.engine.runtime.journal.MarkRevertedAction;
 import dev.runbook.engine.runtime.journal.RunPlan;
 import dev.runbook.engine.runtime.journal.RunState;
 import dev.runbook.engine.transport.NodeSet;
@@ -17,6 +18,7 @@ import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Keeps an unfinished run from undoing or overwriting the work of a later run, which can exist after {@code runbook
@@ -123,13 +125,14 @@ public record LaterRunGuard(NodeSet fleet, String run, RunState state) {
     }
 
     private Optional<String> findRevertedRun(String later, String host) throws NodeUnreachableException, IOException {
-        var name = RunOwnershipTransfer.readStoredPlan(fleet.node(host), later)
-                .map(stored -> stored.began().runbook())
-                .orElse("");
-        return name.startsWith(RevertPlanBuilder.NAME_PREFIX)
+        var reverted = RunOwnershipTransfer.readStoredPlan(fleet.node(host), later).stream()
+                .flatMap(stored -> stored.planned().plan().streamActions())
+                .flatMap(action -> action instanceof MarkRevertedAction mark ? Stream.of(mark.runId()) : Stream.empty())
+                .findFirst();
+        return reverted.isPresent()
                         && !RunOwnershipTransfer.hasRollbackStarted(
                                 fleet.node(host).readJournal(later))
-                ? Optional.of(name.substring(RevertPlanBuilder.NAME_PREFIX.length()))
+                ? reverted
                 : Optional.empty();
     }
 

@@ -37,8 +37,6 @@ import java.util.stream.Stream;
  * @param run the ID of the finished run
  */
 public record RevertPlanBuilder(NodeSet fleet, String run, RunState state) {
-    /** The start of a revert's name. The ID of the reverted run follows. */
-    public static final String NAME_PREFIX = "Revert of run ";
 
     /** Marks a step that takes back a concealed change, so that the revert of the revert has no diff either. */
     private static final StepExecutionRole CONCEALED = new StepExecutionRole("CONCEALED");
@@ -111,7 +109,8 @@ public record RevertPlanBuilder(NodeSet fleet, String run, RunState state) {
                     Optional.empty(),
                     task));
         });
-        return new Planner.PlanningResult.SuccessfulPlan(new Plan(identity, NAME_PREFIX + run, steps, facts, problems));
+        return new Planner.PlanningResult.SuccessfulPlan(
+                new Plan(identity, "Revert of run " + run, steps, facts, problems));
     }
 
     private static PlannedStep createMarkStep(SequencedMap<String, HostPlan> hosts, boolean isPartial) {

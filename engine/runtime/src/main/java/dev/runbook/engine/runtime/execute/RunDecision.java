@@ -470,6 +470,17 @@ public record RunDecision(RunState journal, Observations seen, RunIntent intent)
                 : RollbackObstacle.find(journal);
     }
 
+    /** Returns how a run has ended, if its hosts report only that it has. */
+    public static ExitState inferEnding(RunState journal) {
+        if (journal.cause().isEmpty()) {
+            return ExitState.SUCCEEDED;
+        }
+        if (findReasonToStop(journal).isPresent()) {
+            return ExitState.STOPPED;
+        }
+        return journal.findLastCheckpoint().isPresent() ? ExitState.PARTLY_APPLIED : ExitState.ROLLED_BACK;
+    }
+
     private static Optional<Course> findCourseOfResume(RunState journal) {
         return findCourse(journal, new RunIntent.Resume(List.of()));
     }

@@ -19,10 +19,14 @@ import java.util.Optional;
  */
 @StoredName("run.mark-reverted")
 public record MarkRevertedAction(String run, String revert, boolean isReverted) implements RevertAction {
+    /** Returns the ID of the reverted run. */
+    public String runId() {
+        return run.substring(run.lastIndexOf('/') + 1);
+    }
 
     @Override
     public String describe() {
-        return "mark run " + run.substring(run.lastIndexOf('/') + 1) + (isReverted ? " as reverted" : " as applied");
+        return "mark run " + runId() + (isReverted ? " as reverted" : " as applied");
     }
 
     @Override
