@@ -19,6 +19,11 @@ import java.util.Optional;
 /**
  * Decides what a process does next with a run. The decision is a pure function of the journal, the observations of the
  * process and the operator's intent. {@link RunExecutor} carries out each answer, and then asks again.
+ *
+ * <p>The events of the journal set the phase. A run goes from {@code NEW} through {@code FORWARD} and {@code COMMITTING} to
+ * {@code COMMITTED}, or through {@code FAILED} to {@code BACKWARD}. The endings {@code STUCK} and {@code INTERRUPTED} keep
+ * the phase, {@code PAUSED} is a phase too, and every other ending leads to {@code ENDED}. A change without an undo is a
+ * {@link RollbackObstacle}. The run then ends as {@code STOPPED}, and accepts a resume if its failed task can be repeated.
  */
 public record RunDecision(RunState journal, Observations seen, RunIntent intent) {
     /** What a process does with a run if every guard passes and no step fails. */
@@ -109,6 +114,7 @@ public record RunDecision(RunState journal, Observations seen, RunIntent intent)
      * Ends the process.
      *
      * @param ending what the journal records, or empty if the run stays as the process has found it
+     * @param releasesLocks whether the process asks the hosts to release their locks. A lost host keeps its lock.
      */
     record End(RunOutcome outcome, boolean checksLogins, Optional<ExitState> ending, boolean releasesLocks)
             implements Next {}
@@ -171,6 +177,7 @@ public record RunDecision(RunState journal, Observations seen, RunIntent intent)
             case Observations.RetryRefused(var failure) -> {
                 int checkpoint = journal.findLastCheckpoint().orElseThrow();
                 var step = listSteps().get(checkpoint).name();
+                // Nothing has run since the checkpoint, so the run pauses there again.
                 yield new CheckLogins(new StopCause.HostLost(
                         checkpoint, step, failure.host(), failure.failure().summary()));
             }

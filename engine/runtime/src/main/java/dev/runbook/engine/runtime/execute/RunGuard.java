@@ -216,7 +216,7 @@ record RunGuard(String name, Moment moment, Set<Course> courses, String observes
     /** The check that a guard performs. Its type determines what happens if the check fails. */
     sealed interface Check {}
 
-    /** The process changes nothing. */
+    /** The process changes nothing. A new, committed or stopped run releases its locks in any case. */
     record Refuses(boolean releasesLocks, BiFunction<RunExecutor, RunState, List<RunOutcome.UnresolvedAction>> find)
             implements Check {}
 
