@@ -16,8 +16,14 @@ public final class SecretOptions {
     @Option(
             names = {"-e", "--extra-vars"},
             paramLabel = "@FILE",
-            description = "A YAML file with the secret inputs of the run, which are never stored. Can be repeated.")
+            description =
+                    "A YAML file with the secret inputs of the run, which are never stored. A playbook that has stopped also accepts new values of variables. Can be repeated.")
     List<String> secretValues = new ArrayList<>();
+
+    /** Returns the arguments that may set variables, as opposed to those that only accept a problem. */
+public List<RunbookLoadRequest.InputArgument> listVariables(CommandEnvironment environment) {
+ var request = buildRequest(environment);
+ return request.values().stream().filter(value -> !AllowedProblems.isOnlyCodes(value, request.environment())).toList(); }
 
     /**
      * Reads the runbook's secret inputs from the {@code -e} arguments, and reports errors and warnings to the consumer.

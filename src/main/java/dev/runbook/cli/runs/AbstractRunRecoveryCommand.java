@@ -55,6 +55,11 @@ abstract sealed class AbstractRunRecoveryCommand implements Callable<Integer>
         var terminal = Terminal.of(environment, options.output);
         var problems = new ArrayList<Problem>();
         var secrets = loadSecrets(problems::add);
+        // Only the run can tell whether a value is a secret.
+        var exposed = problems.stream()
+                .filter(problem -> problem.code().equals("secret-in-arguments"))
+                .toList();
+        problems.removeAll(exposed);
         terminal.printProblems(problems);
         if (problems.stream().anyMatch(Problem::isError)) {
             return ExitCode.BAD_INPUT.number();
@@ -78,6 +83,9 @@ abstract sealed class AbstractRunRecoveryCommand implements Callable<Integer>
         var code = switch (engine.takeOver(request, new RecoveryPrinter(terminal, options.assumeYes()))) {
             case TakeoverResult.AvailableRun(var run) -> {
                 try {
+                    if (!run.listUnneededSecrets().containsAll(secrets.values().keySet())) {
+                        terminal.printProblems(exposed);
+                    }
                     Invocation.installDefaultInventories(run.startEvent().call().inventories());
                     yield finishRun(
                             new RunRecoveryWorkflow(

@@ -21,7 +21,8 @@ import picocli.CommandLine.Mixin;
             "Continues a run whose process was killed or interrupted, or that needs manual intervention.",
             "Actions that may have completed are checked before they are repeated. If the result cannot be determined,"
                     + " you must decide how to proceed.",
-            "A run that was rolling back continues to roll back."
+            "A run that was rolling back continues to roll back.",
+            "If a playbook has stopped, you can first correct the failed task and the later ones."
         })
 public final class ResumeCommand extends AbstractRunRecoveryCommand {
     @Mixin
@@ -42,6 +43,6 @@ public final class ResumeCommand extends AbstractRunRecoveryCommand {
     @Override
     ExitCode finishRun(RunRecoveryWorkflow session, PreviousRun run) throws UsageException, IOException {
         run.setAllowsRunningUnits(secrets.allowsRunningUnits(environment));
-        return session.resume(run, inDoubt.parseDecisions());
+        return session.resume(run, inDoubt.parseDecisions(), secrets.listVariables(environment));
     }
 }

@@ -10,10 +10,13 @@ import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.Engine;
 import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.controller.reports.FailureFormatter;
+import dev.runbook.engine.controller.reports.ReportExtension;
 import dev.runbook.engine.controller.reports.RunHistoryFormatter;
+import dev.runbook.engine.controller.reports.json.JsonOutputMapper;
 import dev.runbook.engine.controller.reports.json.RunJsonOutputMapper;
 import dev.runbook.engine.controller.runs.PreviousRun;
 import dev.runbook.engine.controller.runs.RunResult;
+import dev.runbook.engine.controller.stages.Correction;
 import dev.runbook.engine.controller.store.DecryptedFileCleaner;
 import dev.runbook.engine.controller.takeover.RecoveryRequest;
 import dev.runbook.engine.language.RunbookLoadRequest;
@@ -27,6 +30,7 @@ import dev.runbook.engine.runtime.execute.ServiceHolds;
 import dev.runbook.engine.runtime.execute.UnknownOutcomeAction;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunState;
+import dev.runbook.engine.runtime.text.PlanSummaryFormatter;
 import dev.runbook.engine.transport.NodeSet;
 import dev.runbook.etcd.operations.EtcdRunSummary;
 import java.io.IOException;
@@ -52,14 +56,18 @@ record RunRecoveryWorkflow(
         RunResult execute(NodeSet fleet, RunProgressPrinter view) throws UsageException, IOException;
     }
 
-    ExitCode resume(PreviousRun run, List<UnknownOutcomeAction.UserDecision> decisions)
+    /** Resumes a run. {@code values} are the arguments of {@code -e}. */
+    ExitCode resume(
+            PreviousRun run,
+            List<UnknownOutcomeAction.UserDecision> decisions,
+            List<RunbookLoadRequest.InputArgument> values)
             throws UsageException, IOException {
         if (run.hasEnded() && !run.goesForward()) {
             return reportRunThatCannotBeResumed(run);
         }
         var code = engine.store().findSupersedingRun(run.runId()).isPresent()
                 ? rollBack(run, decisions)
-                : continueRun(run, decisions);
+                : continueRun(run, decisions, values);
         // A superseded run can only be rolled back, which is no success for a resume. The hosts may have revealed that.
         return code == ExitCode.DONE
                         && engine.store().findSupersedingRun(run.runId()).isPresent()
@@ -67,9 +75,14 @@ record RunRecoveryWorkflow(
                 : code;
     }
 
-    private ExitCode continueRun(PreviousRun run, List<UnknownOutcomeAction.UserDecision> decisions)
+    private ExitCode continueRun(PreviousRun run, List<UnknownOutcomeAction.UserDecision> decisions, List<RunbookLoadRequest.InputArgument> values)
             throws UsageException, IOException {
-        run.requireResumable();
+        var correction = engine.findCorrection(run, inventory.withValues(values));
+        if (correction.isEmpty()) {
+            run.requireResumable();
+        } else if (!printCorrection(run, correction.get())) {
+            return ExitCode.BAD_INPUT;
+        }
         run.describeStaleResults().ifPresent(terminal::printNote);
         if (run.state().isStopped()) {
             RemainingChanges.describeRiskOfResume(run.state())
@@ -78,12 +91,15 @@ record RunRecoveryWorkflow(
         var hosts = String.join(", ", run.startEvent().hosts());
         var question = RunDecision.resumesRollback(run.state())
                 ? "Run " + run.runId() + " was rolling back. Continue the rollback on " + hosts + "?"
-                : "Resume run " + run.runId() + " on " + hosts + describeNextStep(run.state()) + "?";
+                : "Resume run " + run.runId() + " on " + hosts
+                        + (correction.isPresent() ? " with this plan" : describeNextStep(run.state())) + "?";
         return confirmAndExecute(
                 run,
                 RecoveryRequest.Purpose.RESUME,
                 question,
-                (fleet, view) -> engine.resume(run, fleet, decisions, view),
+                (fleet, view) -> correction.isPresent()
+                        ? engine.resume(run, correction.get(), fleet, decisions, view)
+                        : engine.resume(run, fleet, decisions, view),
                 RunProgressPrinter::printRunResult);
     }
 
@@ -131,6 +147,32 @@ record RunRecoveryWorkflow(
                         "",
                         (fleet, view) -> engine.resume(run, fleet, List.of(), view),
                         RunProgressPrinter::printRunResult);
+    }
+
+    /** Prints the plan of a corrected playbook. Returns false after errors in the inventory. */
+    private boolean printCorrection(PreviousRun run, Correction correction) throws UsageException {
+        var opened = engine.connect(run, inventory, printer());
+        if (opened.isEmpty()) {
+            return false;
+        }
+        try (var fleet = opened.get()) {
+            var preview = correction.preview(fleet);
+            terminal.printProblems(preview.plan().warnings());
+            terminal.println(
+                    "Changed since run " + run.runId() + " was planned: " + correction.describeChanges() + ".");
+            preview.notes().forEach(note -> terminal.println("  - " + note));
+            if (terminal.isJsonEnabled()) {
+                terminal.emitJson(JsonOutputMapper.of(preview.plan()));
+            }
+            terminal.println("New plan for the remaining tasks:");
+            terminal.printWrapped(new PlanSummaryFormatter(terminal.style(), ReportExtension.listInstalledCondensers())
+                    .renderSteps(preview.plan()));
+            if (!preview.laterTasks().isEmpty()) {
+                terminal.println("The tasks after those depend on results, and are planned during the run. Expected: "
+                        + String.join(", ", preview.laterTasks()) + ".");
+            }
+            return true;
+        }
     }
 
     private static String describeNextStep(RunState state) {

@@ -24,6 +24,8 @@ final class FailingRun implements AutoCloseable {
     private static final Pattern UNKNOWN_OUTCOME =
             Pattern.compile("(?m)^ +([a-c, ]+): may have run .*?(?:task|load) (\\S+?)[ `].*\\[task .*, (\\d+):[a-c]]");
 
+    private static final String NOTES = "/srv/files/notes";
+
     private final Failure failure;
     private final DesignRules rules;
     private final BootedHosts hosts;
@@ -36,6 +38,7 @@ final class FailingRun implements AutoCloseable {
     private final StringBuilder transcript = new StringBuilder();
 
     private String runId = "";
+    private boolean isEdited;
 
     /** A fault that makes a playbook fail, and Ansible's run with that fault. */
     record Failure(Fault fault, AnsibleRun ansible, DesignRules rules) {}
@@ -85,6 +88,38 @@ final class FailingRun implements AutoCloseable {
 
     void removeFault() throws IOException {
         failure.fault().remove(hosts);
+    }
+
+    /**
+     * Does what an operator may do during a stop, without changing how the playbook must end: edits the failed task, adds
+     * a task after the others, and leaves a file on each host.
+     */
+    void editPlaybookAndHosts() throws IOException {
+        var edited = new StringBuilder("# Every task has moved to another line.\n");
+        for (var line : rules.playbook().text().lines().toList()) {
+            boolean hasFailed = line.contains("{name: " + rules.failedTask() + ",");
+            edited.append(
+                            hasFailed
+                                    ? line.replaceAll("/(opt|run)/(?!faults)", "/$1/./")
+                                            .replace("test -e", "test -f")
+                                            .replace("{name: tool}", "{name: [tool], state: present}")
+                                    : line)
+                    .append('\n');
+        }
+        edited.append("    - {name: added, copy: {dest: /run/added, content: x}}\n");
+        Files.writeString(playbook, edited);
+        transcript.append(edited);
+        for (var host : BootedHosts.NAMES) {
+            Files.writeString(hosts.resolve(host, NOTES), host);
+        }
+        isEdited = true;
+    }
+
+    private void checkEdits() throws IOException {
+        for (var host : BootedHosts.NAMES) {
+            check(Files.exists(hosts.resolve(host, "/run/added")), "the added task has not run on " + host);
+            check(Files.deleteIfExists(hosts.resolve(host, NOTES)), "the operator's file is gone on " + host);
+        }
     }
 
     /** Resumes the run, which must end like Ansible's run without a fault. */
@@ -154,6 +189,9 @@ final class FailingRun implements AutoCloseable {
     }
 
     private void checkHostsAfterSuccess(AnsibleRun reference) throws IOException {
+        if (isEdited) {
+            checkEdits();
+        }
         checkFiles(AnsibleRun.applyChanges(initial, reference.tasks()));
         // A run that has gone back to a checkpoint repeats the commands that follow it.
         if (rules.mustStop()) {

@@ -60,21 +60,24 @@ class NeverWorseThanAnsibleTest {
 
     /**
      * The seeds cover rollbacks after {@code always} (3), to a checkpoint (4) and of a package (6), and stops in a
-     * restart (10), in a block (16), in a loop with {@code serial} (44) and in a package (439).
+     * restart (10), in a block (16), in a loop with {@code serial} (44) and in a package (439). Two of them run again with edits of the failed task and the hosts during the stop.
      */
     @TestFactory
     @Tag("ansible")
     Stream<DynamicTest> rollsBackOrStopsAndResumes() {
-        return createTests(LongStream.of(3, 4, 6, 10, 16, 44, 439), seed -> checkCase(seed, this::replayAnsible));
+        return Stream.concat(
+                createTests(
+                        LongStream.of(3, 4, 6, 10, 16, 44, 439), seed -> checkCase(seed, false, this::replayAnsible)),
+                createTests(LongStream.of(16, 44), seed -> checkCase(seed, true, this::replayAnsible)));
     }
 
-    /** The property {@code cases} sets the number of playbooks, and {@code seed} the seed of the first. */
+    /** The property {@code cases} sets the number of playbooks, and {@code seed} the seed of the first. A playbook with an even seed is edited during its stop. */
     @TestFactory
     @Tag("thorough")
     Stream<DynamicTest> rollsBackOrStopsAndResumesManyPlaybooks() {
         long first = Long.getLong("seed", 1);
         var seeds = LongStream.range(first, first + Integer.getInteger("cases", 500));
-        return createTests(seeds, seed -> checkCase(seed, this::runAnsible));
+        return createTests(seeds, seed -> checkCase(seed, seed % 2 == 0, this::runAnsible));
     }
 
     @Test
@@ -98,13 +101,16 @@ class NeverWorseThanAnsibleTest {
         return seeds.mapToObj(seed -> DynamicTest.dynamicTest("seed " + seed, () -> check.accept(seed)));
     }
 
-    private void checkCase(long seed, Oracle oracle) throws Exception {
+    private void checkCase(long seed, boolean edits, Oracle oracle) throws Exception {
         var playbook = PlaybookWithFaultsGenerator.generate(seed);
         var failure = findFailure(playbook, oracle);
         try (var run = new FailingRun(directory, image, failure)) {
             int status = run.apply();
             if (status != ExitCode.ROLLED_BACK.number()) {
                 run.removeFault();
+                if (edits && failure.rules().mustStop()) {
+                    run.editPlaybookAndHosts();
+                }
                 run.resume(oracle.run(playbook, Fault.NONE));
             }
             System.out.printf("seed %d: status %d after %s%n", seed, status, failure.fault());

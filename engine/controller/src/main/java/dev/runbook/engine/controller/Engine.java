@@ -34,6 +34,7 @@ import dev.runbook.engine.controller.runs.RevertPlan;
 import dev.runbook.engine.controller.runs.RunResult;
 import dev.runbook.engine.controller.runs.RunSecrets;
 import dev.runbook.engine.controller.runs.SupersededRunTracker;
+import dev.runbook.engine.controller.stages.Correction;
 import dev.runbook.engine.controller.stages.StageDriver;
 import dev.runbook.engine.controller.store.HiddenText;
 import dev.runbook.engine.controller.store.RunIdentityGenerator;
@@ -446,6 +447,28 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
         return continueRun(run, fleet, listener, run.goesForward(), executor -> executor.resume(decisions));
     }
 
+    /**
+     * Returns the changes that the operator has made to the playbook of a stopped run, to its files or to its variables.
+     *
+     * @param inventory see {@link #connect}. Its values are new extra variables.
+     * @throws UsageException if a resume would ignore a change
+     */
+    public Optional<Correction> findCorrection(PreviousRun run, RunbookLoadRequest inventory) throws UsageException {
+        return Correction.find(context(), run, run.completeInventories(inventory));
+    }
+
+    /** Resumes a stopped run with a correction whose {@linkplain Correction#preview preview} the operator has accepted. */
+    public RunResult resume(
+            PreviousRun run,
+            Correction correction,
+            NodeSet fleet,
+            List<UnknownOutcomeAction.UserDecision> decisions,
+            RunListener listener)
+            throws UsageException, IOException {
+        run.requireSecrets(false);
+        return continueRun(run, fleet, listener, true, Optional.of(correction), executor -> executor.resume(decisions));
+    }
+
     /** Omits the {@code finally} section, which would announce a success. */
     private RunResult closeReplacedRun(PreviousRun run, String later, NodeSet fleet, RunListener listener)
             throws UsageException, IOException {
@@ -523,6 +546,17 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
             boolean goesForward,
             Function<RunExecutor, RunOutcome> operation)
             throws UsageException, IOException {
+        return continueRun(run, fleet, listener, goesForward, Optional.empty(), operation);
+    }
+
+    private RunResult continueRun(
+            PreviousRun run,
+            NodeSet fleet,
+            RunListener listener,
+            boolean goesForward,
+            Optional<Correction> correction,
+            Function<RunExecutor, RunOutcome> operation)
+            throws UsageException, IOException {
         run.startEvent()
                 .call()
                 .supplementaryPlanDataOrEmpty()
@@ -539,7 +573,7 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
         if (goesForward) {
             run.requireHiddenText(store, SuggestedCommand.of("rollback", run.runId()));
         }
-        var source = replayStages(run, goesForward);
+        var source = correction.isPresent() ? correction.get().openDriver() : replayStages(run, goesForward);
         RunResult result;
         try {
             RunSecrets.of(run.events()).distribute(run.secrets(), fleet);

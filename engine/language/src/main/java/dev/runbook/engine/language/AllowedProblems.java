@@ -1,5 +1,6 @@
 package dev.runbook.engine.language;
 
+import java.util.Set;
 import dev.runbook.engine.language.CommandLineValues.ProvidedValue;
 import dev.runbook.engine.language.RunbookLoadRequest.InputArgument;
 import dev.runbook.engine.language.inventory.source.InvocationEnvironment;
@@ -42,7 +43,11 @@ public final class AllowedProblems {
         return provided != null && isForEngine(NAME, provided);
     }
 
-    private static @Nullable ProvidedValue findValue(List<InputArgument> arguments, InvocationEnvironment environment) {
+    /** Returns whether an argument sets {@link #NAME} and nothing else. */
+public static boolean isOnlyCodes(InputArgument argument, InvocationEnvironment environment) {
+ return new CommandLineValues(List.of(argument), environment, _ -> {}).collectInputValues(List.of()).keySet().equals(Set.of(NAME)); }
+
+private static @Nullable ProvidedValue findValue(List<InputArgument> arguments, InvocationEnvironment environment) {
         return new CommandLineValues(arguments, environment, _ -> {})
                 .collectInputValues(List.of(NAME))
                 .get(NAME);

@@ -46,6 +46,7 @@ import dev.runbook.engine.runtime.planfile.StalePlanCheck;
 import dev.runbook.engine.transport.LocalFileReader;
 import dev.runbook.engine.transport.Node;
 import dev.runbook.engine.transport.NodeSet;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -367,7 +368,7 @@ public final class PlanPreparer {
                         .driver()
                         .acceptFirstStage(
                                 stages.get().first(),
-                                new StagePlanner.PlannedStage(plan, first.layout()),
+                                new StagePlanner.PlannedStage(plan, first.layout(), files),
                                 files.listDigests());
             }
             return completePlan(loaded, plan, fleet, resolver, stages.map(Stages::driver));
@@ -418,11 +419,19 @@ public final class PlanPreparer {
                 PluginUsage.listExternalPlugins(plan, engine.catalog()),
                 matchedSecrets);
         listener.onProblems(plan.warnings());
+        var call = describeInvocation(loaded, plan);
+        if (driver.isPresent()) {
+            try {
+                listener.onProblems(new StoppedRunWarnings(engine.store(), plan, call).list());
+            } catch (IOException e) {
+                listener.onNotice("warning: cannot look for stopped runs: " + e.getMessage());
+            }
+        }
         listener.onPlan(plan);
         return new PlanResult.PreparedPlan(
                 fleet,
                 plan,
-                describeInvocation(loaded, plan).withSupplementaryPlanData(supplement),
+                call.withSupplementaryPlanData(supplement),
                 new StalePlanCheck(engine.catalog()).computeFingerprints(plan.facts()),
                 () -> InventoryFingerprint.of(loaded.inventory()),
                 files,

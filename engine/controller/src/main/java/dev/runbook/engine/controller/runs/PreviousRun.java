@@ -1,5 +1,6 @@
 package dev.runbook.engine.controller.runs;
 
+import dev.runbook.engine.language.AllowedProblems;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.Effect;
 import dev.runbook.api.action.RunCommandAction;
@@ -18,6 +19,7 @@ import dev.runbook.engine.formats.io.DurableFile;
 import dev.runbook.engine.formats.text.Secrets;
 import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.language.catalog.Catalog;
+import dev.runbook.engine.language.inventory.SecretResolver;
 import dev.runbook.engine.runtime.execute.LocalPathRewriter;
 import dev.runbook.engine.runtime.execute.RemainingChanges;
 import dev.runbook.engine.runtime.execute.RevertScheduler;
@@ -41,7 +43,10 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -251,6 +256,40 @@ public final class PreviousRun {
 
     public Secrets secrets() {
         return secrets;
+    }
+
+    /** Returns the names of the values from {@code -e} that are no secrets of the plan. */
+    public Set<String> listUnneededSecrets() {
+        var names = new TreeSet<>(secrets.values().keySet()); names.remove(AllowedProblems.NAME);
+        for (var name : RunSecrets.of(events).listSecretNames()) {
+            names.remove(name);
+            SecretResolver.streamInputNames(name).forEach(names::remove);
+        }
+        return names;
+    }
+
+    public void removeSecrets(Set<String> names) {
+        secrets = secrets.filterByName(secrets.values().keySet().stream()
+                .filter(name -> !names.contains(name))
+                .toList());
+    }
+
+    /** Throws if one of the given values from {@code -e} differs from an input that the journal has. */
+    public void requireRecordedInputs(Set<String> names) throws UsageException {
+        var changed = new TreeSet<>(names);
+        changed.removeIf(name -> {
+            var given = Objects.requireNonNull(secrets.values().get(name)).reveal();
+            return began.call().inputs().getOrDefault(name, given).equals(given);
+        });
+        if (!changed.isEmpty() && goesForward()) {
+            throw refuseVariables(changed);
+        }
+    }
+
+    public UsageException refuseVariables(Set<String> names) {
+        return new UsageException("cannot resume run " + id + " with another value of " + String.join(", ", names)
+                + ", because the run keeps the values with which it was planned. Repeat this command without that value"
+                + (isCommitted() ? "" : describeAlternativeToResume(SuggestedCommand.of("rollback", id))));
     }
 
     /** Sets the inventories and the passwords with which this process has connected to the hosts. */
@@ -503,7 +542,11 @@ public final class PreviousRun {
         }
         // Ignore changes to the runbook once the run has passed its commit step, because the plan in the journal must
         // then be completed anyway.
-        var changed = isCommitted() ? List.<String>of() : LocalFileHash.findChangedRunbookFiles(began.call());
+        // After a resume, the results file has the hashes, because the operator may have corrected the playbook.
+        boolean wasResumed =
+                plan().stages().stream().anyMatch(stage -> stage.retriesFrom().isPresent());
+        var changed =
+                isCommitted() || wasResumed ? List.<String>of() : LocalFileHash.findChangedRunbookFiles(began.call());
         if (!changed.isEmpty()) {
             throw new UsageException(changed.getFirst() + " has changed since run " + id
                     + " was planned, and a run can only be resumed with the confirmed plan. Restore the"

@@ -23,24 +23,31 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** One interpreter, and how its stages so far relate to the plan. A live run and a replay make the same calls. */
 final class Evaluation implements AutoCloseable {
-    private static final String PLANNED = "planned stage";
-    private static final String OUTCOME = "outcome";
+    static final String PLANNED = "planned stage";
+    static final String OUTCOME = "outcome";
 
-    /** A planned stage. {@code digest} identifies the tasks from which the stage was planned, and {@code files} has the SHA-256 of each source that it was the first to read. */
-    private record StoredStage(
-            String digest, Map<String, String> files, int firstStep, int stepCount, StageLayout layout) {}
+    /** A planned stage. {@code digest} identifies the tasks from which the stage was planned, and {@code files} has the SHA-256 of each source that it was the first to read. {@code work} is absent in the file of an older version. */
+    record StoredStage(
+            String digest,
+            Map<String, String> files,
+            int firstStep,
+            int stepCount,
+            StageLayout layout,
+            Optional<List<Work.Recorded>> work) {}
 
     private final Interpreter interpreter;
     private final ResultsFile results;
     private final EarlierStages earlier = new EarlierStages();
     private final Map<StepResult.Key, StageLayout.Placement> placements = new HashMap<>();
-    private final TaskRecorder tasks = new TaskRecorder(placements);
+    private final TaskRecorder tasks;
+    private final FinishedWork finished;
     private final Set<Path> sourceFiles = new HashSet<>();
     private final Map<String, SensitiveString> secrets = new HashMap<>();
 
@@ -53,9 +60,17 @@ final class Evaluation implements AutoCloseable {
     private List<StageLayout.Placement> newestPlacements = List.of();
     private @Nullable Progress progress;
 
-    Evaluation(Interpreter interpreter, ResultsFile results) {
+    Evaluation(Interpreter interpreter, ResultsFile results, Optional<Correction.Header> correction) {
         this.interpreter = interpreter;
         this.results = results;
+        finished = new FinishedWork(correction, secrets);
+        tasks = new TaskRecorder(placements, finished::isOmitted, correction.map(Correction.Header::lastTask));
+        earlier.addPrivateFiles(correction.map(Correction.Header::privateFiles).orElse(Set.of()));
+        results.reuseAnswers(correction.map(Correction.Header::answers).orElse(List.of()), finished::isCatchingUp);
+    }
+
+    FinishedWork finishedWork() {
+        return finished;
     }
 
     void setTaskListener(IntConsumer listener) {
@@ -103,6 +118,15 @@ final class Evaluation implements AutoCloseable {
         var newFiles = new ArrayList<>(stage.runbook().runbook().includedFiles());
         newFiles.removeAll(sourceFiles);
         var steps = planned.plan().steps();
+        var hashes = new HashMap<String, String>();
+        var work = new ArrayList<Work.Recorded>();
+        for (var each : finished.takeRecords()) {
+            var sources = new HashMap<>(each.work().sources());
+            sources.replaceAll((path, known) -> known.isEmpty()
+                    ? hashes.computeIfAbsent(path, _ -> WorkDigest.hashSource(Path.of(path), planned.files()))
+                    : known);
+            work.add(new Work.Recorded(each.work().withSources(sources), each.earlier(), each.replaces()));
+        }
         results.append(
                 PLANNED,
                 new StoredStage(
@@ -110,7 +134,8 @@ final class Evaluation implements AutoCloseable {
                         RunSources.hashFiles(newFiles),
                         earlier.steps().size(),
                         steps.size(),
-                        planned.layout()));
+                        planned.layout(),
+                        Optional.of(work)));
         addStage(stage, steps, planned.layout());
     }
 
@@ -131,6 +156,7 @@ final class Evaluation implements AutoCloseable {
                     || !computeDigest(stage).equals(stored.digest())) {
                 throw describeDifference(current);
             }
+            var _ = finished.takeRecords();
             int first = stored.firstStep();
             skipTo(first, plan);
             addStage(stage, listPlannedSteps(plan, first, first + stored.stepCount()), stored.layout());
@@ -165,16 +191,34 @@ final class Evaluation implements AutoCloseable {
 
     private Progress evaluateAfter(StageOutcome outcome) {
         newestResults.putAll(outcome.toMap());
+        var all = finished.complete(outcome.toMap());
         return accept(
                 switch (outcome.kind()) {
-                    case FINISHED -> interpreter.next(outcome.toMap());
-                    case ABORTED -> interpreter.abort(outcome.toMap());
-                    case RETRY -> interpreter.retry(outcome.toMap(), outcome.dueHandlers());
+                    case FINISHED -> interpreter.next(all);
+                    case ABORTED -> interpreter.abort(all);
+                    case RETRY -> interpreter.retry(all, outcome.dueHandlers());
                 });
     }
 
-    private Progress accept(Progress next) {
-        progress = next;
+    /** Passes over the stages whose steps have all finished before a correction. */
+    private Progress accept(Progress first) {
+        var next = first;
+        while (true) {
+            record(next);
+            if (next instanceof Progress.Stage whole) {
+                var stage = finished.reduce(whole);
+                if (!stage.isLast() && finished.hasNothingToRun(stage)) {
+                    next = interpreter.next(finished.complete(Map.of()));
+                    continue;
+                }
+                next = stage;
+            }
+            progress = next;
+            return next;
+        }
+    }
+
+    private void record(Progress next) {
         switch (next) {
             case Progress.Stage stage -> {
                 stage.secrets().forEach((name, value) -> secrets.put(name, new SensitiveString(value)));
@@ -187,7 +231,6 @@ final class Evaluation implements AutoCloseable {
             }
             case Progress.EscalationNeeded() -> {}
         }
-        return next;
     }
 
     private void acceptVerdict(Verdict verdict) {

@@ -20,13 +20,28 @@ record RecordingHostReader(HostReader live, ResultsFile results) implements Host
 
     private record Output(Optional<CommandResult> result) {}
 
-    private record Script(Optional<ScriptOutput> output) {}
+    private static final String CONTROLLER = "controller: ";
+
+    /** The output of a script. {@code digest} is absent in the file of an older version. */
+    private record Script(Optional<ScriptOutput> output, Optional<String> digest) {}
 
     private record Answer(Optional<String> text) {}
 
     private record Outputs(List<Output> values) {}
 
     private record Texts(List<String> values) {}
+
+    /** Returns the key of {@link #readOnController} for which an entry has the given key. */
+    static Optional<String> findControllerKey(String key) {
+        return key.startsWith(CONTROLLER) ? Optional.of(key.substring(CONTROLLER.length())) : Optional.empty();
+    }
+
+    /** Returns the answer of {@link #readOnController} at a position. */
+    static List<String> readTexts(ResultsFile file, int position) {
+        return file.read(position, file.readKey(position), Texts.class)
+                .orElseThrow()
+                .values();
+    }
 
     @Override
     public Map<String, Map<String, Object>> gatherFacts(List<InventoryHost> hosts) {
@@ -49,7 +64,7 @@ record RecordingHostReader(HostReader live, ResultsFile results) implements Host
 
     @Override
     public List<String> readOnController(String key, Supplier<List<String>> source) {
-        return results.remember("controller: " + key, Texts.class, () -> new Texts(live.readOnController(key, source)))
+        return results.remember(CONTROLLER + key, Texts.class, () -> new Texts(live.readOnController(key, source)))
                 .values();
     }
 
@@ -63,11 +78,16 @@ record RecordingHostReader(HostReader live, ResultsFile results) implements Host
 
     @Override
     public Optional<ScriptOutput> runOnController(String script, Path directory) {
-        // The key leaves out the script, which may contain a new password.
+        // The key leaves out the script, whose arguments may contain a new password.
+        var digest = Optional.of(Sha256.hashText(script.replaceFirst("^set -- .*", "")));
         return results.remember(
                         "script in " + directory,
                         Script.class,
-                        () -> new Script(live.runOnController(script, directory)))
+                        () -> new Script(live.runOnController(script, directory), digest),
+                        earlier -> earlier.digest().equals(digest)
+                                && earlier.output()
+                                        .filter(output -> output.status() == 0)
+                                        .isPresent())
                 .output();
     }
 
@@ -84,14 +104,13 @@ record RecordingHostReader(HostReader live, ResultsFile results) implements Host
 
     @Override
     public void announcePause() {
-        if (!results.isReplaying()) {
-            live.announcePause();
+        if (results.isLive()) { live.announcePause();
         }
     }
 
     @Override
     public void pause(Duration duration) throws InterruptedException {
-        if (!results.isReplaying()) {
+        if (results.isLive()) {
             live.pause(duration);
         }
     }

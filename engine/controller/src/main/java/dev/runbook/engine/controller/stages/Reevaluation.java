@@ -61,7 +61,7 @@ record Reevaluation(
         var results = new ResultsFile();
         var reader = new FirstStageReader(live, answers);
         var evaluation = new Evaluation(
-                new Interpreter(catalog, request, loaded, new RecordingHostReader(reader, results), run), results);
+                new Interpreter(catalog, request, loaded, new RecordingHostReader(reader, results), run), results, Optional.empty());
         var forecast = Forecast.NONE;
         Optional<PlanChange> failure;
         try {

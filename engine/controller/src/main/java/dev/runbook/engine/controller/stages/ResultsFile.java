@@ -13,16 +13,24 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Deque;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedOutputStream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
 import tools.jackson.core.StreamReadFeature;
 import tools.jackson.core.StreamWriteFeature;
 import tools.jackson.core.exc.JacksonIOException;
@@ -57,6 +65,52 @@ public final class ResultsFile implements AutoCloseable {
     private @Nullable RandomAccessFile file;
     private int position;
     private long replayEnd;
+
+    /** The file with the answers from before a correction. That is this file, except in a preview. */
+    private ResultsFile origin = this;
+
+    /** The positions of those answers, by key. */
+    private final Map<String, Deque<Integer>> earlierAnswers = new HashMap<>();
+
+    private BooleanSupplier isCatchingUp = () -> false;
+
+    /** Returns a file that stays in memory, and that takes the answers from before a correction from another file. */
+    static ResultsFile createPreviewOf(ResultsFile origin) {
+        var results = new ResultsFile();
+        results.origin = origin;
+        return results;
+    }
+
+    /** Makes {@link #remember} use each of the given entries once, in place of its source, while a condition holds. */
+    void reuseAnswers(List<Integer> positions, BooleanSupplier condition) {
+        isCatchingUp = condition;
+        earlierAnswers.clear();
+        for (int each : positions) {
+            earlierAnswers
+                    .computeIfAbsent(origin.readKey(each), _ -> new ArrayDeque<>())
+                    .add(each);
+        }
+    }
+
+    /** Returns whether the interpreter is at a task that runs now, as opposed to a replay or a preview. */
+    boolean isLive() {
+        return !isReplaying() && !isCatchingUp.getAsBoolean() && origin.equals(this);
+    }
+
+    int size() {
+        return offsets.size() - 1;
+    }
+
+    /** Ends a replay, and makes the next entry replace the one at the given position. */
+    void continueAt(int next) {
+        position = next;
+        replayEnd = 0;
+    }
+
+    /** Skips the entries of a replay before a position. */
+    void skipTo(int next) {
+        position = next;
+    }
 
     /** Opens the file of an earlier process. A damaged line and all lines after it are ignored. */
     static ResultsFile open(Path path) throws IOException {
@@ -118,10 +172,19 @@ public final class ResultsFile implements AutoCloseable {
 
     /** Returns the stored value during a replay. Otherwise, obtains the value and stores it. */
     <T> T remember(String key, Class<T> type, Supplier<T> source) {
+        return remember(key, type, source, _ -> true);
+    }
+
+    /** Like {@link #remember(String, Class, Supplier)}, with a test for an answer from before a correction. */
+    <T> T remember(String key, Class<T> type, Supplier<T> source, Predicate<T> isReusable) {
+        var earlier = Optional.ofNullable(earlierAnswers.get(key)).map(Deque::poll);
         if (isReplaying()) {
             return take(key, type);
         }
-        var value = source.get();
+        var value = earlier.filter(_ -> isCatchingUp.getAsBoolean())
+                .flatMap(index -> origin.read(index, key, type))
+                .filter(isReusable)
+                .orElseGet(source);
         append(key, value);
         return value;
     }
@@ -135,20 +198,36 @@ public final class ResultsFile implements AutoCloseable {
 
     /** Returns the next entry if it has the given key. After a replay, this is an entry that the journal does not refer to. */
     <T> Optional<T> peek(String key, Class<T> type) {
-        if (position + 1 >= offsets.size()) {
+        return read(position, key, type);
+    }
+
+    /** Returns the entry at a position if it has the given key. */
+    <T> Optional<T> read(int index, String key, Class<T> type) {
+        if (index >= size()) {
             return Optional.empty();
         }
+        return parse(index, parser -> {
+            if (!key.equals(parser.getString())) {
+                return Optional.empty();
+            }
+            parser.nextValue();
+            return Optional.of(Json.MAPPER.readValue(parser, type));
+        });
+    }
+
+    String readKey(int index) {
+        return parse(index, JsonParser::getString);
+    }
+
+    /** Applies a function to a parser that is at the key of an entry. */
+    private <T> T parse(int index, Function<JsonParser, T> reader) {
         try {
-            requireFile().seek(offsets.get(position) + CHECKSUM_LENGTH);
+            requireFile().seek(offsets.get(index) + CHECKSUM_LENGTH);
             try (var parser =
                     Json.MAPPER.createParser(new FileInputStream(requireFile().getFD()))) {
                 parser.nextToken();
                 parser.nextValue();
-                if (!key.equals(parser.getString())) {
-                    return Optional.empty();
-                }
-                parser.nextValue();
-                return Optional.of(Json.MAPPER.readValue(parser, type));
+                return reader.apply(parser);
             }
         } catch (JacksonIOException e) {
             throw new UncheckedIOException(e.getCause());

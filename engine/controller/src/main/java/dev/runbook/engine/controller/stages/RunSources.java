@@ -15,6 +15,7 @@ import dev.runbook.engine.language.RunbookLoader;
 import dev.runbook.engine.language.catalog.Catalog;
 import dev.runbook.engine.language.inventory.HostListParser;
 import dev.runbook.engine.language.inventory.InventoryFingerprint;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -87,6 +88,11 @@ record RunSources(
                 hostFacts);
     }
 
+    /** Returns false if the main file is missing, or if a source was a pipe. */
+    boolean canBeReadAgain() {
+        return Files.exists(workingDirectory.resolve(runbook)) && !hasUnreadableFile();
+    }
+
     static Map<String, String> hashFiles(Collection<Path> paths) {
         var hashes = new TreeMap<String, String>();
         paths.forEach(path -> hashes.put(path.toString(), hash(path)));
@@ -146,7 +152,7 @@ record RunSources(
                 new RunOptions(tags, skippedTags.orElse(Set.of()), allowsOutage.orElse(false)),
                 unreachable,
                 current.environment().withWorkingDirectory(workingDirectory),
-                current.sudoPassword());
+                current.sudoPassword()).withVariablesNextToRunbook();
     }
 
     static List<Path> listAbsoluteInventories(RunbookLoadRequest request) {
@@ -181,7 +187,7 @@ record RunSources(
                 : loaded;
     }
 
-    private static RunbookLoadResult.LoadedRunbook requireValid(RunbookLoadResult result) {
+    static RunbookLoadResult.LoadedRunbook requireValid(RunbookLoadResult result) {
         return switch (result) {
             case RunbookLoadResult.LoadedRunbook valid -> valid;
             case RunbookLoadResult.LoadFailure failed ->

@@ -1,5 +1,6 @@
 package dev.runbook.engine.controller.stages;
 
+import java.nio.file.Path;
 import dev.runbook.api.facts.Facts;
 import dev.runbook.api.model.OperationFailure;
 import dev.runbook.api.model.Problem;
@@ -46,6 +47,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -65,7 +67,7 @@ import tools.jackson.core.JacksonException;
 /** Connects the interpreter to the executor. Gives the interpreter the results of each stage, and plans the next stage. */
 public final class StageDriver implements StageSource, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StageDriver.class);
-    private static final String SOURCES = "sources";
+    static final String SOURCES = "sources";
     private static final String STOP = "stop";
 
     private final EngineContext engine;
@@ -93,6 +95,9 @@ public final class StageDriver implements StageSource, AutoCloseable {
     private SupplementaryPlanData supplement = SupplementaryPlanData.NONE;
     private Optional<RunSources> sources = Optional.empty();
 
+    /** The correction with which a stopped run continues, until its first stage has been planned. */
+    private Optional<Correction> pendingCorrection = Optional.empty();
+
     /** The facts that do not change while the connections are open. Empty until a stage has gathered them. */
     private Optional<Facts> logins = Optional.empty();
 
@@ -118,7 +123,7 @@ public final class StageDriver implements StageSource, AutoCloseable {
                 allowsCommands);
         firstReader = new FirstStageReader(reader, Answers.ofConstants(Map.of()));
         firstReader.setInFirstStage(false);
-        evaluation = createEvaluation();
+        evaluation = createEvaluation(Optional.empty());
     }
 
     /** See {@link Interpreter#setTaskListener}. */
@@ -126,10 +131,11 @@ public final class StageDriver implements StageSource, AutoCloseable {
         evaluation.setTaskListener(listener);
     }
 
-    private Evaluation createEvaluation() {
+    private Evaluation createEvaluation(Optional<Correction.Header> correction) {
         return new Evaluation(
                 new Interpreter(engine.catalog(), request, loaded, new RecordingHostReader(firstReader, results), run),
-                results);
+                results,
+                correction);
     }
 
     /**
@@ -147,8 +153,9 @@ public final class StageDriver implements StageSource, AutoCloseable {
         try {
             var results = ResultsFile.open(path);
             release = results::close;
-            results.replayUpTo(1);
-            var sources = results.take(SOURCES, RunSources.class);
+            results.replayUpTo(run.state().resultsLength());
+            var sources = Correction.readSources(
+                    results, Correction.findHeader(results, run.state().resultsLength()));
             var request = sources.toRequest(inventory, run.secrets());
             var driver = new StageDriver(
                     engine,
@@ -176,9 +183,60 @@ public final class StageDriver implements StageSource, AutoCloseable {
     private void rewindTo(RunState state) {
         evaluation.close();
         results.replayUpTo(state.resultsLength());
-        var _ = results.take(SOURCES, RunSources.class);
-        evaluation = createEvaluation();
+        int start = Correction.findHeader(results, state.resultsLength());
+        results.skipTo(start + 1);
+        evaluation = createEvaluation(results.read(start, Correction.KEY, Correction.Header.class));
         evaluation.replay(state.plan().orElseThrow());
+    }
+
+    /** Starts the interpreter of a corrected playbook before the operator has confirmed it. */
+    Evaluation startPreview(Correction.Header correction, NodeSet connections) {
+        fleet = connections;
+        evaluation = createEvaluation(Optional.of(correction));
+        var _ = evaluation.start();
+        return evaluation;
+    }
+
+    /** Plans the stage at which {@link #startPreview} has stopped. Throws {@link ReplayException} if that fails. */
+    Plan planPreview(Progress.Stage stage, RunState state) {
+        var plan = state.plan().orElseThrow();
+        evaluation.skipTo(plan.steps().size(), plan);
+        try {
+            return planStage(stage, RollbackObstacle.find(state).isPresent(), Set.of())
+                    .plan();
+        } catch (StagePlanner.RejectedStageException e) {
+            throw new ReplayException(
+                    secrets().mask(toCause(e.problems).orElseThrow().describe()));
+        } catch (UsageException e) {
+            throw new ReplayException(String.valueOf(e.getMessage()));
+        }
+    }
+
+    RunSources describeSources(Collection<Path> sourceFiles) {
+        return RunSources.of(run, request, loaded, sourceFiles, factsAtLoad);
+    }
+
+    void setPendingCorrection(Correction correction) {
+        pendingCorrection = Optional.of(correction);
+    }
+
+    @Override
+    public boolean hasCorrection() {
+        return pendingCorrection.isPresent();
+    }
+
+    /** Nothing is journaled unless the corrected playbook has a stage, so the run can still continue without the correction. */
+    private Answer startCorrection(Correction correction, RunState state, StageResults ended) {
+        evaluation = createEvaluation(Optional.of(correction.record(results, state, ended)));
+        var answer = planOrFail(Correction.requireStage(evaluation.start()), state, ended);
+        if (answer instanceof Failure(var cause, var _)) {
+            return new Unavailable(
+                    cause.orElse(null) instanceof StopCause.TaskFailed failed
+                            ? failed.describe()
+                            : "the corrected playbook cannot be planned");
+        }
+        pendingCorrection = Optional.empty();
+        return answer;
     }
 
     /** Evaluates the tasks of the first stage. */
@@ -216,7 +274,7 @@ public final class StageDriver implements StageSource, AutoCloseable {
     private void recordFirstStage(Progress.Stage stage) {
         var sourceFiles = new ArrayList<>(stage.runbook().runbook().includedFiles());
         sourceFiles.addAll(forecast.sources());
-        sources = Optional.of(RunSources.of(run, request, loaded, sourceFiles, factsAtLoad));
+        sources = Optional.of(describeSources(sourceFiles));
         evaluation.recordPlan(stage, firstPlan.orElseThrow());
     }
 
@@ -426,7 +484,11 @@ public final class StageDriver implements StageSource, AutoCloseable {
 
     @Override
     public Answer continueAfter(RunState state, StageResults ended) {
-        return answer(state, () -> judge(state, ended));
+        return answer(
+                state,
+                () -> hasCorrection()
+                        ? startCorrection(pendingCorrection.orElseThrow(), state, ended)
+                        : judge(state, ended));
     }
 
     @Override
@@ -447,7 +509,7 @@ public final class StageDriver implements StageSource, AutoCloseable {
     private Answer answer(RunState state, Supplier<Answer> work) {
         var plan = state.plan().orElseThrow();
         try {
-            if (results.position() != state.resultsLength()) {
+            if (!hasCorrection() && results.position() != state.resultsLength()) {
                 // The executor has discarded the previous answer.
                 rewindTo(state);
             }
@@ -586,6 +648,15 @@ public final class StageDriver implements StageSource, AutoCloseable {
             var planned = planStage(stage, hasObstacle, ended.unavailableHosts());
             evaluation.recordPlan(stage, planned);
             reportNewWarnings(planned.plan().warnings());
+            // The preview of a correction could only assume the results on which these tasks depend.
+            for (var conflict :
+                    evaluation.finishedWork().describeDifferences(FinishedWork.Difference::preventsResume)) {
+                reportNewWarnings(List.of(Problem.onCommandLine(
+                                "stopped-run",
+                                conflict + ", so this run omits the task there",
+                                "do that work by hand if it is needed")
+                        .asWarning()));
+            }
             return toNextStage(stage, moveHiddenText(planned.plan()));
         } catch (StagePlanner.RejectedStageException e) {
             problems = e.problems;

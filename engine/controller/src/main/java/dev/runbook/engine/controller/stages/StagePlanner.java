@@ -36,7 +36,8 @@ public record StagePlanner(
         SecretResolver secrets,
         Planner.ProgressListener progress) {
 
-    public record PlannedStage(Plan plan, StageLayout layout) {}
+    /** A plan, and the local files as the planner has read them. */
+    public record PlannedStage(Plan plan, StageLayout layout, ControllerFileAccess files) {}
 
     /** Thrown if a stage must not run. */
     public static final class RejectedStageException extends Exception {
@@ -96,7 +97,7 @@ public record StagePlanner(
             throw new RejectedStageException(inaccessible);
         }
         PluginUsage.requireReadableActions(plan, engine.catalog());
-        return new PlannedStage(plan, planner.layout());
+        return new PlannedStage(plan, planner.layout(), files);
     }
 
     /**

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /** Converts the tasks of the interpreter to the records of the journal, which refer to the steps of the plan. */
 final class TaskRecorder {
@@ -20,8 +21,19 @@ final class TaskRecorder {
     private final Map<StepResult.Key, List<EvaluatedTask>> tasksByStep = new HashMap<>();
     private final SortedMap<Integer, EvaluatedTask> unrecorded = new TreeMap<>();
 
-    /** Creates a recorder that looks up the steps in {@code placements}, to which the caller adds each stage. */
-    TaskRecorder(Map<StepResult.Key, StageLayout.Placement> placements) {
+    private final Predicate<StepResult.Key> isOmitted;
+    private final int firstNumber;
+    private boolean hasReachedNewWork;
+    private boolean hasRecordedTasks;
+
+    /** Creates a recorder that looks up the steps in {@code placements}, to which the caller adds each stage. After a correction, the numbers continue from {@code lastTask}, and the omitted work is left out. */
+    TaskRecorder(
+            Map<StepResult.Key, StageLayout.Placement> placements,
+            Predicate<StepResult.Key> isOmitted,
+            Optional<Integer> lastTask) {
+        this.isOmitted = isOmitted;
+        firstNumber = lastTask.orElse(0);
+        hasReachedNewWork = lastTask.isEmpty();
         this.placements = placements;
     }
 
@@ -47,6 +59,8 @@ final class TaskRecorder {
 
     /** Forgets the tasks so far, because the journal has them. */
     void skipRecordedTasks() {
+        hasReachedNewWork |= unrecorded.values().stream().anyMatch(this::hasNewWork);
+        hasRecordedTasks = true;
         unrecorded.clear();
     }
 
@@ -57,18 +71,37 @@ final class TaskRecorder {
      */
     List<TaskRecord> list(boolean isPlanned, Secrets secrets) {
         var records = new ArrayList<TaskRecord>();
+        // A record without hosts withdraws a task from before the correction, unless that task has ended.
+        for (int number = 1; number <= firstNumber && !hasRecordedTasks; number++) {
+            records.add(new TaskRecord(number, "", "", false, false, true, List.of()));
+        }
+        boolean isNew = hasReachedNewWork;
         for (var task : unrecorded.values()) {
+            isNew |= hasNewWork(task);
+            if (!isNew) {
+                continue;
+            }
             var hosts = new ArrayList<TaskRecord.Host>();
             for (var host : task.hosts()) {
                 var notifiers = locate(host.notifiers());
-                if (!notifiers.isEmpty() || host.notifiers().isEmpty()) {
-                    var items = new ArrayList<TaskRecord.Item>();
-                    host.items().forEach(item -> items.add(convert(item, isPlanned, secrets)));
+                var items = new ArrayList<TaskRecord.Item>();
+                for (var item : host.items()) {
+                    if (item.steps().isEmpty() || !item.steps().stream().allMatch(isOmitted)) {
+                        items.add(convert(item, isPlanned, secrets));
+                    }
+                }
+                if (firstNumber > 0) {
+                    // The steps of the handler show whether a change from before the correction has triggered it.
+                    notifiers = List.of();
+                } else if (notifiers.isEmpty() && !host.notifiers().isEmpty()) {
+                    continue;
+                }
+                if (!items.isEmpty() || host.items().isEmpty()) {
                     hosts.add(new TaskRecord.Host(host.name(), notifiers, items));
                 }
             }
             records.add(new TaskRecord(
-                    task.number(),
+                    firstNumber + task.number(),
                     secrets.mask(task.name()),
                     task.location(),
                     task.isLoop(),
@@ -77,6 +110,10 @@ final class TaskRecorder {
                     hosts));
         }
         return records;
+    }
+
+    private boolean hasNewWork(EvaluatedTask task) {
+        return !task.isFinished() || !task.listSteps().stream().allMatch(isOmitted);
     }
 
     private TaskRecord.Item convert(EvaluatedTask.Item item, boolean isPlanned, Secrets secrets) {

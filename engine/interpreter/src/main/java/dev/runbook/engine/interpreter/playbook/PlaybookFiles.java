@@ -70,6 +70,8 @@ public final class PlaybookFiles {
     /** Matches {@code 'b' in a} and {@code 'b' not in a}. */
     private static final Pattern FIELD_TEST = Pattern.compile("['\"](\\w++)['\"] ++(?:not ++)?in ++(\\w++)(?![.\\[])");
 
+    private static final String FILE_READ = "file ";
+    private static final String SEARCH = "find ";
     private static final String WRITTEN_FILE = "a file that an earlier task may write on the controller";
 
     private final InvocationEnvironment environment;
@@ -249,7 +251,17 @@ public final class PlaybookFiles {
 
     /** Returns the key under which {@link HostReader#readOnController} reads the content of a file. */
     public static String toContentKey(Path path) {
-        return "file " + path;
+        return FILE_READ + path;
+    }
+
+    /** Returns the file whose content a key of {@link #readOnce} stands for. */
+    public static Optional<Path> findFileOfRead(String key) {
+        return key.startsWith(FILE_READ) ? Optional.of(Path.of(key.substring(FILE_READ.length()))) : Optional.empty();
+    }
+
+    /** Returns whether a key of {@link #readOnce} stands for the search for a file, whose answer is empty if there is none. */
+    public static boolean isSearch(String key) {
+        return key.startsWith(SEARCH);
     }
 
     /** Reads from the controller once in each stage, in a way that a resumed run can replay. */
@@ -451,7 +463,7 @@ public final class PlaybookFiles {
             throw MissingValueException.pending(WRITTEN_FILE);
         }
         var found = readOnce(
-                        "find " + candidates,
+                        SEARCH + candidates,
                         () -> candidates.stream()
                                 .filter(Files::exists)
                                 .limit(1)

@@ -4,6 +4,7 @@ import dev.runbook.engine.formats.yaml.YamlValue;
 import dev.runbook.engine.interpreter.model.Refusals;
 import dev.runbook.engine.interpreter.model.Role;
 import dev.runbook.engine.interpreter.model.Task;
+import dev.runbook.engine.interpreter.stage.HostStep;
 import dev.runbook.engine.interpreter.stage.Trigger;
 import dev.runbook.engine.interpreter.variables.TaskScope;
 import dev.runbook.engine.jinja.JinjaException;
@@ -16,7 +17,8 @@ import java.util.stream.Stream;
 /** Finds the handlers of a play that a name or a topic notifies. */
 record HandlerNotifications(PlayScopes scopes) {
     /** As in Ansible, a task notifies the handlers that exist at the next flush, and a handler those that exist now. */
-    void add(String topic, Trigger trigger, HostState host, Task notifier, boolean isInHandler) {
+    void add(String topic, Trigger trigger, TaskRun run, boolean isInHandler) {
+        var host = run.state;
         var stages = scopes.sources().stages();
         // A role that the forecast could not read may define the handler.
         var handlers = findHandlers(topic, host);
@@ -25,9 +27,13 @@ record HandlerNotifications(PlayScopes scopes) {
                             "unknown-handler",
                             "no handler has the name or the topic \"" + topic + "\"",
                             "define the handler, or correct the name")
-                    .at(notifier.findInherited("notify").orElseThrow().position());
+                    .at(run.task.findInherited("notify").orElseThrow().position());
         }
-        handlers.forEach(handler -> stages.dueHandlers().recordNotification(handler, host.name(), trigger));
+        var steps = run.items.stream()
+                .flatMap(item -> item.result.steps.stream())
+                .filter(HostStep::hasKey)
+                .toList();
+        handlers.forEach(handler -> stages.dueHandlers().recordNotification(handler, host.name(), trigger, steps));
         host.topics.merge(topic, trigger, Trigger::or);
         if (isInHandler) {
             resolveTopics(host);

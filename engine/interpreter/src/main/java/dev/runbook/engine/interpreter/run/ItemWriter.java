@@ -27,15 +27,13 @@ record ItemWriter(ItemRun item) {
 
     HostStep writeStep(ModuleCall.Step call, Optional<Duration> timeout) {
         var effects = call.isPrediction() ? StepWriter.Effects.NONE : describeEffects(call.destination());
-        return write(createKind(call.type(), new ItemJudge(item).mustSeeResult(), timeout), call.parameters(), effects);
+        return write(createKind(call.type(), new ItemJudge(item).mustSeeResult(), timeout), call, effects);
     }
 
     /** Writes a step to which the keywords that judge the task do not apply. */
     void writeAddedStep(ModuleCall.Step added) {
-        var written = write(
-                createKind(added.type(), false, Optional.empty()),
-                added.parameters(),
-                describeEffects(added.destination()));
+        var written =
+                write(createKind(added.type(), false, Optional.empty()), added, describeEffects(added.destination()));
         item.result.steps.remove(written);
     }
 
@@ -121,6 +119,18 @@ record ItemWriter(ItemRun item) {
                 && OwnAddresses.includes(ssh.address());
     }
 
+    private HostStep write(StepWriter.Kind kind, ModuleCall.Step call, StepWriter.Effects effects) {
+        var part = write(kind, call.parameters(), effects);
+        var own = part.content();
+        part.setContent(new HostStep.Content(
+                own.name(),
+                own.arguments(),
+                call.destination().filter(_ -> !own.isReadOnly()),
+                own.isReadOnly(),
+                own.notifiers()));
+        return part;
+    }
+
     private HostStep write(StepWriter.Kind kind, Record parameters, StepWriter.Effects effects) {
         return write(
                 kind,
@@ -143,6 +153,12 @@ record ItemWriter(ItemRun item) {
         var hostTask = new HostTask(
                 List.copyOf(triggers), uncertainty, concealment, needsResult, item.condition.listPlanned());
         var shown = item.attempts > 1 ? name + " (attempt " + item.attempts + ")" : name;
+        part.setContent(new HostStep.Content(
+                shown,
+                List.of(parameters, kind.delegate()),
+                Optional.empty(),
+                !effects.affectsReads(),
+                item.sources.stages().dueHandlers().listNotifiers(item.task, part.host())));
         item.sources
                 .stages()
                 .writer()

@@ -641,8 +641,7 @@ final class PlayRun {
             if (isInHandler && run.findFailure().isEmpty()) {
                 stages.dueHandlers().recordRun(task, run.state.name());
             }
-            run.listNotifications()
-                    .forEach((topic, trigger) -> notifications.add(topic, trigger, run.state, task, isInHandler));
+            run.listNotifications().forEach((topic, trigger) -> notifications.add(topic, trigger, run, isInHandler));
         }
         changeInventory(runs);
         facts.update(task, runs, runsOnce);
@@ -697,8 +696,10 @@ final class PlayRun {
     private void writeCheckpoint(Task task, String name, List<HostState> hosts) {
         writer.beginTask(task, Optional.empty(), false);
         for (var host : hosts) {
+            var part = new HostStep(host.name(), name);
+            part.setContent(new HostStep.Content(name, List.of(), Optional.empty(), /* isReadOnly= */ true, List.of()));
             writer.add(new StepWriter.Entry(
-                    new HostStep(host.name(), name),
+                    part,
                     new StepWriter.Kind(ActionStep.CHECKPOINT, Optional.empty(), false, Optional.empty()),
                     name,
                     task.getCall().key(),

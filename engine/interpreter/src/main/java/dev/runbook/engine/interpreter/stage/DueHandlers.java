@@ -4,7 +4,9 @@ import dev.runbook.engine.interpreter.model.Task;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,15 +31,28 @@ public final class DueHandlers {
     private final List<Event> events = new ArrayList<>();
     private final Set<Notification> fromCleanup = new HashSet<>();
 
+    /** The steps that have notified a handler since its last run, by handler and host. */
+    private final IdentityHashMap<Task, Map<String, Set<HostStep>>> notifiers = new IdentityHashMap<>();
+
     DueHandlers(StepWriter writer) {
         this.writer = writer;
     }
 
-    public void recordNotification(Task handler, String host, Trigger trigger) {
+    /** Returns the steps of the tasks that have notified a handler. For any other task, the list is empty. */
+    public List<HostStep> listNotifiers(Task task, String host) {
+        return List.copyOf(notifiers.getOrDefault(task, Map.of()).getOrDefault(host, Set.of()));
+    }
+
+    public void recordNotification(Task handler, String host, Trigger trigger, List<HostStep> steps) {
+        notifiers
+                .computeIfAbsent(handler, _ -> new HashMap<>())
+                .computeIfAbsent(host, _ -> new LinkedHashSet<>())
+                .addAll(steps);
         events.add(new Event(describe(handler), host, writer.nextIndex(), Optional.of(trigger)));
     }
 
     public void recordRun(Task handler, String host) {
+        notifiers.computeIfAbsent(handler, _ -> new HashMap<>()).remove(host);
         events.add(new Event(describe(handler), host, writer.nextIndex(), Optional.empty()));
     }
 

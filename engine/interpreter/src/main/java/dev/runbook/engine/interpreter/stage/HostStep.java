@@ -1,11 +1,27 @@
 package dev.runbook.engine.interpreter.stage;
 
 import dev.runbook.engine.language.expression.MissingValueException;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 
 /** The part of a step that belongs to one host. It gets its result when its stage ends. */
 public final class HostStep {
+    /**
+     * What the step does, so that a corrected playbook can be compared with the work that has finished.
+     *
+     * @param arguments the values that decide the actions
+     * @param destination present if the step only writes at or below this path
+     * @param notifiers for a handler, the steps of the tasks that have notified it
+     */
+    public record Content(
+            String name,
+            List<?> arguments,
+            Optional<String> destination,
+            boolean isReadOnly,
+            List<HostStep> notifiers) {}
+
+    private Content content = new Content("", List.of(), Optional.empty(), false, List.of());
     private final String host;
     private final String task;
 
@@ -16,6 +32,14 @@ public final class HostStep {
     public HostStep(String host, String task) {
         this.host = host;
         this.task = task;
+    }
+
+    public Content content() {
+        return content;
+    }
+
+    public void setContent(Content value) {
+        content = value;
     }
 
     void assignTo(int step) {

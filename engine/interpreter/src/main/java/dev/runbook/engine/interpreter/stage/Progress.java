@@ -4,6 +4,7 @@ import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SourcePosition;
 import dev.runbook.engine.interpreter.model.Task;
 import dev.runbook.engine.language.RunbookLoadResult;
+import dev.runbook.engine.language.Step;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,6 +25,7 @@ public sealed interface Progress {
      * @param verdicts the verdicts for the previous stage
      * @param tasks the tasks of a playbook whose steps the engine has with this stage
      * @param secrets the values of the secrets that the interpreter has named since the previous stage
+     * @param parts the steps on each of their hosts
      */
     record Stage(
             int number,
@@ -34,8 +36,21 @@ public sealed interface Progress {
             Set<Integer> judgedSteps,
             List<Verdict> verdicts,
             List<EvaluatedTask> tasks,
-            Map<String, String> secrets)
+            Map<String, String> secrets,
+            List<HostStep> parts)
             implements Progress {
+        public Stage withSteps(List<Step> steps) {
+            var other = new RunbookLoadResult.LoadedRunbook(
+                    runbook.runbook().withSteps(steps, runbook.runbook().includedFiles()),
+                    runbook.inventory(),
+                    runbook.inputs(),
+                    runbook.limit(),
+                    runbook.options(),
+                    runbook.unreachable(),
+                    runbook.warnings());
+            return new Stage(
+                    number, other, boundary, isCleanup, awaitsCleanup, judgedSteps, verdicts, tasks, secrets, parts);
+        }
 
         public boolean isLast() {
             return boundary.isEmpty();

@@ -336,7 +336,8 @@ public final class Stages {
                 judged,
                 drain(verdicts),
                 tasks.takeForStage(steps),
-                secrets);
+                secrets,
+                written.stream().flatMap(each -> each.parts().stream()).toList());
     }
 
     /** Hands over the last stage. Returns only with a failure, because a run that succeeds closes its interpreter. */

@@ -387,7 +387,7 @@ public final class RunExecutor {
             return new Observations.Refused(failures, true);
         }
         // With more stages, the record of the next stage ends the stop.
-        if (log.state().plan().orElseThrow().hasLastStage()) {
+        if (stages.resumesStoredPlan()) {
             log.write(new RunEvent.RunResumed(clock.instant()));
         }
         return new Observations.Ready();
@@ -501,9 +501,9 @@ public final class RunExecutor {
     }
 
     /** The steps of a last stage attach to a command that is still running. */
-    List<RunOutcome.UnresolvedAction> findRunningCommands(RunState state) {
+    List<RunOutcome.UnresolvedAction> findRunningCommands() {
         var hosts = reconciler().listHostsWithRunningCommand();
-        return hosts.isEmpty() || state.plan().orElseThrow().hasLastStage()
+        return hosts.isEmpty() || stages.resumesStoredPlan()
                 ? List.of()
                 : RunOutcome.NotStartedOutcome.ofResume("a command of the run is still running on "
                                 + String.join(", ", hosts) + ". Resume the run when it has ended")

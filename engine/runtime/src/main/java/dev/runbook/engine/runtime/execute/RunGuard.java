@@ -125,7 +125,7 @@ record RunGuard(String name, Moment moment, Set<Course> courses, String observes
                     Moment.AFTER_RECONCILING,
                     EnumSet.of(Course.AFTER_STOP),
                     "A command of the failed task is still running.",
-                    new Refuses(true, RunExecutor::findRunningCommands)),
+                    new Refuses(true, (run, _) -> run.findRunningCommands())),
             new RunGuard(
                     "running unit",
                     Moment.AFTER_RECONCILING,

@@ -85,6 +85,11 @@ final class StageRunner {
         return source.findChangedDecisions(log.state());
     }
 
+    /** Returns whether a resume executes the remaining actions of the stored plan, instead of planning a new stage. */
+    boolean resumesStoredPlan() {
+        return getPlan().hasLastStage() && !source.hasCorrection();
+    }
+
     /** Returns the commands that may run again only with the operator's consent. */
     List<UnknownOutcomeAction> findUndecidedCommands() {
         var commands = new ArrayList<>(UnknownOutcomeAction.findAll(log.state(), nodeJournals));

@@ -50,6 +50,11 @@ public interface StageSource {
         return List.of();
     }
 
+    /** Returns whether the operator has corrected the playbook of a stopped run, so that a new stage replaces even a last one. */
+    default boolean hasCorrection() {
+        return false;
+    }
+
     /** Returns a source that answers every call with {@link Unavailable}. */
     static StageSource unavailable(String reason) {
         return new StageSource() {

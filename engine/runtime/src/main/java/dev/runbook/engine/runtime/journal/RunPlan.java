@@ -132,7 +132,10 @@ public record RunPlan(List<Step> steps, List<Stage> stages) {
 
     /** Returns whether another plan is one stage that can follow this plan. */
     public boolean canAppend(RunPlan next) {
-        if (hasLastStage() || next.stages.size() != 1 || next.stages.getFirst().firstStep() != steps.size()) {
+        if (next.stages.size() != 1 || next.stages.getFirst().firstStep() != steps.size()) {
+            return false;
+        }
+        if (hasLastStage() && next.stages.getFirst().retriesFrom().isEmpty()) {
             return false;
         }
         if (stages.getLast().kind() == StageKind.CLEANUP

@@ -38,6 +38,11 @@ public final class EarlierStages {
         steps.addAll(planned);
     }
 
+    /** Adds the files that the steps from before a correction have concealed. */
+    public void addPrivateFiles(Set<StageLayout.HostFile> files) {
+        privateFiles.addAll(files);
+    }
+
     static void applyEffects(Set<HostStateFlag> flags, Step step, RunbookLoadResult.LoadedRunbook source) {
         var effects = step.call().resolvePreconditionsAndEffects(source.inputs());
         flags.addAll(effects.sets());

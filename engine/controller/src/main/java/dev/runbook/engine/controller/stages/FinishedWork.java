@@ -1,0 +1,458 @@
+package dev.runbook.engine.controller.stages;
+
+import dev.runbook.api.model.CommandResult;
+import dev.runbook.api.model.SensitiveString;
+import dev.runbook.engine.controller.stages.Work.Finished;
+import dev.runbook.engine.controller.stages.Work.Position;
+import dev.runbook.engine.interpreter.stage.HostStep;
+import dev.runbook.engine.interpreter.stage.Progress;
+import dev.runbook.engine.interpreter.stage.StepResult;
+import dev.runbook.engine.language.Step;
+import dev.runbook.engine.language.StepWhenCondition.TaskCondition;
+import dev.runbook.engine.language.StepWhenCondition.TaskCondition.HostTask;
+import dev.runbook.engine.language.TaskOrigin;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/**
+ * Takes the work that a run has finished before a {@link Correction} out of the stages of the corrected playbook, and
+ * supplies its results. The decisions depend only on the header and the stages, so a replay repeats them.
+ */
+final class FinishedWork {
+    /** How the corrected playbook differs from the finished work. */
+    enum Difference {
+        /** The failed task has finished on a host with other arguments, and does not run there again. */
+        FAILED_TASK,
+        /** A file task runs again, because the task or its source has changed. */
+        FILE,
+        /** A file task runs again, because an earlier file task does. */
+        LATER_FILE,
+        /** A handler runs again if a repeated or new task notifies that handler. */
+        HANDLER,
+        CHANGED,
+        INSERTED,
+        REMOVED;
+
+        boolean preventsResume() {
+            return switch (this) {
+                case FAILED_TASK, FILE, LATER_FILE, HANDLER -> false;
+                case CHANGED, INSERTED, REMOVED -> true;
+            };
+        }
+    }
+
+    private enum Course {
+        RUN,
+        OMIT,
+        RUN_IF_NOTIFIED_AGAIN
+    }
+
+    private record Decision(Course course, Optional<StepResult> earlier) {}
+
+    private record Part(Work work, WorkDigest digest, HostTask task, List<HostStep> notifiers) {}
+
+    private static final StepResult SKIPPED =
+            new StepResult(StepResult.Status.SKIPPED, Optional.empty(), Optional.empty(), Map.of());
+
+    private final Optional<Set<String>> namesBeforeRenaming;
+    private final Map<String, SensitiveString> secrets;
+
+    /** The finished work that no step has matched yet, by host and by its position in the header. */
+    private final Map<String, SortedMap<Integer, Finished>> unmatched = new LinkedHashMap<>();
+
+    private final Map<StepResult.Key, Decision> decisions = new HashMap<>();
+    private final Map<String, Set<String>> rewrittenPaths = new HashMap<>();
+    private final Set<StepResult.Key> differingFiles = new HashSet<>();
+    private final Set<StepResult.Key> newChanges = new HashSet<>();
+    private final Set<StepResult.Key> omitted = new HashSet<>();
+    private final Map<Difference, Map<String, Set<String>>> differences = new EnumMap<>(Difference.class);
+    private final List<Work.Recorded> unrecorded = new ArrayList<>();
+
+    /** The results of the omitted steps of the newest stage. */
+    private final Map<StepResult.Key, StepResult> omittedResults = new HashMap<>();
+
+    private final boolean isCorrected;
+    private boolean hasNewSteps;
+
+    /** Creates a filter that looks up the values of secrets in {@code secrets}, to which the caller adds each stage. */
+    FinishedWork(Optional<Correction.Header> header, Map<String, SensitiveString> secrets) {
+        this.secrets = secrets;
+        namesBeforeRenaming = header.flatMap(Correction.Header::namesBeforeRenaming);
+        var finished = header.map(Correction.Header::finished).orElse(List.of());
+        for (int index = 0; index < finished.size(); index++) {
+            getUnmatched(finished.get(index).work().host()).put(index, finished.get(index));
+        }
+        isCorrected = header.isPresent();
+    }
+
+    /** Returns whether the interpreter is still among the tasks that the run had reached before the correction. */
+    boolean isCatchingUp() {
+        return isCorrected && (!hasNewSteps || !listUnmatchedChanges().isEmpty());
+    }
+
+    List<Finished> listUnmatchedChanges() {
+        return unmatched.values().stream()
+                .flatMap(ofHost -> ofHost.values().stream())
+                .filter(FinishedWork::isFinishedChange)
+                .toList();
+    }
+
+    private static boolean isFinishedChange(Finished finished) {
+        return !finished.work().isReadOnly() && finished.position() != Position.REPEATED;
+    }
+
+    /** Returns the stage without the finished work. */
+    Progress.Stage reduce(Progress.Stage stage) {
+        omittedResults.clear();
+        if (!isCatchingUp()) {
+            // A read from before the stop must not answer a task that the run reaches only now.
+            unmatched
+                    .values()
+                    .forEach(ofHost ->
+                            ofHost.values().removeIf(each -> each.work().isReadOnly()));
+        }
+        var parts = describeParts(stage);
+        var digests = new HashMap<String, Set<String>>();
+        for (var part : parts.values()) {
+            digests.computeIfAbsent(part.work().host(), _ -> new HashSet<>())
+                    .add(part.work().digest());
+        }
+        var steps = new ArrayList<Step>();
+        for (var step : stage.runbook().selectedSteps()) {
+            var condition = (TaskCondition) step.when().orElseThrow();
+            var remaining = new HashMap<String, HostTask>();
+            for (var host : new TreeSet<>(condition.hosts().keySet())) {
+                var part = Objects.requireNonNull(parts.get(new StepResult.Key(step.index(), host)));
+                select(part, digests.getOrDefault(host, Set.of()), parts.keySet())
+                        .ifPresent(task -> remaining.put(host, task));
+            }
+            if (!remaining.isEmpty() || condition.hosts().isEmpty()) {
+                steps.add(step.withCondition(new TaskCondition(remaining, condition.origin(), condition.isHandler())));
+            }
+        }
+        hasNewSteps |= omittedResults.size() < parts.size();
+        return isCorrected ? stage.withSteps(steps) : stage;
+    }
+
+    /** Returns whether the result of {@link #reduce} needs no engine. A corrected run has already been confirmed. */
+    boolean hasNothingToRun(Progress.Stage stage) {
+        return isCorrected && omittedResults.size() == stage.parts().size();
+    }
+
+    private Map<StepResult.Key, Part> describeParts(Progress.Stage stage) {
+        var steps = new HashMap<Integer, Step>();
+        stage.runbook().selectedSteps().forEach(step -> steps.put(step.index(), step));
+        var parts = new HashMap<StepResult.Key, Part>();
+        for (var part : stage.parts()) {
+            var step = Objects.requireNonNull(steps.get(part.key().step()));
+            var condition = (TaskCondition) step.when().orElseThrow();
+            var task = Objects.requireNonNull(condition.hosts().get(part.host()));
+            var origin = condition.origin().orElse(new TaskOrigin(step.name(), ""));
+            var content = part.content();
+            var type = step.call().type().name();
+            var digest = new WorkDigest(List.of(type, content.arguments()), secrets);
+            var name = content.name();
+            var work = new Work(
+                    part.key(),
+                    origin.name(),
+                    name.startsWith(origin.name())
+                            ? name.substring(origin.name().length())
+                            : "",
+                    origin.location(),
+                    type,
+                    digest.hash(),
+                    digest.sources(),
+                    content.destination(),
+                    content.isReadOnly(),
+                    !task.triggers().isEmpty() || !content.notifiers().isEmpty());
+            parts.put(part.key(), new Part(work, digest, task, content.notifiers()));
+        }
+        return parts;
+    }
+
+    /** Returns the task with the triggers that remain, or empty if the step is omitted on that host. */
+    private Optional<HostTask> select(Part part, Set<String> digestsOfStage, Set<StepResult.Key> stage) {
+        var key = part.work().key();
+        var task = resolveTriggers(part.task());
+        var decision = new Decision(Course.OMIT, Optional.empty());
+        if (task.isPresent()) {
+            decision = decisions.computeIfAbsent(key, _ -> decide(part, digestsOfStage));
+            task = switch (decision.course()) {
+                case RUN -> task;
+                case OMIT -> Optional.empty();
+                case RUN_IF_NOTIFIED_AGAIN -> selectNewNotifiers(part, stage);
+            };
+        }
+        if (task.isEmpty()) {
+            omitted.add(key);
+            omittedResults.put(key, decision.earlier().orElse(SKIPPED));
+        }
+        return task;
+    }
+
+    /** Replaces the triggers that are known from before the correction. Returns empty if nothing can trigger the task. */
+    private Optional<HostTask> resolveTriggers(HostTask task) {
+        var open = new ArrayList<HostTask.Cause>();
+        for (var cause : task.triggers()) {
+            var key = new StepResult.Key(cause.step(), cause.host());
+            if (findEarlierResult(key).filter(FinishedWork::isChanged).isPresent()) {
+                return Optional.of(task.withTriggers(List.of()));
+            }
+            if (!omitted.contains(key)) {
+                open.add(cause);
+            }
+        }
+        return open.isEmpty() && !task.triggers().isEmpty() ? Optional.empty() : Optional.of(task.withTriggers(open));
+    }
+
+    /** The handler has already served the changes from before the correction. */
+    private Optional<HostTask> selectNewNotifiers(Part part, Set<StepResult.Key> stage) {
+        var open = new ArrayList<HostTask.Cause>();
+        for (var notifier : part.notifiers()) {
+            if (newChanges.contains(notifier.key())) {
+                return Optional.of(part.task().withTriggers(List.of()));
+            }
+            if (stage.contains(notifier.key()) && !omitted.contains(notifier.key())) {
+                open.add(new HostTask.Cause(notifier.key().step(), notifier.host(), notifier.task()));
+            }
+        }
+        return open.isEmpty() ? Optional.empty() : Optional.of(part.task().withTriggers(open));
+    }
+
+    private Decision decide(Part part, Set<String> digestsOfStage) {
+        var work = part.work();
+        var candidates = getUnmatched(work.host());
+        var position = findFirst(candidates, each -> each.work().digest().equals(work.digest()))
+                .or(() -> findFirst(
+                        candidates, each -> !digestsOfStage.contains(each.work().digest()) && isEditOf(work, each)));
+        var finished = position.map(candidates::remove);
+        var course = finished.isPresent() ? compare(part, finished.get()) : placeNewWork(work);
+        var earlier = finished.map(Finished::result);
+        unrecorded.add(new Work.Recorded(
+                course == Course.OMIT && finished.isPresent()
+                        ? work.withSources(finished.get().work().sources())
+                        : work,
+                earlier,
+                position));
+        return new Decision(course, earlier);
+    }
+
+    private static Optional<Integer> findFirst(SortedMap<Integer, Finished> candidates, Predicate<Finished> test) {
+        for (var entry : candidates.entrySet()) {
+            if (test.test(entry.getValue())) {
+                return Optional.of(entry.getKey());
+            }
+        }
+        return Optional.empty();
+    }
+
+    private boolean isEditOf(Work work, Finished finished) {
+        var old = finished.work();
+        if (work.isReadOnly() || old.isReadOnly()) {
+            return false;
+        }
+        boolean isRenamed = finished.position() == Position.FAILED_TASK
+                && old.type().equals(work.type())
+                && namesBeforeRenaming
+                        .filter(names -> !names.contains(work.task()))
+                        .isPresent();
+        return (old.item().equals(work.item()) && (isRenamed || old.task().equals(work.task())))
+                || (work.path().isPresent() && work.path().equals(old.path()));
+    }
+
+    private Course compare(Part part, Finished finished) {
+        var work = part.work();
+        if (finished.position() == Position.REPEATED) {
+            return Course.RUN;
+        }
+        boolean differs =
+                finished.hasChangedSource() || !finished.work().digest().equals(work.digest());
+        if (differs
+                && finished.position() == Position.FAILED_TASK
+                && work.path().isEmpty()) {
+            note(Difference.FAILED_TASK, work);
+            return Course.OMIT;
+        }
+        if (work.path().isPresent() && finished.work().path().isPresent()) {
+            if (differs) {
+                differingFiles.add(work.key());
+                return rewrite(Difference.FILE, work);
+            }
+            if (followsRewrite(part)) {
+                return rewrite(Difference.LATER_FILE, work);
+            }
+        }
+        if (part.notifiers().stream().anyMatch(notifier -> !omitted.contains(notifier.key()))) {
+            note(Difference.HANDLER, work);
+            return Course.RUN_IF_NOTIFIED_AGAIN;
+        }
+        // A task with `when: result is changed` has acted on the old content of the file.
+        boolean isOutdated = !work.isReadOnly()
+                && part.task().triggers().stream()
+                        .anyMatch(cause -> differingFiles.contains(new StepResult.Key(cause.step(), cause.host())));
+        if (differs || isOutdated) {
+            note(Difference.CHANGED, work);
+        }
+        return Course.OMIT;
+    }
+
+    /**
+     * Returns whether a file task must run again after an earlier one. If the task has nothing to do with the rewritten
+     * paths, it must not take back the work of a later command, such as the data in a directory that the task has emptied.
+     */
+    private boolean followsRewrite(Part part) {
+        var paths = rewrittenPaths.getOrDefault(part.work().host(), Set.of());
+        return !paths.isEmpty()
+                && (paths.stream().anyMatch(part.digest()::mentions)
+                        || getUnmatched(part.work().host()).values().stream()
+                                .noneMatch(later -> isFinishedChange(later)
+                                        && later.work().path().isEmpty()));
+    }
+
+    private Course rewrite(Difference reason, Work work) {
+        note(reason, work);
+        addRewrittenPath(work);
+        return Course.RUN;
+    }
+
+    private void addRewrittenPath(Work work) {
+        rewrittenPaths
+                .computeIfAbsent(work.host(), _ -> new HashSet<>())
+                .add(work.path().orElseThrow());
+    }
+
+    private Course placeNewWork(Work work) {
+        var later = getUnmatched(work.host()).values().stream()
+                .filter(FinishedWork::isFinishedChange)
+                .toList();
+        if (work.isReadOnly() || later.stream().allMatch(each -> each.position() == Position.FAILED_TASK)) {
+            return Course.RUN;
+        }
+        if (work.path().isPresent()) {
+            addRewrittenPath(work);
+        } else if (!work.isTriggered() && later.stream().anyMatch(each -> each.position() == Position.BEFORE)) {
+            note(Difference.INSERTED, work);
+            return Course.OMIT;
+        }
+        return Course.RUN;
+    }
+
+    /** Notes the finished work that the corrected playbook lacks. Call this method after its last stage. */
+    void noteRemovedWork() {
+        for (var each : listUnmatchedChanges()) {
+            note(each.position() == Position.FAILED_TASK ? Difference.FAILED_TASK : Difference.REMOVED, each.work());
+        }
+        if (differences.containsKey(Difference.REMOVED)) {
+            // Every task after a removed one seems to precede finished work.
+            differences.remove(Difference.INSERTED);
+        }
+    }
+
+    private void note(Difference difference, Work work) {
+        differences
+                .computeIfAbsent(difference, _ -> new LinkedHashMap<>())
+                .computeIfAbsent(work.describe(), _ -> new TreeSet<>())
+                .add(work.host());
+    }
+
+    /** Describes the selected differences so far, as sentences without a final period. */
+    List<String> describeDifferences(Predicate<Difference> isSelected) {
+        var lines = new ArrayList<String>();
+        differences.forEach((difference, tasks) -> {
+            if (isSelected.test(difference)) {
+                tasks.forEach((task, hosts) -> lines.add(task + describe(difference, String.join(", ", hosts))));
+            }
+        });
+        return lines;
+    }
+
+    private static String describe(Difference difference, String hosts) {
+        var finished = " has finished on " + hosts;
+        return switch (difference) {
+            case FAILED_TASK -> finished + " in its earlier form, and does not run there again";
+            case FILE -> finished + ", but would now write something else, so it runs again";
+            case LATER_FILE -> finished + ", and runs again because an earlier file task does";
+            case HANDLER -> finished + ", and runs again if a task notifies this handler of a new change";
+            case CHANGED -> finished + ", but would now do something else";
+            case INSERTED -> " would now run on " + hosts + " before tasks that have finished";
+            case REMOVED -> finished + ", but would no longer run there";
+        };
+    }
+
+    /** Adds the results of the omitted steps. A repeated step counts as changed if either of its runs has made a change. */
+    Map<StepResult.Key, StepResult> complete(Map<StepResult.Key, StepResult> results) {
+        var all = new HashMap<>(omittedResults);
+        results.forEach((key, result) -> {
+            if (isChanged(result)) {
+                newChanges.add(key);
+            }
+            all.put(key, merge(findEarlierResult(key), result));
+        });
+        return all;
+    }
+
+    /** Returns the outcome in which the new and the changed steps make a change, and no command prints anything. */
+    StageOutcome assumeOutcome(Progress.Stage stage) {
+        var changed = new StepResult(
+                StepResult.Status.CHANGED,
+                Optional.empty(),
+                Optional.of(new CommandResult(0, "", "", false)),
+                Map.of());
+        var entries = new ArrayList<StageOutcome.Entry>();
+        for (var part : stage.parts()) {
+            var key = part.key();
+            if (!omitted.contains(key)) {
+                boolean isAsBefore = findEarlierResult(key).isPresent() && !differingFiles.contains(key);
+                entries.add(new StageOutcome.Entry(key, isAsBefore ? SKIPPED : changed));
+            }
+        }
+        return new StageOutcome(StageOutcome.Kind.FINISHED, entries);
+    }
+
+    static StepResult merge(Optional<StepResult> earlier, StepResult result) {
+        return switch (result.status()) {
+            case SKIPPED -> earlier.orElse(result);
+            case UNCHANGED ->
+                earlier.filter(FinishedWork::isChanged).isPresent()
+                        ? new StepResult(
+                                StepResult.Status.CHANGED, result.failure(), result.command(), result.outputs())
+                        : result;
+            case CHANGED, FAILED -> result;
+        };
+    }
+
+    static boolean isChanged(StepResult result) {
+        return result.status() == StepResult.Status.CHANGED;
+    }
+
+    private Optional<StepResult> findEarlierResult(StepResult.Key key) {
+        return Optional.ofNullable(decisions.get(key)).flatMap(Decision::earlier);
+    }
+
+    boolean isOmitted(StepResult.Key key) {
+        return omitted.contains(key);
+    }
+
+    /** Returns the work that has been decided since the previous call. */
+    List<Work.Recorded> takeRecords() {
+        var taken = List.copyOf(unrecorded);
+        unrecorded.clear();
+        return taken;
+    }
+
+    private SortedMap<Integer, Finished> getUnmatched(String host) {
+        return unmatched.computeIfAbsent(host, _ -> new TreeMap<>());
+    }
+}

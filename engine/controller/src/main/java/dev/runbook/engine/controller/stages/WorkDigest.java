@@ -1,0 +1,115 @@
+package dev.runbook.engine.controller.stages;
+
+import dev.runbook.api.model.SecretText;
+import dev.runbook.api.model.SensitiveString;
+import dev.runbook.api.model.Sha256;
+import dev.runbook.api.model.SourcePath;
+import dev.runbook.api.model.SourcePosition;
+import dev.runbook.api.step.ControllerFileAccess;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Reduces the parameters of a step to a hash that is the same in every process, and at every position in a playbook. */
+final class WorkDigest {
+    /** The interpreter numbers the results of commands, so an inserted task renames those of the later tasks. */
+    private static final Pattern RESULT_NAME = Pattern.compile("result-task-\\d+");
+
+    private final Map<String, SensitiveString> secrets;
+    private final Map<String, String> sources = new TreeMap<>();
+    private final List<String> paths = new ArrayList<>();
+    private final String hash;
+
+    /** Computes the digest of some values. It covers the values of the given secrets, and must stay private. */
+    WorkDigest(List<?> values, Map<String, SensitiveString> secrets) {
+        this.secrets = secrets;
+        hash = Sha256.hashText(format(values));
+    }
+
+    String hash() {
+        return hash;
+    }
+
+    /** Returns the sources on the controller, each with an empty string in place of its hash. */
+    Map<String, String> sources() {
+        return sources;
+    }
+
+    /** Returns whether a value is a path at, above or below the given path on the host. */
+    boolean mentions(String path) {
+        var other = path.replaceFirst("/*$", "/");
+        return paths.stream().anyMatch(own -> (own + "/").startsWith(other) || other.startsWith(own + "/"));
+    }
+
+    private String format(@Nullable Object value) {
+        return switch (value) {
+            case null -> "";
+            case SourcePosition _ -> "";
+            case SensitiveString secret -> format(secret.reveal());
+            case SecretText.SecretTextPart(var name, var isSecret)
+            when isSecret && secrets.containsKey(name) -> format(secrets.get(name));
+            case SourcePath source -> {
+                sources.put(source.local().toString(), "");
+                yield format(List.of(source.text().endsWith("/"), source.local()));
+            }
+            case String text -> {
+                if (text.startsWith("/")) {
+                    paths.add(text.endsWith("/") ? text.substring(0, text.length() - 1) : text);
+                }
+                yield RESULT_NAME.matcher(text).matches() ? "" : text.length() + ":" + text;
+            }
+            case Optional<?> optional -> format(optional.orElse(null));
+            case Map<?, ?> map -> format(map.entrySet());
+            case Map.Entry<?, ?> entry -> format(entry.getKey()) + "=" + format(entry.getValue());
+            case Set<?> set -> set.stream().map(this::format).sorted().toList().toString();
+            case Collection<?> list -> list.stream().map(this::format).toList().toString();
+            case byte[] bytes -> HexFormat.of().formatHex(bytes);
+            case Record fields -> fields.getClass().getName() + format(listComponents(fields));
+            // Such a text names an instance, such as a function.
+            case Object other when other.toString().startsWith(other.getClass().getName() + "@") -> "";
+            case Object other -> other.toString();
+        };
+    }
+
+    private static List<Optional<Object>> listComponents(Record fields) {
+        var values = new ArrayList<Optional<Object>>();
+        try {
+            for (var component : fields.getClass().getRecordComponents()) {
+                var accessor = component.getAccessor();
+                accessor.setAccessible(true);
+                values.add(Optional.ofNullable(accessor.invoke(fields)));
+            }
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("cannot read the parameters " + fields.getClass(), e);
+        }
+        return values;
+    }
+
+    /** Returns the hash of a file or a directory, or an empty string if the path cannot be read. */
+    static String hashSource(Path source, ControllerFileAccess files) {
+        if (!files.isDirectory(source)) {
+            return files.read(source)
+                    .map(ControllerFileAccess.LocalFile::sha256)
+                    .orElse("");
+        }
+        try {
+            var entries = new TreeMap<Path, String>();
+            files.listTree(source, /* followsLinks= */ true)
+                    .forEach((path, target) -> entries.put(
+                            path, target.orElseGet(() -> files.isDirectory(path) ? "" : hashSource(path, files))));
+            return Sha256.hashText(entries.toString());
+        } catch (IOException _) {
+            // The step reports the error.
+            return "";
+        }
+    }
+}
