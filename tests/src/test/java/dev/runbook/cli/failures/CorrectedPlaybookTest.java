@@ -17,6 +17,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Edits the sources of a playbook that has stopped on two hosts, and resumes its run. */
 @Tag("slow")
@@ -239,6 +241,99 @@ class CorrectedPlaybookTest {
         assertThat(result.stdout()).doesNotContain("runs again", "TASK [Restart]");
         assertThat(log("a")).isEqualTo("try rescue poll poll once reload");
         assertThat(log("b")).isEqualTo("try rescue poll poll reload reload");
+    }
+
+    @Test
+    void stopsAtAConflictThatDependsOnANewResult() throws IOException {
+        stop(SERIAL, """
+                - {name: Mark, command: "LOG mark bad HOST"}
+                - {name: After, command: "LOG after"}
+                """);
+        edit("site.yml", "bad", "good");
+        edit(
+                "site.yml",
+                "- {name: After",
+                "- {name: Look, stat: {path: /srv/log}, register: seen}\n    - {name: After");
+        edit("site.yml", "LOG after", "LOG after{{ '2' if seen.stat.exists | default(false) else '' }}");
+
+        for (int attempt = 0; attempt < 2; attempt++) {
+            assertThat(resume().expect(ExitCode.STUCK).toString())
+                    .contains("\"After\" has finished on a, but would now do something else");
+        }
+
+        edit("site.yml", "'2'", "''");
+        resume().expect(ExitCode.DONE);
+        assertThat(log("a") + ", " + log("b")).isEqualTo("mark after, mark mark after");
+    }
+
+    /** The check is a step if a change precedes it in its stage, and otherwise a read of the interpreter. */
+    @ParameterizedTest
+    @CsvSource({
+        "'debug: {msg: x}', ':', dump reload, dump",
+        "'copy: {dest: /srv/conf, content: x}', ':', dump reload, dump",
+        "'debug: {msg: x}', touch /srv/dump, dump reload, dump dump reload"
+    })
+    void checksCreatesAgainUnlessTheCommandHasSatisfiedIt(String first, String partial, String logOfA, String logOfB)
+            throws IOException {
+        stop("", """
+                - {%s}
+                - {name: Dump, shell: "%s; LOG dump bad HOST && touch /srv/dump", args: {creates: /srv/dump}, notify: Reload}
+                """.formatted(first, partial));
+        edit("site.yml", "bad", "good");
+        Files.writeString(hosts.resolve("b", "/srv/dump"), "by hand");
+
+        resume().expect(ExitCode.DONE);
+
+        assertThat(log("a")).isEqualTo(logOfA);
+        assertThat(log("b")).isEqualTo(logOfB);
+    }
+
+    @Test
+    void acceptsTheFilesThatWereMissing() throws IOException {
+        write("roles/app/tasks/main.yml", expand("- {command: \"LOG {{ fromRole }}\"}\n"));
+        stop("", """
+                - {name: First, command: "LOG first", register: first}
+                - include_tasks: "tasks{{ first.rc }}.yml"
+                - include_vars: "vars{{ first.rc }}.yml"
+                - template: {src: "conf{{ first.rc }}.j2", dest: /srv/conf}
+                - include_role: {name: "{{ 'app' if first.rc == 0 else 'none' }}"}
+                """);
+
+        write("tasks0.yml", expand("- {command: LOG included}\n"));
+        assertThat(resume().toString()).contains("was planned: " + path("tasks0.yml"));
+        write("vars0.yml", "text: new\n");
+        assertThat(resume().toString()).contains("was planned: " + path("vars0.yml"));
+        write("templates/conf0.j2", "{{ text }}");
+        assertThat(resume().toString()).contains("was planned: " + path("templates/conf0.j2"));
+        write("roles/app/defaults/main.yml", "fromRole: role\n");
+        assertThat(resume().expect(ExitCode.DONE).stdout())
+                .contains("was planned: " + path("roles/app/defaults/main.yml"));
+
+        assertThat(log("b")).isEqualTo("first included role");
+        assertThat(hosts.resolve("b", "/srv/conf")).hasContent("new");
+    }
+
+    @Test
+    void acceptsACorrectedLookupButNoChangedObservation() throws IOException {
+        write("files/word", "bad");
+        stop("", """
+                - {name: Look, stat: {path: /srv/data}, register: data}
+                - {name: Mark, command: "LOG mark {{ lookup('file', 'word') }} HOST"}
+                - {name: Erase, command: LOG erase, when: not data.stat.exists}
+                """);
+        assertThat(resume("-e", "allow=unit-running").expect(ExitCode.STUCK).stdout())
+                .doesNotContain("New plan");
+        write("files/word", "good");
+        write("site.yml", "# The tasks have moved.\n\n" + Files.readString(directory.resolve("site.yml")));
+        var data = Files.createFile(hosts.resolve("b", "/srv/data"));
+
+        var refused = resume();
+
+        assertThat(refused.exitCode()).isNotZero();
+        assertThat(refused.toString()).contains("a value that decides task \"Erase\"");
+        Files.delete(data);
+        resume().expect(ExitCode.DONE);
+        assertThat(log("b")).isEqualTo("mark mark mark erase");
     }
 
     private void stop(String keywords, String tasks) throws IOException {

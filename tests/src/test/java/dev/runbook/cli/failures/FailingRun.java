@@ -10,6 +10,7 @@ import dev.runbook.engine.controller.caller.UsageException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -24,7 +25,23 @@ final class FailingRun implements AutoCloseable {
     private static final Pattern UNKNOWN_OUTCOME =
             Pattern.compile("(?m)^ +([a-c, ]+): may have run .*?(?:task|load) (\\S+?)[ `].*\\[task .*, (\\d+):[a-c]]");
 
-    private static final String NOTES = "/srv/files/notes";
+    /** A last play, which no failing run reaches. Its tasks manage and read the files that the operator writes. */
+    private static final String LAST_PLAY = """
+            - hosts: all
+              gather_facts: false
+              tasks:
+                - {name: extend, lineinfile: {path: /srv/files/notes, line: managed, create: true}}
+                - {name: quote, command: /opt/bin/task quote append /srv/files/notes}
+                - {name: once, command: /opt/bin/task once append /none, args: {creates: /srv/files/done}}
+            """;
+
+    /** Makes the same changes for Ansible as {@link #editPlaybookAndHosts} makes to the hosts. */
+    private static final String OPERATOR_PLAY = """
+            - hosts: all
+              gather_facts: false
+              tasks:
+                - {name: operator, copy: {dest: "/srv/files/{{ item }}", content: "by hand\\n", mode: '0644'}, loop: [notes, done]}
+            """;
 
     private final Failure failure;
     private final DesignRules rules;
@@ -61,6 +78,13 @@ final class FailingRun implements AutoCloseable {
         }
     }
 
+    /** Prepares for {@link #editPlaybookAndHosts}, and returns the playbook with which Ansible must reach the same end. */
+    Playbook addLastPlay() throws IOException {
+        var own = rules.playbook();
+        Files.writeString(playbook, own.text() + LAST_PLAY);
+        return new Playbook(own.seed(), own.text() + OPERATOR_PLAY + LAST_PLAY, own.tasks(), own.faults());
+    }
+
     /** Applies the playbook, and returns the exit status. */
     int apply() throws IOException {
         var result = run("apply", playbook.toString(), "-i", inventory.toString());
@@ -91,12 +115,11 @@ final class FailingRun implements AutoCloseable {
     }
 
     /**
-     * Does what an operator may do during a stop, without changing how the playbook must end: edits the failed task, adds
-     * a task after the others, and leaves a file on each host.
+     * Does what an operator may do during a stop, namely edits the failed task, adds a task after the others, and writes the files on which the last play depends.
      */
     void editPlaybookAndHosts() throws IOException {
         var edited = new StringBuilder("# Every task has moved to another line.\n");
-        for (var line : rules.playbook().text().lines().toList()) {
+        for (var line : Files.readAllLines(playbook)) {
             boolean hasFailed = line.contains("{name: " + rules.failedTask() + ",");
             edited.append(
                             hasFailed
@@ -110,7 +133,10 @@ final class FailingRun implements AutoCloseable {
         Files.writeString(playbook, edited);
         transcript.append(edited);
         for (var host : BootedHosts.NAMES) {
-            Files.writeString(hosts.resolve(host, NOTES), host);
+            for (var name : List.of("notes", "done")) {
+                var file = Files.writeString(hosts.resolve(host, "/srv/files/" + name), "by hand\n");
+                Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
+            }
         }
         isEdited = true;
     }
@@ -118,7 +144,6 @@ final class FailingRun implements AutoCloseable {
     private void checkEdits() throws IOException {
         for (var host : BootedHosts.NAMES) {
             check(Files.exists(hosts.resolve(host, "/run/added")), "the added task has not run on " + host);
-            check(Files.deleteIfExists(hosts.resolve(host, NOTES)), "the operator's file is gone on " + host);
         }
     }
 

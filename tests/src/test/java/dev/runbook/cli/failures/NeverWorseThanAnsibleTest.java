@@ -105,13 +105,15 @@ class NeverWorseThanAnsibleTest {
         var playbook = PlaybookWithFaultsGenerator.generate(seed);
         var failure = findFailure(playbook, oracle);
         try (var run = new FailingRun(directory, image, failure)) {
+            boolean isEdited = edits && failure.rules().mustStop();
+            var reference = isEdited ? run.addLastPlay() : playbook;
             int status = run.apply();
             if (status != ExitCode.ROLLED_BACK.number()) {
                 run.removeFault();
-                if (edits && failure.rules().mustStop()) {
+                if (isEdited) {
                     run.editPlaybookAndHosts();
                 }
-                run.resume(oracle.run(playbook, Fault.NONE));
+                run.resume(oracle.run(reference, Fault.NONE));
             }
             System.out.printf("seed %d: status %d after %s%n", seed, status, failure.fault());
         }

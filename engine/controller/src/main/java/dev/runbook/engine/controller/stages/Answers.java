@@ -2,9 +2,11 @@ package dev.runbook.engine.controller.stages;
 
 import dev.runbook.api.model.CommandResult;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -44,12 +46,18 @@ record Answers(
         return changed;
     }
 
-    /** Returns the reads that {@code other} has too. */
-    Answers retainReadsOf(Answers other) {
-        var common = ofConstants(Map.of()).with(this);
-        common.files.keySet().retainAll(other.files.keySet());
-        common.reads.keySet().retainAll(other.reads.keySet());
+    /** Returns a copy with only the reads that have one of the given keys. */
+    Answers retainReads(Set<String> keys) {
+        var common = with(this);
+        common.files.keySet().retainAll(keys);
+        common.reads.keySet().retainAll(keys);
         return common;
+    }
+
+    Set<String> listKeys() {
+        var keys = new HashSet<>(files.keySet());
+        keys.addAll(reads.keySet());
+        return keys;
     }
 
     private static <T> boolean isUnchanged(Map.Entry<String, T> read, Map<String, T> others) {

@@ -56,6 +56,7 @@ public final class Correction {
      * The entry of the results file at which the replay of a corrected run starts.
      *
      * @param answers the positions of the earlier entries that the new interpreter gets instead of reading again
+     * @param passedChecks the checks of {@code creates} or {@code removes} that the failed task omits, because its command has finished, or may have satisfied the check with a partial effect
      * @param namesBeforeRenaming the names of the earlier tasks, if the failed task no longer has its name
      * @param lastTask the highest number of a task in the journal
      */
@@ -63,6 +64,7 @@ public final class Correction {
             RunSources sources,
             List<Work.Finished> finished,
             List<Integer> answers,
+            List<String> passedChecks,
             Set<StageLayout.HostFile> privateFiles,
             Optional<Set<String>> namesBeforeRenaming,
             int lastTask) {}
@@ -83,6 +85,11 @@ public final class Correction {
     private final ControllerFileAccess files;
     private final Set<String> changes = new TreeSet<>();
     private final List<Integer> answers = new ArrayList<>();
+
+    /** The keys of {@link Answers} for which the new interpreter gets a recorded answer. */
+    private final Set<String> reusedReads = new HashSet<>();
+
+    private Set<String> finishedTasks = Set.of();
     private final Instant stoppedAt;
     private Optional<Set<String>> namesBeforeRenaming = Optional.empty();
     private RunSources sources;
@@ -128,6 +135,9 @@ public final class Correction {
                 throw run.refuseVariables(variables);
             }
             correction.changes.add("the variables of -e");
+        }
+        if (isAccepted && correction.changes.isEmpty()) {
+            correction.findNewFile(inventory);
         }
         if (correction.changes.isEmpty()) {
             return Optional.empty();
@@ -200,6 +210,9 @@ public final class Correction {
         for (int position : recorded.answers) {
             if (isStillValid(file, position)) {
                 answers.add(position);
+                RecordingHostReader.findControllerKey(file.readKey(position)).ifPresent(reusedReads::add);
+                RecordingHostReader.readOutputs(file, position)
+                        .forEach(output -> output.key().ifPresent(reusedReads::add));
             }
         }
         recorded.listWork().forEach(work -> changes.addAll(listChangedSources(work)));
@@ -208,6 +221,22 @@ public final class Correction {
         if (run.state().isStopped()
                 && !InventoryFingerprint.ofTaskVariables(inventory).equals(sources.inventory())) {
             changes.add("the inventory");
+        }
+    }
+
+    /** Notes a file that has no hash in the record, because the file was missing, or only the failed task has read it. */
+    private void findNewFile(RunbookLoadRequest inventory) {
+        try {
+            StageDriver.replay(engine, run, inventory, path -> {
+                        if (!recorded.files.containsKey(path.toString()) && isWrittenAfterStop(path)) {
+                            changes.add(path.toString());
+                            // With that file, the interpreter would go on to tasks that the operator has not confirmed.
+                            throw ReplayException.forChanged(path.toString());
+                        }
+                    })
+                    .close();
+        } catch (ReplayException _) {
+            // The replay of the resume reports any other cause.
         }
     }
 
@@ -245,6 +274,15 @@ public final class Correction {
 
     /** The run itself may have changed or removed a file on the controller after a task has read that file. */
     private boolean isEditedAfterStop(Path source) {
+        try {
+            // A link to a directory above the source may have got another target.
+            return isWrittenAfterStop(source) || !source.toRealPath().equals(source);
+        } catch (IOException _) {
+            return Files.exists(source);
+        }
+    }
+
+    private boolean isWrittenAfterStop(Path source) {
         try (var paths = Files.walk(source, FileVisitOption.FOLLOW_LINKS)) {
             for (var path : paths.toList()) {
                 // Unlike the time of modification, this time cannot be copied from another file.
@@ -256,11 +294,21 @@ public final class Correction {
                     }
                 }
             }
-            // A link to a directory above the source may have got another target.
-            return !source.toRealPath().equals(source);
+            return false;
         } catch (IOException | UncheckedIOException _) {
             return Files.exists(source);
         }
+    }
+
+    /** Returns the reads that may be out of date. The new plan already rests on a fresh answer to every other read. */
+    Reevaluation.Stop retainReusedReads(Reevaluation.Stop stop) {
+        return new Reevaluation.Stop(
+                stop.planned().retainReads(reusedReads), stop.stopped().retainReads(reusedReads));
+    }
+
+    /** Returns the locations in the corrected playbook of the tasks that do not run again, after a {@link #preview}. */
+    Set<String> finishedTasks() {
+        return finishedTasks;
     }
 
     /** Names the sources that have changed. */
@@ -321,15 +369,13 @@ public final class Correction {
             if (progress instanceof Progress.EscalationNeeded) {
                 var _ = requireStage(progress);
             }
-            if (progress instanceof Progress.Stage stage && stage.isLast()) {
-                work.noteRemovedWork();
-            }
-            requireNoConflicts(work);
+            requireNoConflicts(work.describeConflicts(progress instanceof Progress.Stage stage && stage.isLast()));
             if (plan.isEmpty()) {
                 throw new ReplayException(rejection);
             }
             recorded.files.keySet().stream().map(Path::of).filter(Files::exists).forEach(read::add);
             sources = driver.describeSources(read);
+            finishedTasks = work.listOmittedTasks();
             return Optional.of(new Preview(plan.get(), List.copyOf(later), work.describeDifferences(_ -> true)));
         } catch (PlaybookHostReader.UnreadableHostException e) {
             throw new ReplayException(
@@ -337,10 +383,9 @@ public final class Correction {
         }
     }
 
-    private void requireNoConflicts(FinishedWork work) {
-        var conflicts = work.describeDifferences(FinishedWork.Difference::preventsResume);
-        if (!conflicts.isEmpty()) {
-            throw new ReplayException(String.join("; ", conflicts)
+    private void requireNoConflicts(Optional<String> conflicts) {
+        if (conflicts.isPresent()) {
+            throw new ReplayException(conflicts.get()
                     + ". Take back those changes to resume, or apply the playbook again if its commands are safe to repeat"
                     + RemainingChanges.describeHandlersThatNewRunOmits(run.state()));
         }
@@ -381,11 +426,13 @@ public final class Correction {
     }
 
     private Header createHeader(RunState state, Optional<StageResults> newest) {
+        var finished = recorded.listFinished(
+                state, newest, work -> !listChangedSources(work).isEmpty());
         return new Header(
                 sources,
-                recorded.listFinished(
-                        state, newest, work -> !listChangedSources(work).isEmpty()),
+                finished,
                 answers,
+                recorded.listPassedChecks(finished),
                 recorded.privateFiles,
                 namesBeforeRenaming,
                 listTasks(run).orElseThrow().stream()

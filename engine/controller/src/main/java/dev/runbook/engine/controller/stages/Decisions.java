@@ -1,6 +1,6 @@
 package dev.runbook.engine.controller.stages;
 
-import dev.runbook.api.model.Sha256;
+import dev.runbook.api.model.SensitiveString;
 import dev.runbook.engine.interpreter.stage.ActionStep;
 import dev.runbook.engine.interpreter.stage.Forecast;
 import dev.runbook.engine.interpreter.stage.Progress;
@@ -8,8 +8,6 @@ import dev.runbook.engine.language.StepWhenCondition.TaskCondition;
 import dev.runbook.engine.language.TaskOrigin;
 import dev.runbook.engine.runtime.planfile.SavedEvaluation.Decision;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,7 +19,7 @@ import java.util.stream.Stream;
 record Decisions(List<Decision> all) {
 
     /** Leaves out the names of steps and the text of messages, which may quote any value. */
-    static Decisions of(Progress.Stage first, Forecast forecast, Map<String, String> secrets) {
+    static Decisions of(Progress.Stage first, Forecast forecast, Optional<Map<String, SensitiveString>> secrets) {
         var all = new ArrayList<Decision>();
         for (var step : Stream.concat(first.runbook().selectedSteps().stream(), forecast.steps().stream())
                 .toList()) {
@@ -30,16 +28,11 @@ record Decisions(List<Decision> all) {
             }
             var call = step.call();
             new TreeMap<>(hosts).forEach((host, task) -> {
-                var arguments = describe(
-                        call.type().equals(ActionStep.MESSAGE) ? Optional.empty() : call.findParametersOf(host));
+                var arguments = call.type().equals(ActionStep.MESSAGE) ? Optional.empty() : call.findParametersOf(host);
                 var parts = List.of(
                         call.type(),
                         call.type().name(),
                         arguments,
-                        new TreeMap<>(secrets)
-                                .entrySet().stream()
-                                        .filter(secret -> arguments.contains(describe(secret.getKey())))
-                                        .toList(),
                         step.delegate(),
                         step.timeout(),
                         task.triggers().size(),
@@ -49,7 +42,7 @@ record Decisions(List<Decision> all) {
                         host,
                         origin.map(TaskOrigin::name).orElse(step.name()),
                         origin.map(TaskOrigin::location).orElse(step.position().toString()),
-                        hash(parts)));
+                        new WorkDigest(parts, secrets).hash()));
             });
         }
         return new Decisions(all);
@@ -83,44 +76,5 @@ record Decisions(List<Decision> all) {
         return first.host().equals(second.host())
                 && first.location().equals(second.location())
                 && first.hash().equals(second.hash());
-    }
-
-    /** Returns a hash that is the same in every process. */
-    static String hash(Object value) {
-        return Sha256.hashText(describe(value));
-    }
-
-    /** Unlike {@code toString}, includes every component of a record, and depends on no hash code. */
-    private static String describe(Object value) {
-        return switch (value) {
-            case Optional<?> optional -> describe(optional.stream().toList());
-            case Map<?, ?> map -> describe(map.entrySet());
-            case Map.Entry<?, ?> entry -> describe(List.of(entry.getKey(), entry.getValue()));
-            case Set<?> set ->
-                set.stream().map(Decisions::describe).sorted().toList().toString();
-            case Collection<?> items ->
-                items.stream().map(Decisions::describe).toList().toString();
-            case byte[] bytes -> Arrays.toString(bytes);
-            case Record record -> record.getClass().getName() + describe(listComponents(record));
-            case Object _ -> {
-                var text = value.toString();
-                // An object without a text of its own, such as a step type or a function, has no state to compare.
-                yield text.endsWith("@" + Integer.toHexString(value.hashCode())) ? "" : text.length() + ":" + text;
-            }
-        };
-    }
-
-    private static List<Optional<Object>> listComponents(Record record) {
-        var values = new ArrayList<Optional<Object>>();
-        for (var component : record.getClass().getRecordComponents()) {
-            try {
-                var accessor = component.getAccessor();
-                accessor.setAccessible(true);
-                values.add(Optional.ofNullable(accessor.invoke(record)));
-            } catch (ReflectiveOperationException e) {
-                throw new LinkageError("cannot read " + component, e);
-            }
-        }
-        return values;
     }
 }

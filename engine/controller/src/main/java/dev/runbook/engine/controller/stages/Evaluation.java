@@ -66,7 +66,10 @@ final class Evaluation implements AutoCloseable {
         finished = new FinishedWork(correction, secrets);
         tasks = new TaskRecorder(placements, finished::isOmitted, correction.map(Correction.Header::lastTask));
         earlier.addPrivateFiles(correction.map(Correction.Header::privateFiles).orElse(Set.of()));
-        results.reuseAnswers(correction.map(Correction.Header::answers).orElse(List.of()), finished::isCatchingUp);
+        results.reuseAnswers(
+                correction.map(Correction.Header::answers).orElse(List.of()),
+                correction.map(Correction.Header::passedChecks).orElse(List.of()),
+                finished::isCatchingUp);
     }
 
     FinishedWork finishedWork() {

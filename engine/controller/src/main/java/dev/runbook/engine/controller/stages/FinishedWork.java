@@ -25,6 +25,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Takes the work that a run has finished before a {@link Correction} out of the stages of the corrected playbook, and
@@ -82,6 +83,9 @@ final class FinishedWork {
 
     /** The results of the omitted steps of the newest stage. */
     private final Map<StepResult.Key, StepResult> omittedResults = new HashMap<>();
+
+    /** Whether all work of a task so far has finished before the correction, by location. */
+    private final Map<String, Boolean> isTaskFinished = new HashMap<>();
 
     private final boolean isCorrected;
     private boolean hasNewSteps;
@@ -162,7 +166,7 @@ final class FinishedWork {
             var origin = condition.origin().orElse(new TaskOrigin(step.name(), ""));
             var content = part.content();
             var type = step.call().type().name();
-            var digest = new WorkDigest(List.of(type, content.arguments()), secrets);
+            var digest = new WorkDigest(List.of(type, content.arguments()), Optional.of(secrets));
             var name = content.name();
             var work = new Work(
                     part.key(),
@@ -175,6 +179,7 @@ final class FinishedWork {
                     digest.hash(),
                     digest.sources(),
                     content.destination(),
+                    part.skipCheck().map(RecordingHostReader::toCheckKey),
                     content.isReadOnly(),
                     !task.triggers().isEmpty() || !content.notifiers().isEmpty());
             parts.put(part.key(), new Part(work, digest, task, content.notifiers()));
@@ -240,6 +245,7 @@ final class FinishedWork {
         var finished = position.map(candidates::remove);
         var course = finished.isPresent() ? compare(part, finished.get()) : placeNewWork(work);
         var earlier = finished.map(Finished::result);
+        isTaskFinished.merge(work.location(), course == Course.OMIT, Boolean::logicalAnd);
         unrecorded.add(new Work.Recorded(
                 course == Course.OMIT && finished.isPresent()
                         ? work.withSources(finished.get().work().sources())
@@ -349,8 +355,16 @@ final class FinishedWork {
         return Course.RUN;
     }
 
-    /** Notes the finished work that the corrected playbook lacks. Call this method after its last stage. */
-    void noteRemovedWork() {
+    /** Describes the differences so far that prevent a resume. After the last stage, those include the work that is missing. */
+    Optional<String> describeConflicts(boolean isAtEnd) {
+        if (isAtEnd) {
+            noteRemovedWork();
+        }
+        return Optional.of(String.join("; ", describeDifferences(Difference::preventsResume)))
+                .filter(text -> !text.isEmpty());
+    }
+
+    private void noteRemovedWork() {
         for (var each : listUnmatchedChanges()) {
             note(each.position() == Position.FAILED_TASK ? Difference.FAILED_TASK : Difference.REMOVED, each.work());
         }
@@ -439,6 +453,11 @@ final class FinishedWork {
 
     private Optional<StepResult> findEarlierResult(StepResult.Key key) {
         return Optional.ofNullable(decisions.get(key)).flatMap(Decision::earlier);
+    }
+
+    /** Returns the locations of the tasks that have no work left. */
+    Set<String> listOmittedTasks() {
+        return isTaskFinished.keySet().stream().filter(isTaskFinished::get).collect(Collectors.toSet());
     }
 
     boolean isOmitted(StepResult.Key key) {

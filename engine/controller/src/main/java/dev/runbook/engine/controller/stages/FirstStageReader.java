@@ -124,8 +124,8 @@ final class FirstStageReader implements HostReader {
                 .toList();
     }
 
-    private static String toKey(Read read) {
-        return read.host().name() + " " + Decisions.hash(read.command());
+    static String toKey(Read read) {
+        return read.host().name() + " " + new WorkDigest(List.of(read.command()), Optional.of(Map.of())).hash();
     }
 
     @Override

@@ -9,6 +9,7 @@ import dev.runbook.engine.language.catalog.Catalog;
 import dev.runbook.engine.language.inventory.InventoryHost;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,9 +19,16 @@ import java.util.function.Supplier;
 record RecordingHostReader(HostReader live, ResultsFile results) implements HostReader {
     private record HostFacts(Map<String, Map<String, Object>> byHost) {}
 
-    private record Output(Optional<CommandResult> result) {}
+    /**
+     * The answer to one read.
+     *
+     * @param key see {@link FirstStageReader#toKey}. It is absent in the file of an older version.
+     * @param checkAfterFailure see {@link Work#check}. It is present if the read has followed the failure of that command.
+     */
+    record Output(Optional<CommandResult> result, Optional<String> key, Optional<String> checkAfterFailure) {}
 
     private static final String CONTROLLER = "controller: ";
+    private static final String READS = "reads: ";
 
     /** The output of a script. {@code digest} is absent in the file of an older version. */
     private record Script(Optional<ScriptOutput> output, Optional<String> digest) {}
@@ -34,6 +42,29 @@ record RecordingHostReader(HostReader live, ResultsFile results) implements Host
     /** Returns the key of {@link #readOnController} for which an entry has the given key. */
     static Optional<String> findControllerKey(String key) {
         return key.startsWith(CONTROLLER) ? Optional.of(key.substring(CONTROLLER.length())) : Optional.empty();
+    }
+
+    static String toCheckKey(Read check) {
+        var command = check.command();
+        return new WorkDigest(
+                        List.of(check.host().name(), command.argv(), command.workingDirectory()), Optional.of(Map.of()))
+                .hash();
+    }
+
+    /** Returns whether an entry is an observation of a host or of the controller, which can be repeated without an effect. */
+    static boolean isObservation(String key) {
+        return key.startsWith(READS)
+                || findControllerKey(key)
+                        .filter(own -> !own.equals(CLOCK) && !own.equals(RANDOM_SEED))
+                        .isPresent();
+    }
+
+    /** Returns the answers of {@link #read} at a position, or an empty list for another entry. */
+    static List<Output> readOutputs(ResultsFile file, int position) {
+        var key = file.readKey(position);
+        return key.startsWith(READS)
+                ? file.read(position, key, Outputs.class).orElseThrow().values()
+                : List.of();
     }
 
     /** Returns the answer of {@link #readOnController} at a position. */
@@ -55,11 +86,36 @@ record RecordingHostReader(HostReader live, ResultsFile results) implements Host
         var commands = reads.stream()
                 .map(read -> read.host().name() + ": " + read.command().argv())
                 .toList();
-        var outputs = results.remember(
-                "reads: " + Sha256.hashText(commands.toString()),
-                Outputs.class,
-                () -> new Outputs(live.read(reads).stream().map(Output::new).toList()));
+        var outputs =
+                results.remember(READS + Sha256.hashText(commands.toString()), Outputs.class, () -> readNow(reads));
         return outputs.values().stream().map(Output::result).toList();
+    }
+
+    private Outputs readNow(List<Read> reads) {
+        var answers = live.read(reads).iterator();
+        var outputs = new ArrayList<Output>();
+        for (var read : reads) {
+            outputs.add(new Output(
+                    answers.next(),
+                    Optional.of(FirstStageReader.toKey(read)),
+                    Optional.of(read).filter(Read::followsFailure).map(RecordingHostReader::toCheckKey)));
+        }
+        return new Outputs(outputs);
+    }
+
+    @Override
+    public void beginTask(String location, int firstStep) {
+        results.setReader(new ResultsFile.Task(location, firstStep));
+    }
+
+    @Override
+    public void noteSource(Path path) {
+        results.noteSource(path);
+    }
+
+    @Override
+    public boolean takePassedCheck(Read check) {
+        return results.takePassedCheck(toCheckKey(check));
     }
 
     @Override
@@ -104,7 +160,8 @@ record RecordingHostReader(HostReader live, ResultsFile results) implements Host
 
     @Override
     public void announcePause() {
-        if (results.isLive()) { live.announcePause();
+        if (results.isLive()) {
+            live.announcePause();
         }
     }
 

@@ -14,7 +14,6 @@ import dev.runbook.engine.runtime.journal.RunState;
 import dev.runbook.engine.transport.NodeSet;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -42,7 +41,10 @@ record Reevaluation(
         }
 
         Decisions decisions(boolean includesSecrets) {
-            return Decisions.of(stage(), forecast, includesSecrets ? stage().secrets() : Map.of());
+            return Decisions.of(
+                    stage(),
+                    forecast,
+                    includesSecrets ? Optional.of(evaluation.secrets().values()) : Optional.empty());
         }
 
         Optional<PlanChange> findChangeFrom(Decisions earlier, boolean includesSecrets) {
@@ -61,7 +63,9 @@ record Reevaluation(
         var results = new ResultsFile();
         var reader = new FirstStageReader(live, answers);
         var evaluation = new Evaluation(
-                new Interpreter(catalog, request, loaded, new RecordingHostReader(reader, results), run), results, Optional.empty());
+                new Interpreter(catalog, request, loaded, new RecordingHostReader(reader, results), run),
+                results,
+                Optional.empty());
         var forecast = Forecast.NONE;
         Optional<PlanChange> failure;
         try {
@@ -101,8 +105,9 @@ record Reevaluation(
      * changed keeps the answer of the plan, as a registered result does in Ansible.
      *
      * @param planned the evaluation with the answers of the plan
+     * @param finished the locations of the tasks that have no step left to run
      */
-    Optional<PlanChange> findChangeSince(Stop stop, Result planned, RunState state, boolean comparesFiles) {
+    Optional<PlanChange> findChangeSince(Stop stop, Result planned, Set<String> finished, boolean comparesFiles) {
         var changed = planned.reader().readAgain().retainDifferencesFrom(stop.stopped());
         if (!comparesFiles) {
             changed.files().clear();
@@ -115,9 +120,9 @@ record Reevaluation(
         if (!changed.hasReads()) {
             return Optional.empty();
         }
-        var finished = listFinishedTasks(state);
+
         try (var now = evaluate(stop.planned().with(changed));
-                var before = evaluate(stop.planned().with(stop.stopped().retainReadsOf(changed)))) {
+                var before = evaluate(stop.planned().with(stop.stopped().retainReads(changed.listKeys())))) {
             if (now.failure().isPresent()) {
                 return before.failure().isPresent() ? Optional.empty() : now.failure();
             }
@@ -132,7 +137,7 @@ record Reevaluation(
     }
 
     /** Returns the locations of the tasks that have no step left to run. */
-    private static Set<String> listFinishedTasks(RunState state) {
+    static Set<String> listFinishedTasks(RunState state) {
         var finished = new HashSet<String>();
         var unfinished = new HashSet<String>();
         var plan = state.plan().orElseThrow();

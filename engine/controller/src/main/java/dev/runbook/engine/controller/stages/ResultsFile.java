@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -31,6 +32,7 @@ import java.util.zip.CRC32C;
 import java.util.zip.CheckedOutputStream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 import tools.jackson.core.StreamReadFeature;
 import tools.jackson.core.StreamWriteFeature;
 import tools.jackson.core.exc.JacksonIOException;
@@ -55,7 +57,10 @@ public final class ResultsFile implements AutoCloseable {
                 .build();
     }
 
-    private record Entry(String key, Object value) {}
+    /** The task that the interpreter is evaluating, and the index at which its steps begin. */
+    record Task(String location, int firstStep) {}
+
+    private record Entry(String key, Object value, Optional<Task> task) {}
 
     private final List<Entry> unwritten = new ArrayList<>();
 
@@ -74,6 +79,12 @@ public final class ResultsFile implements AutoCloseable {
 
     private BooleanSupplier isCatchingUp = () -> false;
 
+    /** See {@link Correction.Header#passedChecks}. */
+    private final List<String> passedChecks = new ArrayList<>();
+
+    private Optional<Task> task = Optional.empty();
+    private Consumer<Path> sourceListener = _ -> {};
+
     /** Returns a file that stays in memory, and that takes the answers from before a correction from another file. */
     static ResultsFile createPreviewOf(ResultsFile origin) {
         var results = new ResultsFile();
@@ -82,7 +93,10 @@ public final class ResultsFile implements AutoCloseable {
     }
 
     /** Makes {@link #remember} use each of the given entries once, in place of its source, while a condition holds. */
-    void reuseAnswers(List<Integer> positions, BooleanSupplier condition) {
+    void reuseAnswers(List<Integer> positions, List<String> checks, BooleanSupplier condition) {
+        passedChecks.clear();
+        passedChecks.addAll(checks);
+        task = Optional.empty();
         isCatchingUp = condition;
         earlierAnswers.clear();
         for (int each : positions) {
@@ -90,6 +104,34 @@ public final class ResultsFile implements AutoCloseable {
                     .computeIfAbsent(origin.readKey(each), _ -> new ArrayDeque<>())
                     .add(each);
         }
+    }
+
+    boolean takePassedCheck(String check) {
+        return passedChecks.remove(check);
+    }
+
+    /** Sets the task to which the following entries belong. */
+    void setReader(Task current) {
+        task = Optional.of(current);
+    }
+
+    /** Returns the task to which an entry belongs. */
+    Optional<Task> findReader(int index) {
+        return parse(index, parser -> {
+            parser.nextValue();
+            parser.skipChildren();
+            return parser.nextValue() == JsonToken.START_OBJECT
+                    ? Optional.of(Json.MAPPER.readValue(parser, Task.class))
+                    : Optional.empty();
+        });
+    }
+
+    void setSourceListener(Consumer<Path> listener) {
+        sourceListener = listener;
+    }
+
+    void noteSource(Path path) {
+        sourceListener.accept(path);
     }
 
     /** Returns whether the interpreter is at a task that runs now, as opposed to a replay or a preview. */
@@ -149,7 +191,7 @@ public final class ResultsFile implements AutoCloseable {
         DurableFile.syncParent(path);
         file = new RandomAccessFile(path.toFile(), "rw");
         append(headerKey, header);
-        unwritten.forEach(entry -> append(entry.key(), entry.value()));
+        unwritten.forEach(this::append);
         unwritten.clear();
     }
 
@@ -238,8 +280,12 @@ public final class ResultsFile implements AutoCloseable {
 
     /** Stores an entry in place of all entries from the current position on. */
     void append(String key, Object value) {
+        append(new Entry(key, value, task));
+    }
+
+    private void append(Entry entry) {
         if (file == null) {
-            unwritten.add(new Entry(key, value));
+            unwritten.add(entry);
             return;
         }
 
@@ -250,8 +296,7 @@ public final class ResultsFile implements AutoCloseable {
             }
             file.seek(offsets.getLast() + CHECKSUM_LENGTH);
             var crc = new CRC32C();
-            Json.MAPPER.writeValue(
-                    new CheckedOutputStream(new FileOutputStream(file.getFD()), crc), new Entry(key, value));
+            Json.MAPPER.writeValue(new CheckedOutputStream(new FileOutputStream(file.getFD()), crc), entry);
             file.write('\n');
             long end = file.getFilePointer();
             file.seek(offsets.getLast());

@@ -30,7 +30,7 @@ final class RunRecord {
 
     final Set<StageLayout.HostFile> privateFiles = new HashSet<>();
 
-    /** The positions of the answers that the interpreter has got, in order. */
+    /** The positions of the answers that the interpreter has got, in order, without the observations of the failed task and the later ones. */
     final List<Integer> answers = new ArrayList<>();
 
     /** The position after the last entry that the journal refers to. */
@@ -40,6 +40,17 @@ final class RunRecord {
     private final Map<StepResult.Key, StageLayout.Placement> placements = new HashMap<>();
     private final Map<StepResult.Key, StepResult> results = new HashMap<>();
     private final Set<StepResult.Key> cleanup = new HashSet<>();
+    /** Whether the failed command has left its check unsatisfied, by {@link Work#check}. */
+    private final Map<String, Boolean> isCheckReliable = new HashMap<>();
+
+    private final Optional<String> failedTask;
+
+    /** The highest step that has finished, other than those of the failed task. */
+    private int lastFinishedStep = -1;
+
+    /** The first step of the failed task in its last execution. */
+    private int failedStep = Integer.MAX_VALUE;
+
     private boolean isComplete = true;
 
     RunRecord(ResultsFile file, RunState state) {
@@ -70,7 +81,84 @@ final class RunRecord {
                 answers.add(position);
             }
         }
+        failedTask = state.isStopped() ? findFailedTask(state) : Optional.empty();
+        locateFailure(state);
+        for (int position : answers) {
+            for (var output : RecordingHostReader.readOutputs(file, position)) {
+                output.checkAfterFailure()
+                        .ifPresent(check -> isCheckReliable.put(
+                                check,
+                                output.result()
+                                        .filter(found -> found.stdout().isEmpty())
+                                        .isPresent()));
+            }
+        }
+        answers.removeIf(position -> RecordingHostReader.isObservation(file.readKey(position))
+                && file.findReader(position).filter(this::isUnfinished).isPresent());
         addUnusedAnswers(file);
+    }
+
+    private void locateFailure(RunState state) {
+        var verdicts = state.collectVerdicts();
+        for (var each : work.values()) {
+            var key = each.work().key();
+            var placement = placements.get(key);
+            boolean hasRun = placement == null
+                    ? each.earlier().isPresent()
+                    : findSuccess(placement, state, Optional.empty(), verdicts)
+                            .filter(result -> result.status() != StepResult.Status.SKIPPED)
+                            .isPresent();
+            if (hasRun && !cleanup.contains(key) && !isFailedTask(each.work().location())) {
+                lastFinishedStep = Math.max(lastFinishedStep, key.step());
+            }
+        }
+        for (var each : listWork()) {
+            if (isOfFailure(each)) {
+                failedStep = Math.min(failedStep, each.key().step());
+            }
+        }
+    }
+
+    private boolean isFailedTask(String location) {
+        return failedTask.equals(Optional.of(location));
+    }
+
+    /** Returns whether work belongs to the execution of a task that has failed, as opposed to one in an earlier batch. */
+    private boolean isOfFailure(Work each) {
+        return isFailedTask(each.location()) && each.key().step() > lastFinishedStep;
+    }
+
+    /** Returns whether a task is the failed task or a later one. */
+    private boolean isUnfinished(ResultsFile.Task task) {
+        return task.firstStep() > lastFinishedStep && (isFailedTask(task.location()) || task.firstStep() > failedStep);
+    }
+
+    /** See {@link Correction.Header#passedChecks}. */
+    List<String> listPassedChecks(List<Finished> finished) {
+        var checks = new ArrayList<String>();
+        var done = finished.stream()
+                .filter(each -> each.position() == Position.FAILED_TASK)
+                .map(Finished::work)
+                .toList();
+        for (var each : listWork()) {
+            if (isOfFailure(each)) {
+                each.check()
+                        .filter(check -> done.contains(each) || !isCheckReliable.getOrDefault(check, false))
+                        .ifPresent(checks::add);
+            }
+        }
+        for (var each : listUnmatchedWork()) {
+            if (each.position() == Position.FAILED_TASK) {
+                each.work().check().ifPresent(checks::add);
+            }
+        }
+        // An earlier command with the same check comes first, and takes an entry.
+        for (var each : listWork()) {
+            if (each.key().step() < failedStep) {
+                each.check().filter(checks::contains).ifPresent(checks::add);
+            }
+        }
+        return checks;
     }
 
     private void addStage(Evaluation.StoredStage stage, boolean isCleanup) {
@@ -131,10 +219,10 @@ final class RunRecord {
      */
     List<Finished> listFinished(RunState state, Optional<StageResults> newest, Predicate<Work> hasChangedSource) {
         var verdicts = state.collectVerdicts();
-        var failedTasks = new HashSet<>(findFailedTask(state).stream().toList());
+
         var earlierTasks = new HashSet<String>();
         for (var each : listWork()) {
-            if (failedTasks.contains(each.location())) {
+            if (isFailedTask(each.location())) {
                 break;
             }
             earlierTasks.add(each.location());
@@ -142,12 +230,15 @@ final class RunRecord {
         var finished = new ArrayList<Finished>();
         for (var each : work.values()) {
             var own = each.work();
+            if (own.isReadOnly() && isOfFailure(own)) {
+                continue;
+            }
             var placement = placements.get(own.key());
             var result = placement == null
                     ? each.earlier()
                     : findSuccess(placement, state, newest, verdicts)
                             .map(found -> FinishedWork.merge(each.earlier(), found));
-            var position = failedTasks.contains(own.location())
+            var position = isFailedTask(own.location())
                     ? Position.FAILED_TASK
                     : earlierTasks.contains(own.location()) ? Position.BEFORE : Position.AFTER;
             if (result.isEmpty() || cleanup.contains(own.key())) {

@@ -1,6 +1,5 @@
 package dev.runbook.engine.controller.stages;
 
-import java.nio.file.Path;
 import dev.runbook.api.facts.Facts;
 import dev.runbook.api.model.OperationFailure;
 import dev.runbook.api.model.Problem;
@@ -46,6 +45,7 @@ import dev.runbook.engine.transport.NodeSet;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -145,6 +145,12 @@ public final class StageDriver implements StageSource, AutoCloseable {
      * @throws ReplayException if the results are missing or the sources have changed
      */
     public static StageDriver replay(EngineContext engine, PreviousRun run, RunbookLoadRequest inventory) {
+        return replay(engine, run, inventory, _ -> {});
+    }
+
+    /** Also passes the paths of {@link HostReader#noteSource} to a listener. */
+    static StageDriver replay(
+            EngineContext engine, PreviousRun run, RunbookLoadRequest inventory, Consumer<Path> sourceListener) {
         var path = engine.store().resultsPath(run.runId());
         if (!Files.exists(path)) {
             throw new ReplayException("the results of the earlier tasks are not on this machine");
@@ -153,6 +159,7 @@ public final class StageDriver implements StageSource, AutoCloseable {
         try {
             var results = ResultsFile.open(path);
             release = results::close;
+            results.setSourceListener(sourceListener);
             results.replayUpTo(run.state().resultsLength());
             var sources = Correction.readSources(
                     results, Correction.findHeader(results, run.state().resultsLength()));
@@ -218,6 +225,7 @@ public final class StageDriver implements StageSource, AutoCloseable {
 
     void setPendingCorrection(Correction correction) {
         pendingCorrection = Optional.of(correction);
+        keepsRecordedFiles = true;
     }
 
     @Override
@@ -301,7 +309,7 @@ public final class StageDriver implements StageSource, AutoCloseable {
                         || constants.size() < firstReader.answers().constants().size(),
                 origin.unreachable(),
                 constants,
-                Decisions.of((Progress.Stage) evaluation.progress(), forecast, Map.of())
+                Decisions.of((Progress.Stage) evaluation.progress(), forecast, Optional.empty())
                         .all(),
                 uploads,
                 factsAtLoad,
@@ -355,7 +363,12 @@ public final class StageDriver implements StageSource, AutoCloseable {
 
     private Optional<PlanChange> findChange(Reevaluation.Result now) {
         var first = (Progress.Stage) evaluation.progress();
-        return now.findChangeFrom(Decisions.of(first, forecast, first.secrets()), /* includesSecrets= */ true)
+        return now.findChangeFrom(
+                        Decisions.of(
+                                first,
+                                forecast,
+                                Optional.of(evaluation.secrets().values())),
+                        /* includesSecrets= */ true)
                 .or(() -> SavedDecisions.findChangedUpload(uploads))
                 // A forecast does not show every effect of an edit.
                 .or(() -> first.isLast()
@@ -443,14 +456,19 @@ public final class StageDriver implements StageSource, AutoCloseable {
                 OperationFailure.of(secrets().mask(reason))));
     }
 
-    private Optional<PlanChange> findChangeSince(Reevaluation.Stop stop, RunState state) {
+    private Optional<PlanChange> findChangeSince(Reevaluation.Stop recorded, RunState state) {
+        var stop = pendingCorrection
+                .map(correction -> correction.retainReusedReads(recorded))
+                .orElse(recorded);
+        var finished =
+                pendingCorrection.map(Correction::finishedTasks).orElseGet(() -> Reevaluation.listFinishedTasks(state));
         var reevaluation = createReevaluation();
         try (var planned = reevaluation.evaluate(stop.planned().with(stop.planned()))) {
             if (planned.failure().isPresent()) {
                 return Optional.empty();
             }
             firstReader.adoptReadsOf(planned.reader());
-            return reevaluation.findChangeSince(stop, planned, state, keepsRecordedFiles);
+            return reevaluation.findChangeSince(stop, planned, finished, keepsRecordedFiles);
         }
     }
 
@@ -643,20 +661,13 @@ public final class StageDriver implements StageSource, AutoCloseable {
         try {
             var plan = state.plan().orElseThrow();
             evaluation.skipTo(plan.steps().size(), plan);
+            requireNoConflicts(stage);
             boolean hasObstacle = !stage.isCleanup()
                     && RollbackObstacle.find(state, evaluation.peekVerdicts()).isPresent();
             var planned = planStage(stage, hasObstacle, ended.unavailableHosts());
             evaluation.recordPlan(stage, planned);
             reportNewWarnings(planned.plan().warnings());
-            // The preview of a correction could only assume the results on which these tasks depend.
-            for (var conflict :
-                    evaluation.finishedWork().describeDifferences(FinishedWork.Difference::preventsResume)) {
-                reportNewWarnings(List.of(Problem.onCommandLine(
-                                "stopped-run",
-                                conflict + ", so this run omits the task there",
-                                "do that work by hand if it is needed")
-                        .asWarning()));
-            }
+
             return toNextStage(stage, moveHiddenText(planned.plan()));
         } catch (StagePlanner.RejectedStageException e) {
             problems = e.problems;
@@ -664,6 +675,22 @@ public final class StageDriver implements StageSource, AutoCloseable {
             problems = List.of(Problem.onCommandLine("usage-error", String.valueOf(e.getMessage()), ""));
         }
         return toFailure((Progress.Failure) evaluation.advance(StageOutcome.NOT_PLANNED), problems, state, ended);
+    }
+
+    /** The preview of a correction could only assume the results on which a finished task may depend. */
+    private void requireNoConflicts(Progress.Stage stage) throws StagePlanner.RejectedStageException {
+        if (stage.isCleanup()) {
+            return;
+        }
+        var conflicts = evaluation.finishedWork().describeConflicts(stage.isLast());
+        if (conflicts.isPresent()) {
+            throw new StagePlanner.RejectedStageException(
+                    List.of(
+                            Problem.onCommandLine(
+                                    "stopped-run",
+                                    conflicts.get(),
+                                    "take back that change and resume, or apply the playbook again if its commands are safe to repeat")));
+        }
     }
 
     private Plan moveHiddenText(Plan plan) {

@@ -13,6 +13,7 @@ import java.util.Optional;
  * @param digest see {@link WorkDigest}
  * @param sources the SHA-256 of each file or directory that the step copies from the controller, by absolute path
  * @param path present for a file task
+ * @param check identifies the check of {@code creates} or {@code removes} that guards a command
  * @param isTriggered whether the step runs only after a change, as a handler does
  */
 record Work(
@@ -24,6 +25,7 @@ record Work(
         String digest,
         Map<String, String> sources,
         Optional<String> path,
+        Optional<String> check,
         boolean isReadOnly,
         boolean isTriggered) {
 
@@ -56,6 +58,6 @@ record Work(
     }
 
     Work withSources(Map<String, String> hashes) {
-        return new Work(key, task, item, location, type, digest, hashes, path, isReadOnly, isTriggered);
+        return new Work(key, task, item, location, type, digest, hashes, path, check, isReadOnly, isTriggered);
     }
 }

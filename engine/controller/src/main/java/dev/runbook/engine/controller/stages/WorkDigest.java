@@ -24,13 +24,13 @@ final class WorkDigest {
     /** The interpreter numbers the results of commands, so an inserted task renames those of the later tasks. */
     private static final Pattern RESULT_NAME = Pattern.compile("result-task-\\d+");
 
-    private final Map<String, SensitiveString> secrets;
+    private final Optional<Map<String, SensitiveString>> secrets;
     private final Map<String, String> sources = new TreeMap<>();
     private final List<String> paths = new ArrayList<>();
     private final String hash;
 
-    /** Computes the digest of some values. It covers the values of the given secrets, and must stay private. */
-    WorkDigest(List<?> values, Map<String, SensitiveString> secrets) {
+    /** Computes the digest of some values. With {@code secrets}, it covers the secret values, and must stay private. */
+    WorkDigest(List<?> values, Optional<Map<String, SensitiveString>> secrets) {
         this.secrets = secrets;
         hash = Sha256.hashText(format(values));
     }
@@ -54,9 +54,10 @@ final class WorkDigest {
         return switch (value) {
             case null -> "";
             case SourcePosition _ -> "";
-            case SensitiveString secret -> format(secret.reveal());
+            case SensitiveString secret -> secrets.isPresent() ? format(secret.reveal()) : "";
             case SecretText.SecretTextPart(var name, var isSecret)
-            when isSecret && secrets.containsKey(name) -> format(secrets.get(name));
+            when isSecret && secrets.orElse(Map.of()).containsKey(name) ->
+                format(secrets.orElseThrow().get(name));
             case SourcePath source -> {
                 sources.put(source.local().toString(), "");
                 yield format(List.of(source.text().endsWith("/"), source.local()));

@@ -189,6 +189,7 @@ public final class PlaybookFiles {
     }
 
     public YamlValue read(Path path) {
+        reader.noteSource(path.normalize());
         sources.add(path.normalize());
         var document = documents.computeIfAbsent(
                 path.normalize(),
@@ -472,6 +473,9 @@ public final class PlaybookFiles {
                 .stream()
                 .map(Path::of)
                 .findFirst();
+        if (found.isEmpty()) {
+            candidates.forEach(reader::noteSource);
+        }
         // The host is more often a container than the controller, so the files of a role or a playbook need no stage.
         if (name.startsWith("/") || name.startsWith("~") || (found.isEmpty() && !subdirectory.matches("tasks|vars"))) {
             requireCurrentSharedFiles(candidates, host);

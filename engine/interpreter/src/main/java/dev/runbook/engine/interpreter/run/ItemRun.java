@@ -10,6 +10,7 @@ import dev.runbook.engine.interpreter.modules.ControlCall;
 import dev.runbook.engine.interpreter.modules.Evaluation;
 import dev.runbook.engine.interpreter.modules.TaskEvaluator;
 import dev.runbook.engine.interpreter.modules.TaskResults;
+import dev.runbook.engine.interpreter.stage.HostReader;
 import dev.runbook.engine.interpreter.stage.HostStep;
 import dev.runbook.engine.interpreter.stage.StepResult;
 import dev.runbook.engine.interpreter.stage.Trigger;
@@ -422,8 +423,7 @@ final class ItemRun {
             }
             case ModuleCall.Message message -> printMessage(message);
             case ModuleCall.Step call -> prepareStep(evaluated, call);
-            case ModuleCall.Command command
-            when command.skipCheck().isPresent() && !owner.hasLeftPathsInDoubt(this) -> checkPaths(evaluated, command);
+            case ModuleCall.Command command when needsCheck(command) -> checkPaths(evaluated, command);
             case ModuleCall.Command command -> runCommand(evaluated, command);
         }
     }
@@ -482,6 +482,18 @@ final class ItemRun {
         awaitResult(evaluated, written, Trigger.of(written));
     }
 
+    private boolean needsCheck(ModuleCall.Command command) {
+        var check = findSkipCheck(command);
+        return check.isPresent()
+                && !owner.hasLeftPathsInDoubt(this)
+                && !sources.reads().takePassedCheck(check.get());
+    }
+
+    private Optional<HostReader.Read> findSkipCheck(ModuleCall.Command command) {
+        return command.skipCheck()
+                .map(check -> new HostReader.Read(getTarget(), check.action(), /* followsFailure= */ false));
+    }
+
     /** Checks {@code creates} and {@code removes}. Ansible does not count such a task as skipped, so its keywords apply. */
     private void checkPaths(Evaluation evaluated, ModuleCall.Command command) {
         var check = command.skipCheck().orElseThrow();
@@ -521,7 +533,7 @@ final class ItemRun {
                 || command.skipCheck().isEmpty()) {
             return false;
         }
-        var output = sources.reads().read(getTarget(), command.skipCheck().get().action());
+        var output = sources.reads().read(getTarget(), command.skipCheck().get().action(), /* followsFailure= */ true);
         return output.isEmpty() || !output.get().stdout().isEmpty();
     }
 
@@ -538,6 +550,7 @@ final class ItemRun {
         var written = new ItemWriter(this)
                 .writeCommand(
                         command, owner.register.isPresent() || command.fact().isPresent() || judge.mustSeeResult());
+        findSkipCheck(command).ifPresent(written::setSkipCheck);
         awaitResult(
                 evaluated,
                 written,

@@ -34,8 +34,23 @@ public interface HostReader {
         }
     }
 
-    /** A command that changes nothing. */
-    record Read(InventoryHost host, RunCommandAction command) {}
+    /**
+     * A command that changes nothing.
+     *
+     * @param followsFailure whether the read repeats the check of {@code creates} or {@code removes} after its command has failed
+     */
+    record Read(InventoryHost host, RunCommandAction command, boolean followsFailure) {}
+
+    /** Reports that the following reads belong to the task at a location, whose steps begin at the given index. */
+    default void beginTask(String location, int firstStep) {}
+
+    /** Reports a file of tasks or variables that is about to be read, or a path at which a search has found nothing. */
+    default void noteSource(Path path) {}
+
+    /** Returns whether a command must run without its check of {@code creates} or {@code removes}, because the command has begun before a correction. */
+    default boolean takePassedCheck(Read check) {
+        return false;
+    }
 
     /** Gathers the current facts of Ansible's {@code setup} module. Returns them without their prefix, by host. */
     Map<String, Map<String, Object>> gatherFacts(List<InventoryHost> hosts);

@@ -272,10 +272,15 @@ public final class HostReads {
 
     /** Runs a command outside the stages. Returns empty if the host is simulated or the command does not succeed. */
     public Optional<CommandResult> read(InventoryHost host, RunCommandAction command) {
+        return read(host, command, /* followsFailure= */ false);
+    }
+
+    /** See {@link HostReader.Read}. */
+    public Optional<CommandResult> read(InventoryHost host, RunCommandAction command, boolean followsFailure) {
         var action = command.withSideEffect(new CommandSideEffect.NoSideEffect());
         var query = new Query(host.name(), action);
         if (!recentResults.containsKey(query)) {
-            request(() -> wantedReads.put(query, new HostReader.Read(host, action)));
+            request(() -> wantedReads.put(query, new HostReader.Read(host, action, followsFailure)));
         }
         return Objects.requireNonNull(readAhead.isPresent() ? recentResults.get(query) : recentResults.remove(query));
     }
@@ -303,6 +308,16 @@ public final class HostReads {
                         read.description(),
                         read.options()),
                 output.stdout().replaceAll(",.*", ""));
+    }
+
+    /** See {@link HostReader#beginTask}. */
+    public void beginTask(String location) {
+        reader.beginTask(location, stages.writer().nextIndex());
+    }
+
+    /** See {@link HostReader#takePassedCheck}. */
+    public boolean takePassedCheck(HostReader.Read check) {
+        return reader.takePassedCheck(check);
     }
 
     /** See {@link HostReader#noteUnstableRead}. */

@@ -22,6 +22,7 @@ public final class HostStep {
             List<HostStep> notifiers) {}
 
     private Content content = new Content("", List.of(), Optional.empty(), false, List.of());
+    private Optional<HostReader.Read> skipCheck = Optional.empty();
     private final String host;
     private final String task;
 
@@ -36,6 +37,15 @@ public final class HostStep {
 
     public Content content() {
         return content;
+    }
+
+    /** Returns the check of {@code creates} or {@code removes} that guards this command. */
+    public Optional<HostReader.Read> skipCheck() {
+        return skipCheck;
+    }
+
+    public void setSkipCheck(HostReader.Read check) {
+        skipCheck = Optional.of(check);
     }
 
     public void setContent(Content value) {
