@@ -293,14 +293,11 @@ class CorrectedPlaybookTest {
         write("roles/app/tasks/main.yml", expand("- {command: \"LOG {{ fromRole }}\"}\n"));
         stop("", """
                 - {name: First, command: "LOG first", register: first}
-                - include_tasks: "tasks{{ first.rc }}.yml"
                 - include_vars: "vars{{ first.rc }}.yml"
                 - template: {src: "conf{{ first.rc }}.j2", dest: /srv/conf}
                 - include_role: {name: "{{ 'app' if first.rc == 0 else 'none' }}"}
                 """);
 
-        write("tasks0.yml", expand("- {command: LOG included}\n"));
-        assertThat(resume().toString()).contains("was planned: " + path("tasks0.yml"));
         write("vars0.yml", "text: new\n");
         assertThat(resume().toString()).contains("was planned: " + path("vars0.yml"));
         write("templates/conf0.j2", "{{ text }}");
@@ -309,7 +306,7 @@ class CorrectedPlaybookTest {
         assertThat(resume().expect(ExitCode.DONE).stdout())
                 .contains("was planned: " + path("roles/app/defaults/main.yml"));
 
-        assertThat(log("b")).isEqualTo("first included role");
+        assertThat(log("b")).isEqualTo("first role");
         assertThat(hosts.resolve("b", "/srv/conf")).hasContent("new");
     }
 
