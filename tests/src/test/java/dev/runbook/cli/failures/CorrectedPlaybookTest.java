@@ -294,8 +294,10 @@ class CorrectedPlaybookTest {
         stop("", """
                 - {name: First, command: "LOG first", register: first}
                 - include_vars: "vars{{ first.rc }}.yml"
-                - template: {src: "conf{{ first.rc }}.j2", dest: /srv/conf}
-                - include_role: {name: "{{ 'app' if first.rc == 0 else 'none' }}"}
+                - {name: Second, command: "LOG second", register: second}
+                - template: {src: "conf{{ second.rc }}.j2", dest: /srv/conf}
+                - {name: Third, command: "LOG third", register: third}
+                - include_role: {name: "{{ 'app' if third.rc == 0 else 'none' }}"}
                 """);
 
         write("vars0.yml", "text: new\n");
@@ -306,7 +308,7 @@ class CorrectedPlaybookTest {
         assertThat(resume().expect(ExitCode.DONE).stdout())
                 .contains("was planned: " + path("roles/app/defaults/main.yml"));
 
-        assertThat(log("b")).isEqualTo("first role");
+        assertThat(log("b")).isEqualTo("first second third role");
         assertThat(hosts.resolve("b", "/srv/conf")).hasContent("new");
     }
 
