@@ -21,9 +21,12 @@ public final class SecretOptions {
     List<String> secretValues = new ArrayList<>();
 
     /** Returns the arguments that may set variables, as opposed to those that only accept a problem. */
-public List<RunbookLoadRequest.InputArgument> listVariables(CommandEnvironment environment) {
- var request = buildRequest(environment);
- return request.values().stream().filter(value -> !AllowedProblems.isOnlyCodes(value, request.environment())).toList(); }
+    public List<RunbookLoadRequest.InputArgument> listVariables(CommandEnvironment environment) {
+        var request = buildRequest(environment);
+        return request.values().stream()
+                .filter(value -> !AllowedProblems.isOnlyCodes(value, request.environment()))
+                .toList();
+    }
 
     /**
      * Reads the runbook's secret inputs from the {@code -e} arguments, and reports errors and warnings to the consumer.

@@ -75,7 +75,10 @@ record RunRecoveryWorkflow(
                 : code;
     }
 
-    private ExitCode continueRun(PreviousRun run, List<UnknownOutcomeAction.UserDecision> decisions, List<RunbookLoadRequest.InputArgument> values)
+    private ExitCode continueRun(
+            PreviousRun run,
+            List<UnknownOutcomeAction.UserDecision> decisions,
+            List<RunbookLoadRequest.InputArgument> values)
             throws UsageException, IOException {
         var correction = engine.findCorrection(run, inventory.withValues(values));
         if (correction.isEmpty()) {

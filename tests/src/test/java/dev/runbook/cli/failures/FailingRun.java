@@ -150,6 +150,11 @@ final class FailingRun implements AutoCloseable {
     /** Resumes the run, which must end like Ansible's run without a fault. */
     void resume(AnsibleRun reference) throws IOException, InterruptedException {
         var result = run("resume", runId);
+        // Only an `always` section starts this unit, and a resume within its block then needs the operator's consent.
+        if (result.exitCode() != ExitCode.DONE.number()
+                && result.toString().contains("expect agent.service to be stopped")) {
+            result = run("resume", runId, "-e", "allow=unit-running");
+        }
         if (result.exitCode() != ExitCode.DONE.number() && result.toString().contains("`dpkg --configure -a`")) {
             for (var host : failure.fault().hosts()) {
                 hosts.configurePackages(host);

@@ -1,11 +1,11 @@
 package dev.runbook.engine.language;
 
-import java.util.Set;
 import dev.runbook.engine.language.CommandLineValues.ProvidedValue;
 import dev.runbook.engine.language.RunbookLoadRequest.InputArgument;
 import dev.runbook.engine.language.inventory.source.InvocationEnvironment;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the value {@code allow}, with which the operator accepts problems by their codes. */
@@ -44,10 +44,14 @@ public final class AllowedProblems {
     }
 
     /** Returns whether an argument sets {@link #NAME} and nothing else. */
-public static boolean isOnlyCodes(InputArgument argument, InvocationEnvironment environment) {
- return new CommandLineValues(List.of(argument), environment, _ -> {}).collectInputValues(List.of()).keySet().equals(Set.of(NAME)); }
+    public static boolean isOnlyCodes(InputArgument argument, InvocationEnvironment environment) {
+        return new CommandLineValues(List.of(argument), environment, _ -> {})
+                .collectInputValues(List.of())
+                .keySet()
+                .equals(Set.of(NAME));
+    }
 
-private static @Nullable ProvidedValue findValue(List<InputArgument> arguments, InvocationEnvironment environment) {
+    private static @Nullable ProvidedValue findValue(List<InputArgument> arguments, InvocationEnvironment environment) {
         return new CommandLineValues(arguments, environment, _ -> {})
                 .collectInputValues(List.of(NAME))
                 .get(NAME);

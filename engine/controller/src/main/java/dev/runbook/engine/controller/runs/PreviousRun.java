@@ -1,6 +1,5 @@
 package dev.runbook.engine.controller.runs;
 
-import dev.runbook.engine.language.AllowedProblems;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.Effect;
 import dev.runbook.api.action.RunCommandAction;
@@ -17,6 +16,7 @@ import dev.runbook.engine.controller.store.RunLock;
 import dev.runbook.engine.controller.store.RunStore;
 import dev.runbook.engine.formats.io.DurableFile;
 import dev.runbook.engine.formats.text.Secrets;
+import dev.runbook.engine.language.AllowedProblems;
 import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.language.catalog.Catalog;
 import dev.runbook.engine.language.inventory.SecretResolver;
@@ -260,7 +260,8 @@ public final class PreviousRun {
 
     /** Returns the names of the values from {@code -e} that are no secrets of the plan. */
     public Set<String> listUnneededSecrets() {
-        var names = new TreeSet<>(secrets.values().keySet()); names.remove(AllowedProblems.NAME);
+        var names = new TreeSet<>(secrets.values().keySet());
+        names.remove(AllowedProblems.NAME);
         for (var name : RunSecrets.of(events).listSecretNames()) {
             names.remove(name);
             SecretResolver.streamInputNames(name).forEach(names::remove);

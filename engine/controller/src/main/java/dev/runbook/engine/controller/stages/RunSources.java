@@ -145,14 +145,15 @@ record RunSources(
             all.add(new InputArgument(JsonMapper.shared().writeValueAsString(inputs), "secret input"));
         }
         return new RunbookLoadRequest(
-                Path.of(runbook),
-                listAbsoluteInventories(current),
-                all,
-                limit,
-                new RunOptions(tags, skippedTags.orElse(Set.of()), allowsOutage.orElse(false)),
-                unreachable,
-                current.environment().withWorkingDirectory(workingDirectory),
-                current.sudoPassword()).withVariablesNextToRunbook();
+                        Path.of(runbook),
+                        listAbsoluteInventories(current),
+                        all,
+                        limit,
+                        new RunOptions(tags, skippedTags.orElse(Set.of()), allowsOutage.orElse(false)),
+                        unreachable,
+                        current.environment().withWorkingDirectory(workingDirectory),
+                        current.sudoPassword())
+                .withVariablesNextToRunbook();
     }
 
     static List<Path> listAbsoluteInventories(RunbookLoadRequest request) {
