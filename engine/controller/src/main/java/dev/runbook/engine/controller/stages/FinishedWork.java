@@ -18,10 +18,10 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -71,7 +71,7 @@ final class FinishedWork {
     private final Map<String, SensitiveString> secrets;
 
     /** The finished work that no step has matched yet, by host and by its position in the header. */
-    private final Map<String, SortedMap<Integer, Finished>> unmatched = new LinkedHashMap<>();
+    private final Map<String, NavigableMap<Integer, Finished>> unmatched = new LinkedHashMap<>();
 
     private final Map<StepResult.Key, Decision> decisions = new HashMap<>();
     private final Map<String, Set<String>> rewrittenPaths = new HashMap<>();
@@ -255,7 +255,7 @@ final class FinishedWork {
         return new Decision(course, earlier);
     }
 
-    private static Optional<Integer> findFirst(SortedMap<Integer, Finished> candidates, Predicate<Finished> test) {
+    private static Optional<Integer> findFirst(NavigableMap<Integer, Finished> candidates, Predicate<Finished> test) {
         for (var entry : candidates.entrySet()) {
             if (test.test(entry.getValue())) {
                 return Optional.of(entry.getKey());
@@ -471,7 +471,7 @@ final class FinishedWork {
         return taken;
     }
 
-    private SortedMap<Integer, Finished> getUnmatched(String host) {
+    private NavigableMap<Integer, Finished> getUnmatched(String host) {
         return unmatched.computeIfAbsent(host, _ -> new TreeMap<>());
     }
 }
