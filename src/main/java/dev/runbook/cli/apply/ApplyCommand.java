@@ -64,7 +64,8 @@ public final class ApplyCommand extends AbstractPlanningCommand {
 
     /** Rejects options that would alter a saved plan, which must be applied exactly as it was confirmed. */
     private SavedPlan requireNoOverrides(SavedPlan saved) throws UsageException {
-        if (options.target.hasFilters() || !(options.target.values.isEmpty() || RunSecrets.areSecretsUsedBy(saved))) {
+        if (options.target.hasFilters()
+                || !(options.target.values.isEmpty() || saved.lacksArguments() || RunSecrets.areSecretsUsedBy(saved))) {
             throw new UsageException(
                     "the inputs, hosts and steps of a saved plan cannot be changed; pass -e, --limit, --unreachable,"
                             + " --skip-tags and --tags to `runbook plan` instead");

@@ -195,6 +195,9 @@ public final class PlanCommand extends AbstractPlanningCommand {
         var apply = SuggestedCommand.of("apply", file.toString());
         if (hasSecrets && RunSecrets.areSecretInputsUsedBy(saved)) {
             terminal.println("  next: " + apply.withInputs("@FILE") + "   with the secret inputs");
+        } else if (saved.lacksArguments()) {
+            terminal.println("  next: " + apply + "   with the same arguments of -e"
+                    + (hasSecrets && RunSecrets.areSecretsUsedBy(saved) ? ", and the same vault password or key" : ""));
         } else if (hasSecrets && RunSecrets.areSecretsUsedBy(saved)) {
             terminal.println("  next: " + apply + "   with the same vault password or key");
         } else {

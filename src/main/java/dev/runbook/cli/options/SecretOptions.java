@@ -33,18 +33,19 @@ public final class SecretOptions {
      */
     public Secrets loadSecrets(CommandEnvironment environment, Consumer<Problem> problems) {
         var request = buildRequest(environment);
-        if (!AllowedProblems.listCodes(request).stream().allMatch(AllowedProblems.UNIT_RUNNING::equals)) {
+        if (!List.of(AllowedProblems.UNIT_RUNNING, AllowedProblems.READ_CHANGED)
+                .containsAll(AllowedProblems.listCodes(request))) {
             problems.accept(Problem.onCommandLine(
                             "unknown-input",
-                            "`allow` has no effect except for `unit-running`, because a run keeps the inputs with which it began",
+                            "`allow` has no effect except for `unit-running` and `read-changed`, because a run keeps the inputs with which it began",
                             "to accept other problems, end this run, and pass `-e allow=CODE` to `runbook apply`")
                     .asWarning());
         }
         return RunbookLoader.loadSecrets(request, problems);
     }
 
-    public boolean allowsRunningUnits(CommandEnvironment environment) {
-        return AllowedProblems.listCodes(buildRequest(environment)).contains(AllowedProblems.UNIT_RUNNING);
+    public boolean allows(CommandEnvironment environment, String code) {
+        return AllowedProblems.listCodes(buildRequest(environment)).contains(code);
     }
 
     private RunbookLoadRequest buildRequest(CommandEnvironment environment) {

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.BeforeEach;
@@ -29,6 +30,17 @@ class RepeatedReadsTest extends LocalShellsTestBase {
     private static final String PLAY = "- hosts: a\n  tasks:\n";
     private static final String FIND = "  - {find: {paths: DIR/data}, register: found}\n";
     private static final String GUARDED = "  - {shell: echo erased >DIR/out, when: found.matched == 1}\n";
+
+    private Map<String, String> environment = Map.of();
+
+    @Override
+    protected RunbookLoadRequest createRequest() {
+        var request = super.createRequest();
+        for (var variable : environment.entrySet()) {
+            request = request.withAnsibleSetting(variable.getKey(), variable.getValue());
+        }
+        return request;
+    }
 
     @BeforeEach
     void writeFiles() throws IOException {
@@ -110,7 +122,14 @@ class RepeatedReadsTest extends LocalShellsTestBase {
         var saved = save(tasks);
 
         assertThat(applyAfterConfirmation(tasks)).isInstanceOf(RunOutcome.SuccessOutcome.class);
-        extraVariables.clear();
+        assertThat(applySaved(saved)).isInstanceOf(RunOutcome.SuccessOutcome.class);
+    }
+
+    @Test
+    void keepsTheFreeMemoryOfThePlan() throws Exception {
+        var saved = save("  - copy: {dest: DIR/out, content: '{{ ansible_memfree_mb }} {{ ansible_swapfree_mb }}'}");
+
+        assertThat(saved).contains("memfree_mb of a");
         assertThat(applySaved(saved)).isInstanceOf(RunOutcome.SuccessOutcome.class);
     }
 
@@ -126,8 +145,8 @@ class RepeatedReadsTest extends LocalShellsTestBase {
     }
 
     @Test
-    void savedPlanStoresNoSecretArgumentAndNeedsItForItsGuard() throws Exception {
-        extraVariables.add(new RunbookLoadRequest.InputArgument("db_password=hunter2", "-e"));
+    void savedPlanStoresNoArgumentAndNeedsItForItsGuard() throws Exception {
+        extraVariables.add(new RunbookLoadRequest.InputArgument("word=hunter2", "-e"));
         var saved = save(FIND + GUARDED);
         extraVariables.clear();
 
@@ -216,6 +235,70 @@ class RepeatedReadsTest extends LocalShellsTestBase {
         Files.delete(directory.resolve("data/new.yml"));
         assertThat(resume(run)).isInstanceOf(RunOutcome.SuccessOutcome.class);
         assertThat(engine.store().readsPath(run)).doesNotExist();
+    }
+
+    @Test
+    void savedPlanStoresNoEnvironmentVariable() throws Exception {
+        environment = Map.of("WORD", "hunter2");
+        var saved = save(FIND + "  - shell: echo {{ lookup('env', 'WORD') | length }} >DIR/out");
+        assertThat(saved).doesNotContain("hunter2");
+
+        environment = Map.of();
+        assertThatThrownBy(() -> applySaved(saved)).hasMessageContaining("WORD is not set");
+        environment = Map.of("WORD", "hunter2");
+        assertThat(applySaved(saved)).isInstanceOf(RunOutcome.SuccessOutcome.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "  - {command: 'true', register: first}\n  - debug: {var: first.rc}\n"})
+    void resumeRepeatsTheReadOfALaterStage(String boundary) throws Exception {
+        var run = apply(PLAY + "  - shell: 'true'\n" + boundary + FIND + "  - shell: test -e DIR/ready\n" + GUARDED)
+                .run();
+        Files.createFile(directory.resolve("ready"));
+        changeFiles();
+        assertThat(resume(run)).isInstanceOf(RunOutcome.NotStartedOutcome.class);
+        assertThat(directory.resolve("out")).doesNotExist();
+
+        Files.delete(directory.resolve("data/new.yml"));
+        assertThat(resume(run)).isInstanceOf(RunOutcome.SuccessOutcome.class);
+    }
+
+    @Test
+    void resumeAfterCrashRefusesUnlessTheChangeIsAllowed() throws Exception {
+        var crash = new RunListener() {
+            @Override
+            public void accept(RunEvent event) {}
+
+            @Override
+            public Future<Boolean> confirm(ConfirmationPrompt question) {
+                throw new AssertionError("crash");
+            }
+        };
+        String run;
+        try (var plan = prepare(PLAY + FIND + "  - shell: 'true'\n  - pause: {prompt: Ready}\n" + GUARDED)) {
+            run = plan.plan().run().id();
+            assertThatThrownBy(() -> engine.apply(plan, crash)).hasStackTraceContaining("crash");
+        }
+        changeFiles();
+        assertThat(resume(run)).isInstanceOf(RunOutcome.NotStartedOutcome.class);
+        assertThat(directory.resolve("out")).doesNotExist();
+
+        var earlier = engine.findRun(run);
+        earlier.setAllowsChangedReads(true);
+        var operator = new RunListener() {
+            @Override
+            public void accept(RunEvent event) {}
+
+            @Override
+            public Future<Boolean> confirm(ConfirmationPrompt question) {
+                return CompletableFuture.completedFuture(true);
+            }
+        };
+        try (var fleet =
+                engine.connect(earlier, createRequest(), problems::addAll).orElseThrow()) {
+            assertThat(engine.resume(earlier, fleet, List.of(), operator).outcome())
+                    .isInstanceOf(RunOutcome.SuccessOutcome.class);
+        }
     }
 
     @Test

@@ -335,6 +335,24 @@ class CorrectedPlaybookTest {
         assertThat(log("b")).isEqualTo("mark mark mark erase");
     }
 
+    @Test
+    void refusesACorrectionIfTheReadOfALaterStageHasChanged() throws IOException {
+        stop("", """
+                - {name: First, command: LOG first}
+                - {name: Look, stat: {path: /srv/data}, register: data}
+                - {name: Mark, command: "LOG mark bad HOST"}
+                - {name: Erase, command: LOG erase, when: not data.stat.exists}
+                """);
+        write("site.yml", Files.readString(directory.resolve("site.yml")).replace("mark bad", "mark good"));
+        var data = Files.createFile(hosts.resolve("b", "/srv/data"));
+
+        assertThat(resume().toString()).contains("a value that decides task \"Erase\"");
+        assertThat(log("b")).isEqualTo("first mark");
+        Files.delete(data);
+        resume().expect(ExitCode.DONE);
+        assertThat(log("b")).isEqualTo("first mark mark erase");
+    }
+
     private void stop(String keywords, String tasks) throws IOException {
         var play = """
                 - hosts: a,b

@@ -683,6 +683,7 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
                 executor.setOutageGuard(createOutageGuard(run, listener));
                 if (source instanceof StageDriver driver) {
                     driver.attach(fleet, run.startEvent().call(), run.secrets(), interrupt, listener);
+                    driver.setAllowsChangedReads(run.allowsChangedReads());
                 }
                 store.findUntrustedPlanDigest(id).ifPresent(executor::requireStoredPlan);
                 var outcome = lock.adjustForTakeover(operation.apply(executor));

@@ -16,6 +16,9 @@ public final class AllowedProblems {
     /** The code of a unit that runs although a task has stopped it. Only a resume accepts this code. */
     public static final String UNIT_RUNNING = "unit-running";
 
+    /** The code of a value that has changed since a task read it. Only a resume accepts this code. */
+    public static final String READ_CHANGED = "read-changed";
+
     public static final String NAME = "allow";
 
     private AllowedProblems() {}

@@ -50,7 +50,11 @@ public record SavedPlanPreparer(EngineContext engine, PlanListener listener) {
         if (loaded.problems().stream().noneMatch(Problem::isError)) {
             problems.addAll(checkInventoryUnchanged(saved, loaded.inventory()));
         }
-        var secrets = new SecretResolver(loaded.inventory(), RunbookLoader.loadSecrets(inventory, problems::add))
+        // The variables of a playbook are passed again only to repeat its reads, and are no secret inputs.
+        var inputs = inventory.withValues(inventory.values().stream()
+                .filter(value -> saved.tasks().isEmpty() || value.text().startsWith("@"))
+                .toList());
+        var secrets = new SecretResolver(loaded.inventory(), RunbookLoader.loadSecrets(inputs, problems::add))
                 .resolve(RunSecrets.of(plan, saved.call()).listSecretNames(), problems::add);
         var hosts = loaded.inventory().findHosts(plan.hosts());
         problems.addAll(RunbookLoader.collectConnectionProblems(hosts));
@@ -96,11 +100,14 @@ public record SavedPlanPreparer(EngineContext engine, PlanListener listener) {
         try {
             return Optional.of(SavedDecisions.load(engine, saved, request));
         } catch (ReplayException e) {
-            if (saved.evaluation().get().needsSources()) {
-                throw new UsageException(Problem.onCommandLine(
-                        "plan-is-stale",
-                        "cannot repeat the reads on which the plan rests: " + e.getMessage(),
-                        "provide the playbook and the secret arguments of -e, or apply the playbook directly"));
+            // Arguments that nothing compares with the plan must not be ignored.
+            if (saved.evaluation().get().needsSources()
+                    || (saved.lacksArguments() && SavedDecisions.hasArguments(request))) {
+                throw new UsageException(
+                        Problem.onCommandLine(
+                                "plan-is-stale",
+                                "cannot repeat the reads on which the plan rests: " + e.getMessage(),
+                                "provide the playbook, the arguments of -e and the environment of `runbook plan`, or apply the playbook directly"));
             }
             return Optional.empty();
         }

@@ -62,6 +62,7 @@ public final class PreviousRun {
     private boolean filesChecked;
 
     private boolean allowsRunningUnits;
+    private boolean allowsChangedReads;
     private Secrets secrets = Secrets.NONE;
 
     private Optional<RunbookLoadRequest> inventory = Optional.empty();
@@ -442,6 +443,15 @@ public final class PreviousRun {
 
     public boolean allowsRunningUnits() {
         return allowsRunningUnits;
+    }
+
+    /** Lets a resume continue with the values that the tasks have read, although those have changed. */
+    public void setAllowsChangedReads(boolean isAllowed) {
+        allowsChangedReads = isAllowed;
+    }
+
+    public boolean allowsChangedReads() {
+        return allowsChangedReads;
     }
 
     public Optional<RunLock> lock() {

@@ -302,8 +302,13 @@ public final class Correction {
 
     /** Returns the reads that may be out of date. The new plan already rests on a fresh answer to every other read. */
     Reevaluation.Stop retainReusedReads(Reevaluation.Stop stop) {
+        var keys = new HashSet<>(stop.later().map(Answers::listKeys).orElse(Set.of()));
+        keys.removeAll(stop.planned().listKeys());
+        keys.addAll(reusedReads);
         return new Reevaluation.Stop(
-                stop.planned().retainReads(reusedReads), stop.stopped().retainReads(reusedReads));
+                stop.planned().retainReads(keys),
+                stop.stopped().map(all -> all.retainReads(keys)),
+                stop.later().map(all -> all.retainReads(keys)));
     }
 
     /** Returns the locations in the corrected playbook of the tasks that do not run again, after a {@link #preview}. */

@@ -1,5 +1,6 @@
 package dev.runbook.engine.controller.stages;
 
+import dev.runbook.api.action.Action;
 import dev.runbook.api.model.SensitiveString;
 import dev.runbook.engine.interpreter.stage.ActionStep;
 import dev.runbook.engine.interpreter.stage.Forecast;
@@ -20,6 +21,15 @@ record Decisions(List<Decision> all) {
 
     /** Leaves out the names of steps and the text of messages, which may quote any value. */
     static Decisions of(Progress.Stage first, Forecast forecast, Optional<Map<String, SensitiveString>> secrets) {
+        return of(first, forecast, secrets, /* onlyCertainChanges= */ false);
+    }
+
+    /** With {@code onlyCertainChanges}, leaves out the steps that only observe, and those that depend on another step. */
+    static Decisions of(
+            Progress.Stage first,
+            Forecast forecast,
+            Optional<Map<String, SensitiveString>> secrets,
+            boolean onlyCertainChanges) {
         var all = new ArrayList<Decision>();
         for (var step : Stream.concat(first.runbook().selectedSteps().stream(), forecast.steps().stream())
                 .toList()) {
@@ -28,6 +38,15 @@ record Decisions(List<Decision> all) {
             }
             var call = step.call();
             new TreeMap<>(hosts).forEach((host, task) -> {
+                boolean onlyObserves =
+                        call.findParametersOf(host).orElse(null) instanceof ActionStep.Parameters(var actions)
+                                && actions.stream().allMatch(Action::isObservation);
+                if (onlyCertainChanges
+                        && (onlyObserves
+                                || !task.triggers().isEmpty()
+                                || task.uncertainty().isPresent())) {
+                    return;
+                }
                 var arguments = call.type().equals(ActionStep.MESSAGE) ? Optional.empty() : call.findParametersOf(host);
                 var parts = List.of(
                         call.type(),
@@ -66,10 +85,13 @@ record Decisions(List<Decision> all) {
         if (all.size() == before.size() && index == all.size()) {
             return Optional.empty();
         }
-        var changed = (all.size() > before.size() ? all : before).get(index);
-        return Optional.of(new PlanChange(
+        return Optional.of(describeChange((all.size() > before.size() ? all : before).get(index)));
+    }
+
+    static PlanChange describeChange(Decision changed) {
+        return new PlanChange(
                 changed.host(),
-                "a value that decides task \"" + changed.task() + "\" (" + changed.location() + ") has changed"));
+                "a value that decides task \"" + changed.task() + "\" (" + changed.location() + ") has changed");
     }
 
     private static boolean isSame(Decision first, Decision second) {

@@ -10,11 +10,13 @@ import dev.runbook.engine.language.inventory.InventoryHost;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
@@ -22,15 +24,29 @@ import java.util.function.Supplier;
 final class FirstStageReader implements HostReader {
     private static final String TIME = "date_time";
 
+    /** The facts that differ at every read on a healthy host. */
+    private static final List<String> FREE_MEMORY = List.of("memfree_mb", "swapfree_mb");
+
     private final HostReader live;
     private final Answers answers;
-    private final Map<String, Read> hostReads = new LinkedHashMap<>();
+    private Map<String, Read> hostReads = new LinkedHashMap<>();
+
+    /** The locations of the reading tasks that have followed a change. */
+    private final Set<String> laterReads = new HashSet<>();
+
+    private final Set<String> repeatedLaterReads;
     private final Map<String, Supplier<List<String>>> fileReads = new HashMap<>();
     private int seedCount;
     private boolean isInFirstStage = true;
     private boolean hasUnstableRead;
 
     FirstStageReader(HostReader live, Answers answers) {
+        this(live, answers, Set.of());
+    }
+
+    /** Creates a reader that also answers the reading tasks at the given locations, in whichever stage they are. */
+    FirstStageReader(HostReader live, Answers answers, Set<String> repeatedLaterReads) {
+        this.repeatedLaterReads = repeatedLaterReads;
         this.live = live;
         this.answers = answers;
     }
@@ -39,8 +55,13 @@ final class FirstStageReader implements HostReader {
         return answers;
     }
 
-    /** Returns a reader for the forecast, which shares the constants but adds no reads to those of the first stage. */
+    /** Returns a reader for the forecast, which shares the constants but adds no reads unless the later ones are repeated. */
     FirstStageReader forForecast() {
+        if (!repeatedLaterReads.isEmpty()) {
+            var shared = new FirstStageReader(live, answers, repeatedLaterReads);
+            shared.hostReads = hostReads;
+            return shared;
+        }
         var copy = answers.with(answers);
         return new FirstStageReader(live, new Answers(answers.constants(), copy.files(), copy.reads(), copy.facts()));
     }
@@ -83,11 +104,24 @@ final class FirstStageReader implements HostReader {
                 .filter(host -> !answers.facts().containsKey(host.name()))
                 .toList();
         if (!missing.isEmpty()) {
-            live.gatherFacts(missing).forEach((host, facts) -> answers.facts().put(host, keepTime(host, facts)));
+            live.gatherFacts(missing)
+                    .forEach((host, facts) -> answers.facts().put(host, keepTime(host, keepFreeMemory(host, facts))));
         }
         var found = new HashMap<>(answers.facts());
         found.keySet().retainAll(hosts.stream().map(InventoryHost::name).toList());
         return found;
+    }
+
+    private Map<String, Object> keepFreeMemory(String host, Map<String, Object> facts) {
+        var all = new TreeMap<>(facts);
+        for (var name : FREE_MEMORY) {
+            all.computeIfPresent(
+                    name,
+                    (_, now) -> Long.valueOf(answers.constants()
+                            .computeIfAbsent(name + " of " + host, _ -> List.of(now.toString()))
+                            .getFirst()));
+        }
+        return all;
     }
 
     private Map<String, Object> keepTime(String host, Map<String, Object> facts) {
@@ -153,6 +187,16 @@ final class FirstStageReader implements HostReader {
         // The plugins check their own facts before the run.
         var names = hosts.stream().map(InventoryHost::name).toList();
         return answers.constants().computeIfAbsent("order of " + names, _ -> live.orderHosts(catalog, loaded, hosts));
+    }
+
+    @Override
+    public boolean repeatsLaterRead(String location) {
+        laterReads.add(location);
+        return repeatedLaterReads.contains(location);
+    }
+
+    Set<String> listLaterReads() {
+        return Set.copyOf(laterReads);
     }
 
     @Override

@@ -173,6 +173,11 @@ record RecordingHostReader(HostReader live, ResultsFile results) implements Host
     }
 
     @Override
+    public boolean repeatsLaterRead(String location) {
+        return live.repeatsLaterRead(location);
+    }
+
+    @Override
     public void noteUnstableRead() {
         live.noteUnstableRead();
     }

@@ -11,8 +11,10 @@ import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.language.RunbookLoadResult;
 import dev.runbook.engine.language.catalog.Catalog;
 import dev.runbook.engine.runtime.journal.RunState;
+import dev.runbook.engine.runtime.planfile.SavedEvaluation;
 import dev.runbook.engine.transport.NodeSet;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -25,8 +27,18 @@ record Reevaluation(
         RunIdentity run,
         PlaybookHostReader live,
         NodeSet fleet) {
-    /** The reads of the first stage, with the answers of the plan and those of the moment when the run stopped. */
-    record Stop(Answers planned, Answers stopped) {}
+    /**
+     * What a resume compares.
+     *
+     * @param planned the answers of the first stage
+     * @param stopped the answers of the moment when the run stopped. Empty while the run is in progress, and after a crash.
+     * @param later {@code planned}, and the answers that the reading tasks of the later stages had at the stop
+     */
+    record Stop(Answers planned, Optional<Answers> stopped, Optional<Answers> later) {
+        static Stop ofRunningRun(Answers planned) {
+            return new Stop(planned, Optional.empty(), Optional.empty());
+        }
+    }
 
     /** An interpreter that waits at its first stage, unless it has met a {@code failure}. */
     record Result(
@@ -47,6 +59,11 @@ record Reevaluation(
                     includesSecrets ? Optional.of(evaluation.secrets().values()) : Optional.empty());
         }
 
+        Decisions listCertainChanges() {
+            return Decisions.of(
+                    stage(), forecast, Optional.of(evaluation.secrets().values()), /* onlyCertainChanges= */ true);
+        }
+
         Optional<PlanChange> findChangeFrom(Decisions earlier, boolean includesSecrets) {
             return failure.or(() -> decisions(includesSecrets).findChangeFrom(earlier));
         }
@@ -59,9 +76,13 @@ record Reevaluation(
 
     /** Evaluates the tasks with the given answers, and reads what those lack. Removes the secrets from the nodes. */
     Result evaluate(Answers answers) {
+        return evaluate(answers, Set.of());
+    }
+
+    private Result evaluate(Answers answers, Set<String> laterReads) {
         removeMasks();
         var results = new ResultsFile();
-        var reader = new FirstStageReader(live, answers);
+        var reader = new FirstStageReader(live, answers, laterReads);
         var evaluation = new Evaluation(
                 new Interpreter(catalog, request, loaded, new RecordingHostReader(reader, results), run),
                 results,
@@ -100,6 +121,67 @@ record Reevaluation(
         fleet.nodes().values().forEach(node -> node.setMaskedSecrets(Secrets.NONE));
     }
 
+    /** Repeats the reads that the run has made, so that a resume can tell later changes from those of the run. */
+    Stop observeStop(FirstStageReader reader) {
+        removeMasks();
+        var planned = reader.answers();
+        var stopped = reader.readAgain();
+        if (!reader.listLaterReads().isEmpty()) {
+            try (var all = evaluate(planned.with(planned), reader.listLaterReads())) {
+                var later = all.reader().answers();
+                return new Stop(planned, Optional.of(later.with(stopped)), Optional.of(later));
+            }
+        }
+        return new Stop(planned, Optional.of(stopped), Optional.empty());
+    }
+
+    /**
+     * Returns a remaining change that the tasks would no longer make. This comparison serves where the exact decisions are
+     * not known: after a crash, and for the reads of later stages.
+     */
+    Optional<PlanChange> findOutdatedChange(Stop stop, Set<String> laterReads, Set<String> finished, RunState state) {
+        var repeated = new HashSet<>(stop.later().isPresent() ? laterReads : Set.of());
+
+        // A read that has yet to run gets the new value anyway.
+        state.listPlannedSteps()
+                .forEach(step -> step.location()
+                        .filter(location -> !finished.contains(location))
+                        .ifPresent(repeated::remove));
+        if (stop.stopped().isPresent() && repeated.isEmpty()) {
+            return Optional.empty();
+        }
+        var used = stop.later().orElse(stop.planned());
+        var stopped = stop.stopped().orElse(used);
+        try (var planned = evaluate(used.with(used), repeated)) {
+            var changed = planned.reader().readAgain().retainDifferencesFrom(stopped);
+            changed.files().clear();
+            if (planned.failure().isPresent() || !changed.hasReads()) {
+                return Optional.empty();
+            }
+            var known = planned.reader().answers();
+            try (var now = evaluate(known.with(changed), repeated);
+                    var before = evaluate(known.with(stopped.retainReads(changed.listKeys())), repeated)) {
+                if (before.failure().isPresent() || now.failure().isPresent()) {
+                    return before.failure().isPresent() ? Optional.empty() : now.failure();
+                }
+                var outdated = new LinkedHashSet<>(
+                        planned.listCertainChanges().skipTasks(finished).all());
+                outdated.retainAll(new HashSet<>(before.listCertainChanges().all()));
+                now.decisions(true).all().forEach(outdated::remove);
+                // An interrupted task is continued, and has probably caused the change itself.
+                outdated.removeIf(decision -> stop.stopped().isEmpty() && hasBegun(decision, state));
+                return outdated.stream().findFirst().map(Decisions::describeChange);
+            }
+        }
+    }
+
+    private static boolean hasBegun(SavedEvaluation.Decision decision, RunState state) {
+        return state.listPlannedSteps().stream()
+                .filter(step -> step.location().equals(Optional.of(decision.location())))
+                .map(step -> state.steps().get(step.index()))
+                .anyMatch(step -> step != null && step.hasAction(decision.host(), (_, status) -> status.hasBegun()));
+    }
+
     /**
      * Returns how a change since a stop would decide the remaining tasks differently. A read that only the run itself has
      * changed keeps the answer of the plan, as a registered result does in Ansible.
@@ -107,8 +189,9 @@ record Reevaluation(
      * @param planned the evaluation with the answers of the plan
      * @param finished the locations of the tasks that have no step left to run
      */
-    Optional<PlanChange> findChangeSince(Stop stop, Result planned, Set<String> finished, boolean comparesFiles) {
-        var changed = planned.reader().readAgain().retainDifferencesFrom(stop.stopped());
+    Optional<PlanChange> findChangeSince(Answers stopped, Result planned, Set<String> finished, boolean comparesFiles) {
+        var known = planned.reader().answers();
+        var changed = planned.reader().readAgain().retainDifferencesFrom(stopped);
         if (!comparesFiles) {
             changed.files().clear();
         }
@@ -121,8 +204,8 @@ record Reevaluation(
             return Optional.empty();
         }
 
-        try (var now = evaluate(stop.planned().with(changed));
-                var before = evaluate(stop.planned().with(stop.stopped().retainReads(changed.listKeys())))) {
+        try (var now = evaluate(known.with(changed));
+                var before = evaluate(known.with(stopped.retainReads(changed.listKeys())))) {
             if (now.failure().isPresent()) {
                 return before.failure().isPresent() ? Optional.empty() : now.failure();
             }

@@ -33,8 +33,13 @@ public record SavedDecisions(
      */
     public static SavedDecisions load(EngineContext engine, SavedPlan plan, RunbookLoadRequest current) {
         var saved = plan.evaluation().orElseThrow();
-        if (saved.lacksArguments() && current.values().stream().allMatch(Interpreter.ESCALATION::equals)) {
-            throw new ReplayException("the plan does not store the arguments of -e that may be secret");
+        if (saved.lacksArguments() && !hasArguments(current)) {
+            throw new ReplayException("the plan does not store the arguments of -e, because they may be secret");
+        }
+        for (var name : saved.environment()) {
+            if (!current.environment().ansible().containsKey(name)) {
+                throw new ReplayException("the environment variable " + name + " is not set");
+            }
         }
         var values = new ArrayList<RunbookLoadRequest.InputArgument>();
         saved.arguments().forEach(text -> values.add(new RunbookLoadRequest.InputArgument(text, "recorded input")));
@@ -57,6 +62,20 @@ public record SavedDecisions(
                 RunSources.loadTasks(engine.catalog(), request, saved.hostFacts()));
     }
 
+    public static boolean hasArguments(RunbookLoadRequest request) {
+        return !request.values().stream().allMatch(Interpreter.ESCALATION::equals);
+    }
+
+    /** The plan cannot tell whether a value that it does not store is the cause. */
+    private PlanChange addUnstoredValues(PlanChange change) {
+        var names = new ArrayList<String>(saved.lacksArguments() ? List.of("-e") : List.of());
+        saved.environment().forEach(name -> names.add("$" + name));
+        return names.isEmpty()
+                ? change
+                : new PlanChange(
+                        change.host(), change.description() + " (possibly in " + String.join(", ", names) + ")");
+    }
+
     /** Repeats the reads of the tasks. Removes the secrets from the nodes. */
     public Optional<PlanChange> findChange(NodeSet fleet) {
         var secrets = new SecretResolver(loaded.inventory(), Secrets.of(loaded.inputs()));
@@ -66,6 +85,7 @@ public record SavedDecisions(
             try (var now = new Reevaluation(engine.catalog(), request, loaded, run, reader, fleet)
                     .evaluate(Answers.ofConstants(saved.constants()))) {
                 return now.findChangeFrom(new Decisions(saved.decisions()), /* includesSecrets= */ false)
+                        .map(this::addUnstoredValues)
                         .or(() -> findChangedUpload(saved.uploads()));
             }
         }

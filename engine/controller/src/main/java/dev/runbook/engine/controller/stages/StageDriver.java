@@ -3,13 +3,14 @@ package dev.runbook.engine.controller.stages;
 import dev.runbook.api.facts.Facts;
 import dev.runbook.api.model.OperationFailure;
 import dev.runbook.api.model.Problem;
-import dev.runbook.api.model.SecretMasker;
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.RunIdentity;
 import dev.runbook.engine.controller.caller.RunListener;
 import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.controller.context.EngineContext;
 import dev.runbook.engine.controller.facts.HostFactGatherer;
 import dev.runbook.engine.controller.runs.PreviousRun;
+import dev.runbook.engine.controller.runs.RecordedArguments;
 import dev.runbook.engine.controller.runs.ReplayException;
 import dev.runbook.engine.controller.runs.RunSecrets;
 import dev.runbook.engine.controller.store.HiddenText;
@@ -19,6 +20,7 @@ import dev.runbook.engine.interpreter.stage.Forecast;
 import dev.runbook.engine.interpreter.stage.HostReader;
 import dev.runbook.engine.interpreter.stage.Progress;
 import dev.runbook.engine.interpreter.stage.StepResult;
+import dev.runbook.engine.language.AllowedProblems;
 import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.language.RunbookLoadResult;
 import dev.runbook.engine.language.inventory.SecretResolver;
@@ -84,6 +86,11 @@ public final class StageDriver implements StageSource, AutoCloseable {
     private Optional<StagePlanner.PlannedStage> firstPlan = Optional.empty();
     private List<LocalFileReader.Digest> uploads = List.of();
     private boolean hasWaited;
+    private boolean allowsChangedReads;
+
+    /** Whether this process has run the tasks. A rollback must not take the changes of others for those of the run. */
+    private boolean goesForward;
+
     /** Whether the run continues with the content that it has read from the controller's files. */
     private boolean keepsRecordedFiles;
 
@@ -286,27 +293,32 @@ public final class StageDriver implements StageSource, AutoCloseable {
         evaluation.recordPlan(stage, firstPlan.orElseThrow());
     }
 
-    /** Returns what a saved plan needs in order to repeat its reads. Leaves out the values that may be secret. */
+    /** Returns what a saved plan needs in order to repeat its reads. Any variable may be a secret, so only declared inputs are stored. */
     public SavedEvaluation saveEvaluation() {
         var origin = sources.orElseThrow();
         var given = origin.values().stream()
                 .filter(value -> !value.equals(Interpreter.ESCALATION))
+                .toList();
+        var shown = RecordedArguments.of(request, loaded).listInputs();
+        var arguments = given.stream()
+                .filter(value -> value.text().startsWith("@")
+                        ? !origin.hasUnreadableFile()
+                        : shown.contains(value) || AllowedProblems.isForEngine(value, request.environment()))
                 .map(RunbookLoadRequest.InputArgument::text)
                 .toList();
-        var arguments = given.stream()
-                .filter(text -> text.startsWith("@") ? !origin.hasUnreadableFile() : !mayBeSecret(text))
-                .toList();
         var constants = new TreeMap<>(firstReader.answers().constants());
-        constants
-                .entrySet()
-                .removeIf(entry -> entry.getKey().startsWith(HostReader.ENVIRONMENT)
-                        && mayBeSecret(entry.getKey() + "=" + String.join("", entry.getValue())));
+        var environment = constants.keySet().stream()
+                .filter(key -> key.startsWith(HostReader.ENVIRONMENT)
+                        && !constants.getOrDefault(key, List.of()).isEmpty())
+                .map(key -> key.substring(HostReader.ENVIRONMENT.length()))
+                .toList();
+        environment.forEach(name -> constants.remove(HostReader.ENVIRONMENT + name));
         return new SavedEvaluation(
                 origin.workingDirectory(),
                 origin.runbook(),
                 arguments,
-                arguments.size() < given.size()
-                        || constants.size() < firstReader.answers().constants().size(),
+                arguments.size() < given.size(),
+                environment,
                 origin.unreachable(),
                 constants,
                 Decisions.of((Progress.Stage) evaluation.progress(), forecast, Optional.empty())
@@ -314,11 +326,6 @@ public final class StageDriver implements StageSource, AutoCloseable {
                 uploads,
                 factsAtLoad,
                 firstReader.hasUnstableRead());
-    }
-
-    private static boolean mayBeSecret(String assignment) {
-        return SecretMasker.mentionsSecret(assignment)
-                || !SecretMasker.maskSecrets(assignment).equals(assignment);
     }
 
     /** Makes {@link #begin} repeat the reads of the first stage. */
@@ -398,23 +405,37 @@ public final class StageDriver implements StageSource, AutoCloseable {
         recordFirstStage(now.stage());
     }
 
-    /** Repeats the reads of the first stage when a run stops, so that a resume can tell later changes from those of the run. */
-    public void observeStop(RunOutcome outcome) {
-        if (!(outcome instanceof RunOutcome.StoppedOutcome || outcome instanceof RunOutcome.CheckpointOutcome)) {
-            return;
-        }
+    public void setAllowsChangedReads(boolean isAllowed) {
+        allowsChangedReads = isAllowed;
+    }
 
-        if (!firstReader.answers().hasReads()
-                || fleet.isSimulated()
-                || sources.filter(RunSources::hasUnreadableFile).isPresent()
-                || !fleet.nodes().values().stream().allMatch(Node::hasOpenSession)) {
-            return;
-        }
-        createReevaluation().removeMasks();
+    private boolean canRepeatReads() {
+        return !fleet.isSimulated()
+                && sources.filter(RunSources::hasUnreadableFile).isEmpty();
+    }
+
+    private void writeReads(Reevaluation.Stop stop) throws IOException {
         try (var file = new ResultsFile()) {
             var path = engine.store().readsPath(run.id());
             Files.deleteIfExists(path);
-            file.create(path, STOP, new Reevaluation.Stop(firstReader.answers(), firstReader.readAgain()));
+            file.create(path, STOP, stop);
+        }
+    }
+
+    /** Repeats the reads of the tasks when a run stops, so that a resume can tell later changes from those of the run. */
+    public void observeStop(RunOutcome outcome) {
+        if (!goesForward
+                || !(outcome instanceof RunOutcome.StoppedOutcome || outcome instanceof RunOutcome.CheckpointOutcome)) {
+            return;
+        }
+
+        if ((!firstReader.answers().hasReads() && firstReader.listLaterReads().isEmpty())
+                || !canRepeatReads()
+                || !fleet.nodes().values().stream().allMatch(Node::hasOpenSession)) {
+            return;
+        }
+        try {
+            writeReads(createReevaluation().observeStop(firstReader));
         } catch (PlaybookHostReader.UnreadableHostException | IOException | UncheckedIOException e) {
             // The report of the stop matters more.
             LOG.debug("cannot record the reads at the stop", e);
@@ -423,22 +444,38 @@ public final class StageDriver implements StageSource, AutoCloseable {
 
     @Override
     public List<RunOutcome.UnresolvedAction> findChangedDecisions(RunState state) {
+        goesForward = true;
         var path = engine.store().readsPath(run.id());
         if (!Files.exists(path)) {
             return List.of();
         }
         try (var file = ResultsFile.open(path)) {
-            var change = file.peek(STOP, Reevaluation.Stop.class).flatMap(stop -> findChangeSince(stop, state));
-            if (change.isEmpty()) {
-                // The run goes on to change the hosts, so the answers of this stop no longer separate its changes.
-                Files.delete(path);
+            var stop = file.peek(STOP, Reevaluation.Stop.class).orElse(null);
+            if (stop == null) {
+                return List.of();
             }
-            return change.map(
-                            found -> refuseResume(
-                                    found.host(),
-                                    found.description()
-                                            + " since the run stopped. Apply the playbook again to use the new value, or undo that change and resume"))
-                    .orElse(List.of());
+            var change = findChangeSince(stop, state).orElse(null);
+            if (change == null) {
+                // The run goes on to change the hosts, so the answers of this stop no longer separate its changes.
+                writeReads(Reevaluation.Stop.ofRunningRun(stop.planned()));
+                return List.of();
+            }
+            return refuseResume(
+                    change.host(),
+                    change.description()
+                            + (stop.stopped().isPresent()
+                                    ? " since the run stopped. Apply the playbook again to use the new value, or undo that change and resume"
+                                    : " since the plan was created, possibly through this run. To use the new value, "
+                                            + (state.isStopped()
+                                                    ? ""
+                                                    : "end the run with "
+                                                            + SuggestedCommand.of("rollback", run.id())
+                                                                    .inBackticks() + " and ")
+                                            + "apply the playbook again")
+                            + ". To continue with the old value, use "
+                            + SuggestedCommand.of("resume", run.id())
+                                    .withInputs("allow=" + AllowedProblems.READ_CHANGED)
+                                    .inBackticks());
         } catch (PlaybookHostReader.UnreadableHostException e) {
             return refuseResume("localhost", toCause(e.problems).orElseThrow().describe());
         } catch (IOException e) {
@@ -468,7 +505,14 @@ public final class StageDriver implements StageSource, AutoCloseable {
                 return Optional.empty();
             }
             firstReader.adoptReadsOf(planned.reader());
-            return reevaluation.findChangeSince(stop, planned, finished, keepsRecordedFiles);
+            if (allowsChangedReads) {
+                return Optional.empty();
+            }
+            // A correction has no replay, and keeps the result of every finished read.
+            var laterReads = hasCorrection() ? finished : firstReader.listLaterReads();
+            return stop.stopped()
+                    .flatMap(stopped -> reevaluation.findChangeSince(stopped, planned, finished, keepsRecordedFiles))
+                    .or(() -> reevaluation.findOutdatedChange(stop, laterReads, finished, state));
         }
     }
 
@@ -497,6 +541,10 @@ public final class StageDriver implements StageSource, AutoCloseable {
         }
         firstReader.setInFirstStage(false);
         results.create(engine.store().resultsPath(run.id()), SOURCES, sources.orElseThrow());
+        goesForward = true;
+        if (!firstReader.answers().reads().isEmpty() && canRepeatReads()) {
+            writeReads(Reevaluation.Stop.ofRunningRun(firstReader.answers()));
+        }
         return toNextStage((Progress.Stage) evaluation.progress(), first);
     }
 

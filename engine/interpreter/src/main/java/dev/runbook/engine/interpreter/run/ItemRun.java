@@ -565,11 +565,13 @@ final class ItemRun {
     /** Performs one of our own reads without a step, if no earlier step can change the answer. */
     private Optional<StepResult> readEarly(Evaluation evaluated, ModuleCall.Command command) {
         var stages = sources.stages();
-        if (command.purpose() != ModuleCall.Purpose.READ
-                || !stages.isUpToDate()
-                || stages.writer().hasPendingChanges(owner.state.name())
-                || evaluated.retries() > 0
-                || secrecy.hidesAllValues()) {
+        if (command.purpose() != ModuleCall.Purpose.READ || evaluated.retries() > 0 || secrecy.hidesAllValues()) {
+            return Optional.empty();
+        }
+        boolean isCurrent = stages.isUpToDate() && !stages.writer().hasPendingChanges(owner.state.name());
+        boolean isRepeated =
+                !(isCurrent && stages.isFirstStage()) && sources.reads().repeatsLaterRead(task.formatLocation());
+        if (!isCurrent && !isRepeated) {
             return Optional.empty();
         }
         // The first stage can become a saved plan, so private data is left to a step.

@@ -67,6 +67,14 @@ public interface HostReader {
         return hosts.stream().map(InventoryHost::name).toList();
     }
 
+    /**
+     * Announces the read of a task that follows a change. Returns whether to make that read at once regardless, which is
+     * right only for an evaluation that is never executed.
+     */
+    default boolean repeatsLaterRead(String location) {
+        return false;
+    }
+
     /** Notes that the first stage rests on a read whose output changes on a healthy host. */
     default void noteUnstableRead() {}
 

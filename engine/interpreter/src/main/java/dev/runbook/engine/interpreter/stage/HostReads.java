@@ -320,6 +320,11 @@ public final class HostReads {
         return reader.takePassedCheck(check);
     }
 
+    /** See {@link HostReader#repeatsLaterRead}. */
+    public boolean repeatsLaterRead(String location) {
+        return reader.repeatsLaterRead(location);
+    }
+
     /** See {@link HostReader#noteUnstableRead}. */
     public void noteUnstableRead() {
         reader.noteUnstableRead();

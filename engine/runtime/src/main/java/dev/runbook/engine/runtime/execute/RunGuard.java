@@ -139,6 +139,12 @@ record RunGuard(String name, Moment moment, Set<Course> courses, String observes
                     "A value that the remaining tasks rest on has changed since the run stopped, and decides them differently.",
                     new Refuses(true, (run, _) -> run.stages.findChangedDecisions())),
             new RunGuard(
+                    "changed read after interruption",
+                    Moment.AFTER_RECONCILING,
+                    EnumSet.of(Course.FORWARD),
+                    "A value has changed since the plan was created, so that a remaining task would no longer make its change.",
+                    new Refuses(false, (run, _) -> run.stages.findChangedDecisions())),
+            new RunGuard(
                     "start during pause",
                     Moment.BEFORE_STEP,
                     EnumSet.range(Course.NEW_RUN, Course.RETRY),

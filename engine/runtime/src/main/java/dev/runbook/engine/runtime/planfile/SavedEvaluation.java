@@ -9,9 +9,10 @@ import java.util.Optional;
 /**
  * What a saved plan needs in order to evaluate its tasks again, and to compare the decisions.
  *
- * @param arguments the arguments of {@code -e}, without those that may be secret
+ * @param arguments the arguments of {@code -e}, as far as they are declared inputs or name a file
  * @param lacksArguments whether any argument has been left out
- * @param constants the clock, the random seeds and the environment variables that the tasks have read
+ * @param environment the names of the environment variables whose values the tasks have read
+ * @param constants the clock, the random seeds and the environment variables that were not set
  * @param uploads a hash of each file and directory of the controller that the planner has read
  * @param hostFacts the facts with which a runbook was loaded
  * @param needsSources whether the plan rests on a read of a host that only another evaluation can check
@@ -21,6 +22,7 @@ public record SavedEvaluation(
         String runbook,
         List<String> arguments,
         boolean lacksArguments,
+        List<String> environment,
         Optional<String> unreachable,
         Map<String, List<String>> constants,
         List<Decision> decisions,

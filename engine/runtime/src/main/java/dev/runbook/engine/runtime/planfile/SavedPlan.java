@@ -71,6 +71,11 @@ public record SavedPlan(
                 Optional.empty());
     }
 
+    /** Returns whether the reads of the tasks can be repeated only with the original arguments of {@code -e}. */
+    public boolean lacksArguments() {
+        return evaluation.filter(SavedEvaluation::lacksArguments).isPresent();
+    }
+
     public SavedPlan withTasks(Optional<List<TaskRecord>> records, Optional<SavedEvaluation> evaluated) {
         return new SavedPlan(plan, call, fingerprints, inventory, impact, records, evaluated);
     }
