@@ -126,12 +126,17 @@ public final class ApplyWorkflow {
             PlanCheck check)
             throws UsageException, IOException {
         var engine = new Engine(store, connectors.apply(connections), clock);
-        revertedRun = Optional.of(run);
+        setRevertedRun(run);
         var planned = engine.plan(new CliHostConnector(connections).attachCredentials(request), planning);
         return usePlan(planned, ready -> {
             check.check(ready);
             return confirmAndExecute(engine, ready, settings);
         });
+    }
+
+    /** Declares that the runbook which this workflow applies takes back the given run. */
+    public void setRevertedRun(String run) {
+        revertedRun = Optional.of(run);
     }
 
     ExitCode apply(RunbookLoadRequest request, RunIdentity run, ConnectionOptions connections, ApplySettings settings)
@@ -363,6 +368,9 @@ public final class ApplyWorkflow {
             }
             if (!settings.details() && !terminal.isJsonEnabled()) {
                 view.shortenOutput();
+            }
+            if (revertedRun.isPresent() && !isPreparation) {
+                store.recordRevertAttempt(revertedRun.get(), plan.run().id());
             }
             result = engine.apply(ready, view);
             lastResult = Optional.of(result);

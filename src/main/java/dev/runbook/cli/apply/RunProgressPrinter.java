@@ -233,7 +233,7 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
      * Shows the result of a rollback that the user requested. If a later run has replaced the cluster, also explains
      * how to rejoin the hosts.
      */
-    public ExitCode printRollbackResult(RunResult result, boolean superseded) {
+    public ExitCode printRollbackResult(RunResult result, boolean superseded, ExitCode ifRolledBack) {
         if (result.logins().hasErrors()) {
             return printRunResult(result);
         }
@@ -243,7 +243,8 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
                     terminal.style().yellow("Partly applied.") + " Run " + result.run() + " has ended, and "
                             + FailureFormatter.of(terminal.style(), events()).describeChangesNotRolledBack(checkpoint)
                             + ".",
-                    checkpoint.remainingChanges());
+                    checkpoint.remainingChanges(),
+                    ifRolledBack);
         }
         if (!(result.outcome() instanceof RunOutcome.RolledBackOutcome outcome)) {
             return printRunResult(result);
@@ -256,26 +257,32 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
                     + " Keep clients away from their hosts, because a rejoin does not carry over their writes.");
             terminal.println("Rolled back. To rejoin each host to the cluster, try "
                     + SuggestedCommand.apply("rejoin").withInputs("member=HOST").inBackticks() + ".");
-            return ExitCode.DONE;
+            return emitRollbackOutcome(result, ifRolledBack);
         }
         return printRequestedRollback(
                 result,
                 terminal.style().green("Done.") + " " + FailureFormatter.describeRollback(outcome.remainingChanges())
                         + " (run " + result.run() + ").",
-                outcome.remainingChanges());
+                outcome.remainingChanges(),
+                ifRolledBack);
     }
 
-    private ExitCode printRequestedRollback(RunResult result, String summary, List<String> remainingChanges) {
+    private ExitCode emitRollbackOutcome(RunResult result, ExitCode code) {
         var next = new FollowUpCommandSuggester(result.run(), events());
-        terminal.emitJson(RunJsonOutputMapper.of(
-                next, result.outcome(), ExitCode.DONE.number(), List.of(), result.lockedHosts()));
+        terminal.emitJson(
+                RunJsonOutputMapper.of(next, result.outcome(), code.number(), List.of(), result.lockedHosts()));
+        return code;
+    }
+
+    private ExitCode printRequestedRollback(
+            RunResult result, String summary, List<String> remainingChanges, ExitCode code) {
         finishProgress(Optional.empty());
         showRecap(result.outcome());
         terminal.println(summary);
         terminal.printLines(new FailureFormatter(terminal.style()).renderRemainingChanges(remainingChanges));
         terminal.printProblems(result.logins().problems());
         warnAboutUnreleasedLocks(result.lockedHosts());
-        return ExitCode.DONE;
+        return emitRollbackOutcome(result, code);
     }
 
     /** Warns about hosts whose lock could not be released, because the lock would block the next run. */

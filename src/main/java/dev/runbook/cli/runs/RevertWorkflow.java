@@ -87,9 +87,12 @@ record RevertWorkflow(
         var terminal = session.terminal();
         terminal.println("Reverting run " + earlier.runId() + ": the members will return to etcd " + change.version()
                 + " one at a time. No writes will be lost.");
-        var code = applyRunbook(buildRequest(
+        var workflow = createApplyWorkflow();
+        workflow.setRevertedRun(earlier.runId());
+        var request = buildRequest(
                 new ShippedFileLocator(session.terminal().environment()).resolveRunbook(change.runbook()),
-                Stream.concat(change.inputs().stream(), values.stream()).toList()));
+                Stream.concat(change.inputs().stream(), values.stream()).toList());
+        var code = workflow.apply(request, session.connections(), createSettings());
         if (code == ExitCode.PREFLIGHT && change.restoreCommand().isPresent()) {
             terminal.printNote(
                     "If you cannot fix this, restore the snapshot taken before the run. All writes since that snapshot"
@@ -125,8 +128,9 @@ record RevertWorkflow(
         // after the salvage has succeeded, because the retained data may have been lost since.
         var salvaged = snapshot.resolveSibling("retained-new.db");
         Files.deleteIfExists(salvaged);
-        var code = applyRunbook(reversal.buildSalvageRequest(
-                new ShippedFileLocator(session.terminal().environment()).resolveRunbook("salvage"), salvaged));
+        var salvage = reversal.buildSalvageRequest(
+                new ShippedFileLocator(session.terminal().environment()).resolveRunbook("salvage"), salvaged);
+        var code = createApplyWorkflow().apply(salvage, session.connections(), createSettings());
         if (code != ExitCode.DONE) {
             suggestOtherSources(code, reversal, earlier);
             return code;
@@ -175,10 +179,6 @@ record RevertWorkflow(
         var skipped = reversal.findSkippedRestore(runs.getLast());
         skipped.ifPresent(session.terminal()::printNote);
         return skipped.isPresent() ? ExitCode.STUCK : code;
-    }
-
-    private ExitCode applyRunbook(RunbookLoadRequest request) throws UsageException, IOException {
-        return createApplyWorkflow().apply(request, session.connections(), createSettings());
     }
 
     private RunbookLoadRequest buildRequest(Path runbook, List<String> inputs) {

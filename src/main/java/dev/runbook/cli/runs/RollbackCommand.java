@@ -41,6 +41,6 @@ public final class RollbackCommand extends AbstractRunRecoveryCommand {
 
     @Override
     ExitCode finishRun(RunRecoveryWorkflow session, PreviousRun run) throws UsageException, IOException {
-        return session.rollBack(run, inDoubt.parseDecisions());
+        return session.rollBack(run, inDoubt.parseDecisions(), ExitCode.DONE);
     }
 }

@@ -36,7 +36,6 @@ import dev.runbook.etcd.operations.EtcdRunSummary;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BiFunction;
 
 /**
  * Asks for confirmation, has the engine resume or roll back an earlier run, and prints the result.
@@ -56,6 +55,10 @@ record RunRecoveryWorkflow(
         RunResult execute(NodeSet fleet, RunProgressPrinter view) throws UsageException, IOException;
     }
 
+    private interface ResultPrinter {
+        ExitCode print(RunProgressPrinter view, RunResult result) throws IOException;
+    }
+
     /** Resumes a run. {@code values} are the arguments of {@code -e}. */
     ExitCode resume(
             PreviousRun run,
@@ -65,14 +68,8 @@ record RunRecoveryWorkflow(
         if (run.hasEnded() && !run.goesForward()) {
             return reportRunThatCannotBeResumed(run);
         }
-        var code = engine.store().findSupersedingRun(run.runId()).isPresent()
-                ? rollBack(run, decisions)
-                : continueRun(run, decisions, values);
-        // A superseded run can only be rolled back, which is no success for a resume. The hosts may have revealed that.
-        return code == ExitCode.DONE
-                        && engine.store().findSupersedingRun(run.runId()).isPresent()
-                ? ExitCode.ROLLED_BACK
-                : code;
+        // A superseded run can only be rolled back, which is no success for a resume.
+        return isSuperseded(run) ? rollBack(run, decisions, ExitCode.ROLLED_BACK) : continueRun(run, decisions, values);
     }
 
     private ExitCode continueRun(
@@ -190,7 +187,7 @@ record RunRecoveryWorkflow(
                                 : " (the run stopped before storing its plan, so it made no changes)");
     }
 
-    ExitCode rollBack(PreviousRun run, List<UnknownOutcomeAction.UserDecision> decisions)
+    ExitCode rollBack(PreviousRun run, List<UnknownOutcomeAction.UserDecision> decisions, ExitCode ifRolledBack)
             throws UsageException, IOException {
         if (run.isCommitted()) {
             // The run passed its commit step during the takeover and can no longer be rolled back. Release the host
@@ -241,7 +238,11 @@ record RunRecoveryWorkflow(
                                         + ".")
                                 .orElse("Roll back run " + run.runId() + " on " + hosts + "?"),
                 (fleet, view) -> engine.rollBack(run, fleet, decisions, view),
-                (view, result) -> view.printRollbackResult(result, false));
+                (view, result) -> view.printRollbackResult(result, isSuperseded(run), ifRolledBack));
+    }
+
+    private boolean isSuperseded(PreviousRun run) throws IOException {
+        return engine.store().findSupersedingRun(run.runId()).isPresent();
     }
 
     private ExitCode confirmAndExecute(
@@ -249,7 +250,7 @@ record RunRecoveryWorkflow(
             RecoveryRequest.Purpose purpose,
             String question,
             EngineOperation operation,
-            BiFunction<RunProgressPrinter, RunResult, ExitCode> showResult)
+            ResultPrinter showResult)
             throws UsageException, IOException {
         boolean needsInspection = ServiceHolds.mayExistIn(run.state());
         if (!needsInspection && !assumeYes && !terminal.confirm(question)) {
@@ -276,9 +277,9 @@ record RunRecoveryWorkflow(
                 }
                 view.findComponentsHeldByOtherRuns(result, fleet, engine.store(), Optional.empty());
                 // The engine may have learned only from the hosts that the run is superseded.
-                code = engine.store().findSupersedingRun(run.runId()).isPresent()
-                        ? view.printRollbackResult(result, true)
-                        : showResult.apply(view, result);
+                code = purpose == RecoveryRequest.Purpose.RESUME && isSuperseded(run)
+                        ? view.printRollbackResult(result, true, ExitCode.ROLLED_BACK)
+                        : showResult.print(view, result);
                 view.showRevertCommand(result, engine.catalog());
             }
             new ApplyWorkflow(ReportCollector.none(terminal, engine.clock()), engine.store())

@@ -11,6 +11,7 @@ import dev.runbook.engine.controller.store.RunStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
@@ -103,6 +104,39 @@ class EditedFileTest {
                         .expect(ExitCode.ROLLED_BACK)
                         .stdout())
                 .contains("to its last checkpoint");
+    }
+
+    @Test
+    void resumeOfSupersededRunReportsItsExitStatusInJson() throws IOException {
+        var run = apply("  - command: {argv: ['true'], undo: [test, -e, /var/lib/fixed]}\n" + CHECK)
+                .expect(ExitCode.STUCK)
+                .runId();
+        Files.createFile(directory.resolve("disk/fixed"));
+        RunStore.forDirectory(directory.resolve("first")).markSuperseded(run, "later");
+
+        var resumed = runner("first").run("resume", run, "--yes", "--json").expect(ExitCode.ROLLED_BACK);
+
+        assertThat(resumed.stdout().lines().toList().getLast()).containsPattern("\"exit_?[cC]ode\":1");
+    }
+
+    @Test
+    void resumeFailsWhileRunIsRevertedOnAnyHost() throws IOException {
+        var second = LocalHostInventory.create(Files.createDirectory(directory.resolve("b")));
+        Files.writeString(second, Files.readString(second).replace(" a:", " b:"));
+        var runbook = Files.writeString(directory.resolve("both.yml"), "hosts: all\nsteps:\n" + WRITE);
+        var cli = runner("first");
+        var run = cli.run("apply", runbook.toString(), "-i", inventory, "-i", second.toString(), "--yes")
+                .expect(ExitCode.DONE)
+                .runId();
+        cli.run("revert", run, "--limit", "a", "--yes").expect(ExitCode.DONE);
+        var earlier = RunStore.forDirectory(directory.resolve("first")).listRuns();
+        cli.run("revert", run, "--limit", "b", "--yes").expect(ExitCode.DONE);
+        var runs = new ArrayList<>(
+                RunStore.forDirectory(directory.resolve("first")).listRuns());
+        runs.removeAll(earlier);
+        cli.run("revert", runs.getFirst(), "--yes").expect(ExitCode.DONE);
+
+        cli.run("resume", run, "--yes").expect(ExitCode.ROLLED_BACK);
     }
 
     @Test

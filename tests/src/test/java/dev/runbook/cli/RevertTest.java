@@ -6,6 +6,7 @@ import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.CliResult;
 import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.SimulatedBackup;
+import dev.runbook.engine.controller.store.RunStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -91,6 +92,21 @@ class RevertTest {
         assertThat(revert(run).expect(ExitCode.DONE).stdout())
                 .contains("pause staging for 1h30m", "notify <a, b>", "notify <c>")
                 .doesNotContain("management");
+    }
+
+    @Test
+    void resumeOfRestoreFailsWhileItIsReverted() throws IOException {
+        var run = apply("site.yml", "snapshot=" + backup);
+        revert(run).expect(ExitCode.DONE);
+        var revert = RunStore.forDirectory(directory.resolve("state"))
+                .findRevertingRun(run)
+                .orElseThrow();
+
+        assertThat(program.run("resume", run, "-y").expect(ExitCode.ROLLED_BACK).stdout())
+                .contains("was reverted by run " + revert);
+
+        revert(revert).expect(ExitCode.DONE);
+        program.run("resume", run, "-y").expect(ExitCode.DONE);
     }
 
     @Test

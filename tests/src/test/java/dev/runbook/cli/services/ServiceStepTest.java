@@ -181,6 +181,35 @@ class ServiceStepTest {
         host.exec("test -e /etc/app.moved");
     }
 
+    /** The failed script never got to its start, and a resume repeats the move. */
+    @Test
+    void followsStopsAndStartsWithinScripts() throws Exception {
+        host.installUnit("app-idle.service", "[Service]\nExecStart=/bin/sleep infinity");
+        var playbook = writePlaybook("""
+                - shell: systemctl stop "app" 2>/dev/null || true; service app-idle stop
+                - shell: test -e /run/app.fixed && mv /etc/app.conf /etc/app.moved && systemctl start app
+                """);
+        var run = runCli("apply", playbook, "-y").expect(ExitCode.STUCK).runId();
+        host.exec("touch /run/app.fixed; systemctl start app app-idle");
+
+        assertThat(runCli("resume", run, "-y").expect(ExitCode.PREFLIGHT).stdout())
+                .contains("expect app.service", "expect app-idle.service");
+        host.exec("test -e /etc/app.conf");
+    }
+
+    @Test
+    void continuesIfUnitStartsDuringPauseBeforeItsOwnStart() throws Exception {
+        var playbook = writePlaybook("""
+                - service: {name: app, state: stopped}
+                - pause: {seconds: 4}
+                - service: {name: app, state: started}
+                """);
+        host.exec("systemd-run --unit=app-colleague sh -c"
+                + " 'while systemctl -q is-active app; do sleep 0.1; done; sleep 3; systemctl start app'");
+
+        runCli("apply", playbook, "-y").expect(ExitCode.DONE);
+    }
+
     @ParameterizedTest
     @Tag("thorough")
     @ValueSource(

@@ -23,6 +23,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,9 +34,10 @@ import java.util.stream.Stream;
 public record RunStore(Path directory) {
     private static final String SUPERSEDED = "superseded";
     private static final String ABANDONED = "abandoned";
+    private static final String REVERTS = "reverts";
     private static final String UNTRUSTED_PLAN = "untrusted-plan";
     private static final Set<String> MARKER_FILES =
-            Set.of("cleaned", "lock", "controller", "stop", ABANDONED, UNTRUSTED_PLAN);
+            Set.of("cleaned", "lock", "controller", "stop", ABANDONED, REVERTS, UNTRUSTED_PLAN);
 
     public static RunStore forDirectory(Path directory) {
         return new RunStore(directory.toAbsolutePath());
@@ -354,21 +356,35 @@ public record RunStore(Path directory) {
         return readMarker(run, ABANDONED);
     }
 
-    /** Returns the run of this controller that has reverted a run on some host, unless that revert was reverted too. */
+    /** Records an attempt to revert a run with a runbook, because the journal of such a run does not show its purpose. */
+    public void recordRevertAttempt(String run, String revert) throws IOException {
+        writeMarker(run, REVERTS, revert + "\n" + readMarker(run, REVERTS).orElse(""));
+    }
+
+    /** Returns a run of this controller that has reverted a run on some host, unless that revert was reverted too. */
     public Optional<String> findRevertingRun(String run) throws IOException {
+        for (var revert : readMarker(run, REVERTS).orElse("").lines().toList()) {
+            if (readEventsBeforeCorruption(revert).stream().anyMatch(RunEvent.RunCommitted.class::isInstance)
+                    && findRevertingRun(revert).isEmpty()) {
+                return Optional.of(revert);
+            }
+        }
+        // On each host, the newest mark counts.
+        var markedHosts = new HashSet<String>();
         for (var later : listRuns()) {
-            var events = readEventsBeforeCorruption(later);
-            boolean hasSucceeded = events.stream()
-                    .anyMatch(event ->
-                            event instanceof RunEvent.RunEnded ended && ended.ending() == RunEvent.ExitState.SUCCEEDED);
-            var mark = JournalFile.replayEvents(events).steps().values().stream()
-                    .flatMap(step -> step.actions().values().stream().flatMap(List::stream))
-                    .filter(MarkRevertedAction.class::isInstance)
-                    .map(MarkRevertedAction.class::cast)
-                    .filter(action -> action.run().endsWith(run))
-                    .findFirst();
-            if (hasSucceeded && mark.isPresent()) {
-                return Optional.of(later).filter(_ -> mark.get().isReverted());
+            for (var step : JournalFile.replayEvents(readEventsBeforeCorruption(later))
+                    .steps()
+                    .values()) {
+                for (var host : step.actions().keySet()) {
+                    for (var action : step.listActions(host, RunState.ActionStatus::hasSucceeded)) {
+                        if (action instanceof MarkRevertedAction mark
+                                && mark.run().endsWith(run)
+                                && markedHosts.add(host)
+                                && mark.isReverted()) {
+                            return Optional.of(later);
+                        }
+                    }
+                }
             }
         }
         return Optional.empty();

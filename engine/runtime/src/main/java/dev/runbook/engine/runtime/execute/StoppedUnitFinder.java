@@ -3,6 +3,7 @@ package dev.runbook.engine.runtime.execute;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.Effect;
 import dev.runbook.api.action.Probe;
+import dev.runbook.engine.runtime.journal.RunPlan;
 import dev.runbook.engine.runtime.journal.RunState;
 import dev.runbook.engine.runtime.journal.RunState.ActionStatus;
 import dev.runbook.engine.runtime.journal.StepState;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /** Finds the units that the tasks of a run have stopped on a host, and have not started again. */
@@ -19,9 +21,12 @@ final class StoppedUnitFinder {
     /** The step of the service modules. The steps of other plugins look after the services that they stop. */
     private static final String SERVICE_STEP = "service";
 
-    /** Matches only a command that does nothing else, because a script may stop a unit conditionally or on another host. */
-    private static final Pattern STOP_COMMAND =
-            Pattern.compile("(?:\\S+ -c )?(?:sudo )?(?:\\S*/)?systemctl stop((?: +\\w[\\w:.@-]*)+)\\s*");
+    /** Matches the commands of a script that can neither move data nor lead to another host. */
+    private static final Pattern CONTROL_COMMAND =
+            Pattern.compile("(?:sudo )?(?:\\S*/)?(?:systemctl|service|set|true|sleep)(?: .*)?|#.*|");
+
+    private static final Pattern STOP_COMMAND = Pattern.compile("(?:sudo )?(?:\\S*/)?(?:systemctl (?:-q |--quiet )?"
+            + "(?:stop|disable --now|mask --now)((?: +\\w[\\w:.@-]*)+)|service (\\w\\S*) stop)");
 
     private static final Pattern START_COMMAND = Pattern.compile(
             "\\bsystemctl (?:-\\S+ )*(?:start|restart|reload-or-restart|enable --now) ([^;&|\\n]+)|\\bservice (\\S+) (?:re)?start\\b");
@@ -56,6 +61,14 @@ final class StoppedUnitFinder {
                 .toList();
     }
 
+    /** Returns whether a step is a task that starts the unit, and so does not need it to be stopped. */
+    static boolean isStartedBy(Unit unit, RunPlan.Step step) {
+        var finder = new StoppedUnitFinder(unit.host());
+        finder.units.put(unit.name(), unit);
+        step.actions().getOrDefault(unit.host(), List.of()).forEach(finder::trackStarts);
+        return step.type().equals(SERVICE_STEP) && finder.units.isEmpty();
+    }
+
     private void track(StepState step) {
         var actions = step.actionsOn(host);
         for (int index = 0; index < actions.size(); index++) {
@@ -67,6 +80,7 @@ final class StoppedUnitFinder {
                     trackStarts(action);
                 }
                 trackStops(step, action, status);
+                trackCommands(step, action, status);
             }
         }
     }
@@ -81,9 +95,29 @@ final class StoppedUnitFinder {
                 case Effect _ -> {}
             }
         }
-        var start = START_COMMAND.matcher(String.join(" ", action.command()));
-        while (start.find()) {
-            parseUnits(start.group(1) == null ? start.group(2) : start.group(1)).forEach(this::release);
+    }
+
+    /**
+     * Follows a script. After its first other command, a stop may be conditional. A start there counts only if the script
+     * has succeeded, because a resume repeats the commands before it.
+     */
+    private void trackCommands(StepState step, Action action, ActionStatus status) {
+        // Removes the shell, quotes and redirections.
+        var script = String.join(" ", action.command()).replaceAll("^\\S+ -c |['\"]| \\d?>+&? *[^\\s;&|]+", "");
+        boolean isLeading = true;
+        for (var command : script.strip().split("\\s*[;&|\\n]+\\s*", -1)) {
+            isLeading &= CONTROL_COMMAND.matcher(command).matches();
+            var start = START_COMMAND.matcher(command);
+            if ((status.hasSucceeded() || (isLeading && status.hasBegun())) && start.find()) {
+                parseUnits(start).forEach(this::release);
+            }
+            var stop = STOP_COMMAND.matcher(command);
+            if (isLeading
+                    && status == ActionStatus.DONE
+                    && action.hasEffect(Effect.RunsAuthorCommand.class)
+                    && stop.matches()) {
+                parseUnits(stop).forEach(name -> add(name, name, step));
+            }
         }
     }
 
@@ -94,10 +128,7 @@ final class StoppedUnitFinder {
     }
 
     private void trackStops(StepState step, Action action, ActionStatus status) {
-        var stop = STOP_COMMAND.matcher(String.join(" ", action.command()));
-        if (status == ActionStatus.DONE && action.hasEffect(Effect.RunsAuthorCommand.class) && stop.matches()) {
-            parseUnits(stop.group(1)).forEach(name -> add(name, name, step));
-        }
+
         if (!step.type().equals(SERVICE_STEP)) {
             return;
         }
@@ -126,9 +157,9 @@ final class StoppedUnitFinder {
         }
     }
 
-    private static List<String> parseUnits(String words) {
+    private static List<String> parseUnits(MatchResult command) {
         var names = new ArrayList<String>();
-        for (var word : words.strip().split("[\\s'\"]+", -1)) {
+        for (var word : command.group(command.group(1) == null ? 2 : 1).strip().split("\\s+", -1)) {
             names.add(UNIT_TYPE.matcher(word).find() ? word : word + ".service");
         }
         return names;

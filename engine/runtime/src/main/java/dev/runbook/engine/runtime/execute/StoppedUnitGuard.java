@@ -70,7 +70,9 @@ final class StoppedUnitGuard {
     }
 
     Optional<StopCause> checkAfterPause(RunPlan.Step next) {
-        var running = check(watched);
+        var running = check(watched.stream()
+                .filter(unit -> !StoppedUnitFinder.isStartedBy(unit, next))
+                .toList());
         watched = List.of();
         return running.stream()
                 .findFirst()
