@@ -116,7 +116,7 @@ class EditedFileTest {
 
         var resumed = runner("first").run("resume", run, "--yes", "--json").expect(ExitCode.ROLLED_BACK);
 
-        assertThat(resumed.stdout().lines().toList().getLast()).containsPattern("\"exit_?[cC]ode\":1");
+        assertThat(resumed.stdout().lines().toList().getLast()).contains("\"exitCode\":1");
     }
 
     @Test

@@ -78,6 +78,7 @@ class UpgradeExternalTest {
             assertThat(EtcdTestBinaries.readVersions(members))
                     .isEqualTo(members.sameForAllNodes(DebianSuite.FORKY.etcdVersion()));
             program.run(members.argumentsForRun("revert", patched.runId())).expect(ExitCode.DONE);
+            program.run(members.argumentsForRun("resume", patched.runId())).expect(ExitCode.ROLLED_BACK);
             assertThat(writes.stop()).isPositive();
             System.out.println("longest pause of writes: " + writes.longestPause() + " s");
             assertThat(EtcdTestBinaries.readVersions(members))
