@@ -25,7 +25,7 @@ final class StoppedUnitFinder {
     private static final Pattern CONTROL_COMMAND =
             Pattern.compile("(?:sudo )?(?:\\S*/)?(?:systemctl|service|set|true|sleep)(?: .*)?|#.*|");
 
-    private static final Pattern STOP_COMMAND = Pattern.compile("(?:sudo )?(?:\\S*/)?(?:systemctl (?:-q |--quiet )?"
+    private static final Pattern STOP_COMMAND = Pattern.compile("(?:sudo )?(?:\\S*/)?(?:systemctl (?:-+q\\w* )?"
             + "(?:stop|disable --now|mask --now)((?: +\\w[\\w:.@-]*)+)|service (\\w\\S*) stop)");
 
     private static final Pattern START_COMMAND = Pattern.compile(
