@@ -173,7 +173,8 @@ public final class RunTakeover {
         var first = finder.loadStoredPlan(host, run);
         var began = first.began();
         // The notices would repeat those for the first host.
-        try (var fleet = finder.openHostConnections(request.inventory(), began.hosts(), listener::onProblems)) {
+        try (var fleet = finder.openHostConnections(
+                request.inventory(), began.hosts(), problems -> listener.onProblems(problems))) {
             var collected = finder.collectStoredPlan(fleet, first.sha256(), /* isAdopted= */ false)
                     .orElse(first);
             var local = new StoredPlanTrust(collected, store).findInLocalJournal(fleet);
