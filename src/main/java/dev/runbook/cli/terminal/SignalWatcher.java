@@ -17,7 +17,7 @@ public final class SignalWatcher implements AutoCloseable {
 
     private SignalWatcher() {}
 
-    /** @param response says what the run does about a request to stop */
+    /** Starts to handle signals. {@code response} says what the run does about a request to stop. */
     public static SignalWatcher startWatching(
             RunCancellationSignal interrupt, Terminal terminal, Supplier<String> response) {
         var signals = new SignalWatcher();
