@@ -218,10 +218,10 @@ class RepeatedReadsTest extends LocalShellsTestBase {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {"  - shell: test -e DIR/ready\n", """
-                  - {copy: {dest: DIR/kept, content: a}, vars: {runbook_checkpoint: true}}
-                """ + "  - {shell: test -e DIR/ready, changed_when: false}\n"})
+    @ValueSource(strings = {"  - shell: test -e DIR/ready\n", """
+          - {copy: {dest: DIR/kept, content: a}, vars: {runbook_checkpoint: true}}
+          - {shell: test -e DIR/ready, changed_when: false}
+        """})
     void resumeRefusesWhileGuardHasChanged(String failing) throws Exception {
         var run = apply(PLAY + FIND + failing + GUARDED).run();
         Files.createFile(directory.resolve("ready"));
