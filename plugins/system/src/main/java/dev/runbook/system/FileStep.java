@@ -15,6 +15,7 @@ import dev.runbook.api.step.Doc;
 import dev.runbook.api.step.FactRequest;
 import dev.runbook.api.step.FileStepType;
 import dev.runbook.api.step.OctalMode;
+import dev.runbook.api.step.PathScope;
 import dev.runbook.api.step.StepContext;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.api.step.StepPlan.PlannedActions;
@@ -85,7 +86,17 @@ public final class FileStep extends FileStepType<FileStep.Parameters> {
             boolean follow,
 
             @Doc("Whether `state: link` fails if the target does not exist.") @Default("false")
-            boolean requireTarget) {
+            boolean requireTarget)
+            implements PathScope.Provider {
+        @Override
+        public PathScope pathScope() {
+            return switch (state.orElse(DesiredState.FILE)) {
+                case ABSENT -> PathScope.REMOVAL;
+                case LINK, HARD -> PathScope.CONTENT;
+                case FILE, DIRECTORY, TOUCH -> recurse ? PathScope.CONTENT : PathScope.ATTRIBUTES;
+            };
+        }
+
         public Parameters {
             PathSteps.validatePath("path", path);
             var attributes = RequestedFileAttributes.parse(mode, owner, group)

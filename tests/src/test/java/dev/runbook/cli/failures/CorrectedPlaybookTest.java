@@ -353,6 +353,60 @@ class CorrectedPlaybookTest {
         assertThat(log("b")).isEqualTo("first mark mark erase");
     }
 
+    @Test
+    void keepsTheDataOfFinishedCommands() throws IOException {
+        write("files/conf", "one");
+        stop("", """
+                - {name: Directory, file: {path: /srv/db, state: directory, mode: "0700"}}
+                - {name: Seed, copy: {dest: /srv/db/rows, content: "seed\\n"}}
+                - {name: Configure, copy: {src: conf, dest: /srv/app/}}
+                - {name: Empty, file: {path: /srv/app/data, state: absent}}
+                - {name: Fill, shell: "echo rows >>/srv/db/rows; cp /srv/app/conf /srv/app/data"}
+                - {name: Fetch, shell: "LOG fetch bad HOST && mkdir /srv/release"}
+                """);
+        write("files/conf", "two");
+        edit("site.yml", "0700", "0755");
+        edit("site.yml", "bad", "good");
+        edit("site.yml", "- {name: Fetch", """
+                - {name: Clear, file: {path: /srv/release, state: absent}}
+                    - {name: Prepare, command: LOG prepare}
+                    - {name: Fetch""");
+
+        assertThat(resume().expect(ExitCode.DONE).stdout())
+                .contains(
+                        "\"Empty\" is left out on a, b,",
+                        "\"Clear\" is left out on a,",
+                        "\"Prepare\" runs on a after the failed task",
+                        "\"Fill\" has finished on a, b with the earlier content");
+        assertThat(hosts.resolve("a", "/srv/db/rows")).hasContent("seed\nrows");
+        assertThat(hosts.resolve("a", "/srv/app/conf")).hasContent("two");
+        assertThat(hosts.resolve("a", "/srv/app/data")).hasContent("one");
+        assertThat(hosts.resolve("a", "/srv/release")).exists();
+    }
+
+    @Test
+    void takesNoOtherTaskForTheFailedTask() throws IOException {
+        var mark =
+                "- {name: Mark, command: \"LOG mark bad HOST\", register: m, failed_when: m.rc != 0, notify: Reload}";
+        stop("", mark + "\n- {name: Last, command: LOG last}\n");
+        var original = Files.readString(directory.resolve("site.yml"));
+
+        edit(
+                "site.yml",
+                mark,
+                "- {name: Prepare, command: LOG prepare}\n    - {name: End, command: LOG end, notify: Reload}");
+        assertThat(resume().expect(ExitCode.BAD_INPUT).stderr()).contains("unclear which task is its new form");
+        write("site.yml", original);
+        edit("site.yml", mark, "");
+        assertThat(resume().expect(ExitCode.BAD_INPUT).stderr())
+                .contains("\"Reload\" is due on a, but would no longer");
+        edit("site.yml", "LOG last", "LOG last\", notify: \"Reload");
+        edit("site.yml", "notify: \"Reload\"}", "notify: Reload}\n    - {name: New, command: LOG new}");
+        resume().expect(ExitCode.DONE);
+
+        assertThat(log("a") + ", " + log("b")).isEqualTo("mark last new reload, mark last new reload");
+    }
+
     private void stop(String keywords, String tasks) throws IOException {
         var play = """
                 - hosts: a,b

@@ -32,13 +32,13 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import tools.jackson.core.JacksonException;
 
 /**
@@ -48,6 +48,9 @@ import tools.jackson.core.JacksonException;
  */
 public final class Correction {
     static final String KEY = "correction";
+
+    private static final String KEEP_FAILED_TASK =
+            "To skip the task, keep it, and add a `when` that is false only where it has failed";
 
     /** A recursive include may never end with assumed results. */
     private static final int MAX_PREVIEW_STAGES = 1000;
@@ -364,28 +367,59 @@ public final class Correction {
                 }
             }
             var work = evaluation.finishedWork();
+            var oldNames = recorded.listTaskNames();
+            var newNames = work.listTaskNames();
+            var dropped = work.listUnmatchedChanges().stream()
+                    .filter(each -> each.position() == Work.Position.FAILED_TASK)
+                    .toList();
             if (namesBeforeRenaming.isEmpty()
-                    && work.listUnmatchedChanges().stream()
-                            .anyMatch(each -> each.position() == Work.Position.FAILED_TASK)) {
-                namesBeforeRenaming =
-                        Optional.of(recorded.listWork().stream().map(Work::task).collect(Collectors.toSet()));
+                    && dropped.stream()
+                            .map(each -> each.work().task())
+                            .anyMatch(name -> Collections.frequency(newNames.values(), name)
+                                    < Collections.frequency(oldNames, name))) {
+                namesBeforeRenaming = Optional.of(Set.copyOf(oldNames));
                 return Optional.empty();
             }
             if (progress instanceof Progress.EscalationNeeded) {
                 var _ = requireStage(progress);
             }
-            requireNoConflicts(work.describeConflicts(progress instanceof Progress.Stage stage && stage.isLast()));
+            boolean isAtEnd = progress instanceof Progress.Stage stage && stage.isLast();
+            requireNoConflicts(work.describeConflicts(isAtEnd));
+            var ambiguous = work.findAmbiguousEdit(oldNames);
+            if (ambiguous.isPresent()) {
+                throw new ReplayException("the failed task \"" + ambiguous.get()
+                        + "\" has partly finished, and it is unclear which task is its new form. Keep its name, and give each new task a name of its own. "
+                        + KEEP_FAILED_TASK);
+            }
+            if (isAtEnd) {
+                dropped.forEach(each -> requireDueHandlers(each, work));
+            }
             if (plan.isEmpty()) {
                 throw new ReplayException(rejection);
             }
             recorded.files.keySet().stream().map(Path::of).filter(Files::exists).forEach(read::add);
-            sources = driver.describeSources(read);
+            sources = driver.describeSources(read, newNames);
             finishedTasks = work.listOmittedTasks();
             return Optional.of(new Preview(plan.get(), List.copyOf(later), work.describeDifferences(_ -> true)));
         } catch (PlaybookHostReader.UnreadableHostException e) {
             throw new ReplayException(
                     StageDriver.toCause(e.problems).orElseThrow().describe());
         }
+    }
+
+    /** A task that is no longer in the playbook cannot notify a handler of the change that it has made. */
+    private void requireDueHandlers(Work.Finished dropped, FinishedWork work) {
+        var task = dropped.work();
+        run.state().failures().dueHandlers().forEach((handler, hosts) -> {
+            if (FinishedWork.isChanged(dropped.result())
+                    && !task.isTriggered()
+                    && hosts.contains(task.host())
+                    && !work.hasTask(handler, task.host())) {
+                throw new ReplayException("the handler \"" + handler + "\" is due on " + task.host()
+                        + ", but would no longer run, because " + task.describe()
+                        + " has finished there and is now left out. " + KEEP_FAILED_TASK);
+            }
+        });
     }
 
     private void requireNoConflicts(Optional<String> conflicts) {

@@ -2,6 +2,7 @@ package dev.runbook.engine.controller.stages;
 
 import dev.runbook.api.model.CommandResult;
 import dev.runbook.api.model.SensitiveString;
+import dev.runbook.api.step.PathScope;
 import dev.runbook.engine.controller.stages.Work.Finished;
 import dev.runbook.engine.controller.stages.Work.Position;
 import dev.runbook.engine.interpreter.stage.HostStep;
@@ -12,6 +13,8 @@ import dev.runbook.engine.language.StepWhenCondition.TaskCondition;
 import dev.runbook.engine.language.StepWhenCondition.TaskCondition.HostTask;
 import dev.runbook.engine.language.TaskOrigin;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -40,6 +43,12 @@ final class FinishedWork {
         FILE,
         /** A file task runs again, because an earlier file task does. */
         LATER_FILE,
+        /** A removal is left out, because a later command has finished, and may have written to its path. */
+        KEPT_PATH,
+        /** A new command precedes the failed task, but runs on a host where that task has finished. */
+        LATE,
+        /** A finished command names a file that an earlier task writes again. */
+        AFTER_FILE,
         /** A handler runs again if a repeated or new task notifies that handler. */
         HANDLER,
         CHANGED,
@@ -48,7 +57,7 @@ final class FinishedWork {
 
         boolean preventsResume() {
             return switch (this) {
-                case FAILED_TASK, FILE, LATER_FILE, HANDLER -> false;
+                case FAILED_TASK, FILE, LATER_FILE, KEPT_PATH, LATE, AFTER_FILE, HANDLER -> false;
                 case CHANGED, INSERTED, REMOVED -> true;
             };
         }
@@ -62,7 +71,7 @@ final class FinishedWork {
 
     private record Decision(Course course, Optional<StepResult> earlier) {}
 
-    private record Part(Work work, WorkDigest digest, HostTask task, List<HostStep> notifiers) {}
+    private record Part(Work work, WorkDigest digest, HostTask task, List<HostStep> notifiers, PathScope scope) {}
 
     private static final StepResult SKIPPED =
             new StepResult(StepResult.Status.SKIPPED, Optional.empty(), Optional.empty(), Map.of());
@@ -86,6 +95,20 @@ final class FinishedWork {
 
     /** Whether all work of a task so far has finished before the correction, by location. */
     private final Map<String, Boolean> isTaskFinished = new HashMap<>();
+
+    /** Some work of each task so far, by location. */
+    private final Map<String, Work> tasks = new HashMap<>();
+
+    private final Map<String, Set<String>> hostsByName = new HashMap<>();
+
+    /** The commands that count as the edited form of the failed task, with the name that the task had. */
+    private final Map<Work, String> editsOfFailedTask = new LinkedHashMap<>();
+
+    /** The hosts that have reached a task which has followed the failed task in the earlier playbook. */
+    private final Set<String> hostsPastFailure = new HashSet<>();
+
+    /** The new commands that come before some finished work, by host. */
+    private final Map<String, List<Work>> precedingWork = new HashMap<>();
 
     private final boolean isCorrected;
     private boolean hasNewSteps;
@@ -182,7 +205,12 @@ final class FinishedWork {
                     part.skipCheck().map(RecordingHostReader::toCheckKey),
                     content.isReadOnly(),
                     !task.triggers().isEmpty() || !content.notifiers().isEmpty());
-            parts.put(part.key(), new Part(work, digest, task, content.notifiers()));
+            var scope = content.arguments().stream().findFirst().orElse(null) instanceof PathScope.Provider provider
+                    ? provider.pathScope()
+                    : PathScope.CONTENT;
+            parts.put(part.key(), new Part(work, digest, task, content.notifiers(), scope));
+            tasks.putIfAbsent(work.location(), work);
+            hostsByName.computeIfAbsent(work.task(), _ -> new HashSet<>()).add(work.host());
         }
         return parts;
     }
@@ -243,7 +271,18 @@ final class FinishedWork {
                 .or(() -> findFirst(
                         candidates, each -> !digestsOfStage.contains(each.work().digest()) && isEditOf(work, each)));
         var finished = position.map(candidates::remove);
-        var course = finished.isPresent() ? compare(part, finished.get()) : placeNewWork(work);
+        var course = finished.isPresent() ? compare(part, finished.get()) : placeNewWork(part);
+        if (namesBeforeRenaming.filter(names -> names.contains(work.task())).isPresent()
+                && finished.map(each -> each.position() == Position.AFTER).orElse(!work.isReadOnly())) {
+            hostsPastFailure.add(work.host());
+        }
+        if (course == Course.OMIT
+                && finished.filter(each -> each.position() == Position.FAILED_TASK)
+                        .isPresent()) {
+            precedingWork.getOrDefault(work.host(), List.of()).stream()
+                    .filter(each -> !each.location().equals(work.location()))
+                    .forEach(each -> note(Difference.LATE, each));
+        }
         var earlier = finished.map(Finished::result);
         isTaskFinished.merge(work.location(), course == Course.OMIT, Boolean::logicalAnd);
         unrecorded.add(new Work.Recorded(
@@ -271,6 +310,7 @@ final class FinishedWork {
         }
         boolean isRenamed = finished.position() == Position.FAILED_TASK
                 && old.type().equals(work.type())
+                && !hostsPastFailure.contains(work.host())
                 && namesBeforeRenaming
                         .filter(names -> !names.contains(work.task()))
                         .isPresent();
@@ -288,16 +328,25 @@ final class FinishedWork {
         if (differs
                 && finished.position() == Position.FAILED_TASK
                 && work.path().isEmpty()) {
+            if (!finished.work().digest().equals(work.digest())) {
+                editsOfFailedTask.put(work, finished.work().task());
+            }
             note(Difference.FAILED_TASK, work);
             return Course.OMIT;
         }
         if (work.path().isPresent() && finished.work().path().isPresent()) {
-            if (differs) {
+            if (differs && !mayEraseLaterWork(part)) {
                 differingFiles.add(work.key());
-                return rewrite(Difference.FILE, work);
+                return rewrite(Difference.FILE, part);
             }
-            if (followsRewrite(part)) {
-                return rewrite(Difference.LATER_FILE, work);
+            if (!differs && followsRewrite(part)) {
+                // The removal of a rewritten path is the cleanup of a temporary file.
+                if (mayEraseLaterWork(part)
+                        && !getRewrittenPaths(work).contains(work.path().get())) {
+                    note(Difference.KEPT_PATH, work);
+                    return Course.OMIT;
+                }
+                return rewrite(Difference.LATER_FILE, part);
             }
         }
         if (part.notifiers().stream().anyMatch(notifier -> !omitted.contains(notifier.key()))) {
@@ -310,6 +359,10 @@ final class FinishedWork {
                         .anyMatch(cause -> differingFiles.contains(new StepResult.Key(cause.step(), cause.host())));
         if (differs || isOutdated) {
             note(Difference.CHANGED, work);
+        } else if (work.path().isEmpty()
+                && !work.isReadOnly()
+                && getRewrittenPaths(work).stream().anyMatch(part.digest()::hasText)) {
+            note(Difference.AFTER_FILE, work);
         }
         return Course.OMIT;
     }
@@ -319,40 +372,100 @@ final class FinishedWork {
      * paths, it must not take back the work of a later command, such as the data in a directory that the task has emptied.
      */
     private boolean followsRewrite(Part part) {
-        var paths = rewrittenPaths.getOrDefault(part.work().host(), Set.of());
-        return !paths.isEmpty()
-                && (paths.stream().anyMatch(part.digest()::mentions)
-                        || getUnmatched(part.work().host()).values().stream()
-                                .noneMatch(later -> isFinishedChange(later)
-                                        && later.work().path().isEmpty()));
+        var paths = getRewrittenPaths(part.work());
+        return rewrittenPaths.containsKey(part.work().host())
+                && (paths.stream().anyMatch(part.digest()::mentions) || !hasLaterCommand(part.work()));
     }
 
-    private Course rewrite(Difference reason, Work work) {
-        note(reason, work);
-        addRewrittenPath(work);
+    private boolean hasLaterCommand(Work work) {
+        return getUnmatched(work.host()).values().stream()
+                .anyMatch(
+                        later -> isFinishedChange(later) && later.work().path().isEmpty());
+    }
+
+    private boolean mayEraseLaterWork(Part part) {
+        return part.scope() == PathScope.REMOVAL && hasLaterCommand(part.work());
+    }
+
+    private Course rewrite(Difference reason, Part part) {
+        note(reason, part.work());
+        addRewrittenPath(part);
         return Course.RUN;
     }
 
-    private void addRewrittenPath(Work work) {
-        rewrittenPaths
-                .computeIfAbsent(work.host(), _ -> new HashSet<>())
-                .add(work.path().orElseThrow());
+    private void addRewrittenPath(Part part) {
+        var paths = rewrittenPaths.computeIfAbsent(part.work().host(), _ -> new HashSet<>());
+        // A new mode or owner is no reason to write the content of a file or a directory again.
+        if (part.scope() != PathScope.ATTRIBUTES) {
+            paths.add(part.work().path().orElseThrow());
+        }
     }
 
-    private Course placeNewWork(Work work) {
+    private Set<String> getRewrittenPaths(Work work) {
+        return rewrittenPaths.getOrDefault(work.host(), Set.of());
+    }
+
+    private Course placeNewWork(Part part) {
+        var work = part.work();
         var later = getUnmatched(work.host()).values().stream()
                 .filter(FinishedWork::isFinishedChange)
                 .toList();
-        if (work.isReadOnly() || later.stream().allMatch(each -> each.position() == Position.FAILED_TASK)) {
+        if (work.isReadOnly() || later.isEmpty()) {
             return Course.RUN;
         }
+        if (mayEraseLaterWork(part)) {
+            note(Difference.KEPT_PATH, work);
+            return Course.OMIT;
+        }
         if (work.path().isPresent()) {
-            addRewrittenPath(work);
+            if (later.stream().anyMatch(each -> each.position() != Position.FAILED_TASK)) {
+                addRewrittenPath(part);
+            }
         } else if (!work.isTriggered() && later.stream().anyMatch(each -> each.position() == Position.BEFORE)) {
             note(Difference.INSERTED, work);
             return Course.OMIT;
+        } else {
+            precedingWork.computeIfAbsent(work.host(), _ -> new ArrayList<>()).add(work);
         }
         return Course.RUN;
+    }
+
+    /** Returns the names of the tasks so far, by location. */
+    Map<String, String> listTaskNames() {
+        var names = new HashMap<String, String>();
+        tasks.forEach((location, work) -> names.put(location, work.task()));
+        return names;
+    }
+
+    /**
+     * Returns the name of the failed task if several tasks could be its edited form. A wrong choice would omit a new
+     * command, and repeat a finished one.
+     *
+     * @param oldNames the name of each task of the earlier playbook
+     */
+    Optional<String> findAmbiguousEdit(Collection<String> oldNames) {
+        var names = listTaskNames().values();
+        for (var edit : editsOfFailedTask.entrySet()) {
+            var work = edit.getKey();
+            var name = edit.getValue();
+            boolean isCertain = work.task().equals(name)
+                    ? Collections.frequency(names, name) == Collections.frequency(oldNames, name)
+                    : tasks.values().stream()
+                                    .filter(other -> other.type().equals(work.type())
+                                            && !other.isReadOnly()
+                                            && !oldNames.contains(other.task()))
+                                    .count()
+                            == 1;
+            if (!isCertain) {
+                return Optional.of(name);
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Returns whether a task with the given name has work on a host. */
+    boolean hasTask(String name, String host) {
+        return hostsByName.getOrDefault(name, Set.of()).contains(host);
     }
 
     /** Describes the differences so far that prevent a resume. After the last stage, those include the work that is missing. */
@@ -398,6 +511,15 @@ final class FinishedWork {
             case FAILED_TASK -> finished + " in its earlier form, and does not run there again";
             case FILE -> finished + ", but would now write something else, so it runs again";
             case LATER_FILE -> finished + ", and runs again because an earlier file task does";
+            case KEPT_PATH ->
+                " is left out on " + hosts
+                        + ", because a finished command may have written to its path. Check that nothing unwanted remains there";
+            case LATE ->
+                " runs on " + hosts
+                        + " after the failed task, which has finished there. If that order is wrong, limit the new task with `when`";
+            case AFTER_FILE ->
+                finished
+                        + " with the earlier content of a file, and does not run again. If the new content needs that work, do it by hand";
             case HANDLER -> finished + ", and runs again if a task notifies this handler of a new change";
             case CHANGED -> finished + ", but would now do something else";
             case INSERTED -> " would now run on " + hosts + " before tasks that have finished";

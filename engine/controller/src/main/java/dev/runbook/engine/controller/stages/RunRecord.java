@@ -11,6 +11,7 @@ import dev.runbook.engine.runtime.journal.StepVerdict;
 import dev.runbook.engine.runtime.journal.TaskRecord;
 import dev.runbook.engine.runtime.plan.StageLayout;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -206,6 +207,13 @@ final class RunRecord {
     /** Returns false if an older version has planned a stage, and has not recorded its work. */
     boolean isComplete() {
         return isComplete;
+    }
+
+    /** Returns the name of each task that has been planned or expected. */
+    Collection<String> listTaskNames() {
+        var names = new HashMap<>(sources.taskNames().orElse(Map.of()));
+        listWork().forEach(each -> names.put(each.location(), each.task()));
+        return names.values();
     }
 
     List<Work> listWork() {

@@ -34,6 +34,7 @@ import tools.jackson.databind.json.JsonMapper;
  * @param files the SHA-256 of each source file, by absolute path
  * @param inventory see {@link InventoryFingerprint#ofTaskVariables}
  * @param hostFacts the facts with which a runbook was loaded, see {@link HostFactGatherer#copyOutputs}
+ * @param taskNames the names of the expected tasks, by location. It is absent in the file of an older version.
  */
 record RunSources(
         RunIdentity run,
@@ -48,7 +49,8 @@ record RunSources(
         Optional<String> unreachable,
         Map<String, String> files,
         String inventory,
-        Map<String, String> hostFacts) {
+        Map<String, String> hostFacts,
+        Optional<Map<String, String>> taskNames) {
 
     private static final String UNREADABLE = "";
 
@@ -57,7 +59,8 @@ record RunSources(
             RunbookLoadRequest request,
             RunbookLoadResult.LoadedRunbook loaded,
             Collection<Path> sourceFiles,
-            Map<String, String> hostFacts) {
+            Map<String, String> hostFacts,
+            Map<String, String> taskNames) {
         var values = new ArrayList<>(request.values());
         if (!loaded.runbook().inputs().isEmpty()) {
             values.removeIf(value -> !value.text().startsWith("ansible_"));
@@ -85,7 +88,8 @@ record RunSources(
                 request.unreachable(),
                 hashFiles(paths),
                 InventoryFingerprint.ofTaskVariables(loaded.inventory()),
-                hostFacts);
+                hostFacts,
+                Optional.of(taskNames));
     }
 
     /** Returns false if the main file is missing, or if a source was a pipe. */

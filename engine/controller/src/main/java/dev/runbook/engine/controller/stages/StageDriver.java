@@ -23,6 +23,7 @@ import dev.runbook.engine.interpreter.stage.StepResult;
 import dev.runbook.engine.language.AllowedProblems;
 import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.language.RunbookLoadResult;
+import dev.runbook.engine.language.StepWhenCondition.TaskCondition;
 import dev.runbook.engine.language.inventory.SecretResolver;
 import dev.runbook.engine.runtime.execute.RunCancellationSignal;
 import dev.runbook.engine.runtime.execute.RunOutcome;
@@ -226,8 +227,8 @@ public final class StageDriver implements StageSource, AutoCloseable {
         }
     }
 
-    RunSources describeSources(Collection<Path> sourceFiles) {
-        return RunSources.of(run, request, loaded, sourceFiles, factsAtLoad);
+    RunSources describeSources(Collection<Path> sourceFiles, Map<String, String> taskNames) {
+        return RunSources.of(run, request, loaded, sourceFiles, factsAtLoad, taskNames);
     }
 
     void setPendingCorrection(Correction correction) {
@@ -289,7 +290,13 @@ public final class StageDriver implements StageSource, AutoCloseable {
     private void recordFirstStage(Progress.Stage stage) {
         var sourceFiles = new ArrayList<>(stage.runbook().runbook().includedFiles());
         sourceFiles.addAll(forecast.sources());
-        sources = Optional.of(describeSources(sourceFiles));
+        var taskNames = new TreeMap<String, String>();
+        for (var step : forecast.steps()) {
+            if (step.when().orElse(null) instanceof TaskCondition condition) {
+                condition.origin().ifPresent(origin -> taskNames.put(origin.location(), origin.name()));
+            }
+        }
+        sources = Optional.of(describeSources(sourceFiles, taskNames));
         evaluation.recordPlan(stage, firstPlan.orElseThrow());
     }
 

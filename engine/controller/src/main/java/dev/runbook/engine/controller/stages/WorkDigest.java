@@ -27,12 +27,14 @@ final class WorkDigest {
     private final Optional<Map<String, SensitiveString>> secrets;
     private final Map<String, String> sources = new TreeMap<>();
     private final List<String> paths = new ArrayList<>();
+    private final String formatted;
     private final String hash;
 
     /** Computes the digest of some values. With {@code secrets}, it covers the secret values, and must stay private. */
     WorkDigest(List<?> values, Optional<Map<String, SensitiveString>> secrets) {
         this.secrets = secrets;
-        hash = Sha256.hashText(format(values));
+        formatted = format(values);
+        hash = Sha256.hashText(formatted);
     }
 
     String hash() {
@@ -48,6 +50,11 @@ final class WorkDigest {
     boolean mentions(String path) {
         var other = path.replaceFirst("/*$", "/");
         return paths.stream().anyMatch(own -> (own + "/").startsWith(other) || other.startsWith(own + "/"));
+    }
+
+    /** Returns whether a value contains a text, as a script contains a path. */
+    boolean hasText(String text) {
+        return formatted.contains(text);
     }
 
     private String format(@Nullable Object value) {
