@@ -96,7 +96,7 @@ final class FinishedWork {
     /** Whether all work of a task so far has finished before the correction, by location. */
     private final Map<String, Boolean> isTaskFinished = new HashMap<>();
 
-    /** Some work of each task so far, by location. */
+    /** Some work of each task so far, by {@link Work#toTaskKey}. */
     private final Map<String, Work> tasks = new HashMap<>();
 
     private final Map<String, Set<String>> hostsByName = new HashMap<>();
@@ -209,7 +209,7 @@ final class FinishedWork {
                     ? provider.pathScope()
                     : PathScope.CONTENT;
             parts.put(part.key(), new Part(work, digest, task, content.notifiers(), scope));
-            tasks.putIfAbsent(work.location(), work);
+            tasks.putIfAbsent(Work.toTaskKey(work.location(), work.task()), work);
             hostsByName.computeIfAbsent(work.task(), _ -> new HashSet<>()).add(work.host());
         }
         return parts;
@@ -310,6 +310,7 @@ final class FinishedWork {
         }
         boolean isRenamed = finished.position() == Position.FAILED_TASK
                 && old.type().equals(work.type())
+                && old.isTriggered() == work.isTriggered()
                 && !hostsPastFailure.contains(work.host())
                 && namesBeforeRenaming
                         .filter(names -> !names.contains(work.task()))
@@ -430,10 +431,10 @@ final class FinishedWork {
         return Course.RUN;
     }
 
-    /** Returns the names of the tasks so far, by location. */
+    /** Returns the names of the tasks so far, by {@link Work#toTaskKey}. */
     Map<String, String> listTaskNames() {
         var names = new HashMap<String, String>();
-        tasks.forEach((location, work) -> names.put(location, work.task()));
+        tasks.forEach((key, work) -> names.put(key, work.task()));
         return names;
     }
 
@@ -453,6 +454,7 @@ final class FinishedWork {
                     : tasks.values().stream()
                                     .filter(other -> other.type().equals(work.type())
                                             && !other.isReadOnly()
+                                            && other.isTriggered() == work.isTriggered()
                                             && !oldNames.contains(other.task()))
                                     .count()
                             == 1;

@@ -212,7 +212,7 @@ final class RunRecord {
     /** Returns the name of each task that has been planned or expected. */
     Collection<String> listTaskNames() {
         var names = new HashMap<>(sources.taskNames().orElse(Map.of()));
-        listWork().forEach(each -> names.put(each.location(), each.task()));
+        listWork().forEach(each -> names.put(Work.toTaskKey(each.location(), each.task()), each.task()));
         return names.values();
     }
 

@@ -34,7 +34,7 @@ import tools.jackson.databind.json.JsonMapper;
  * @param files the SHA-256 of each source file, by absolute path
  * @param inventory see {@link InventoryFingerprint#ofTaskVariables}
  * @param hostFacts the facts with which a runbook was loaded, see {@link HostFactGatherer#copyOutputs}
- * @param taskNames the names of the expected tasks, by location. It is absent in the file of an older version.
+ * @param taskNames the names of the expected tasks, by {@link Work#toTaskKey}. It is absent in the file of an older version.
  */
 record RunSources(
         RunIdentity run,

@@ -293,7 +293,10 @@ public final class StageDriver implements StageSource, AutoCloseable {
         var taskNames = new TreeMap<String, String>();
         for (var step : forecast.steps()) {
             if (step.when().orElse(null) instanceof TaskCondition condition) {
-                condition.origin().ifPresent(origin -> taskNames.put(origin.location(), origin.name()));
+                condition
+                        .origin()
+                        .ifPresent(origin ->
+                                taskNames.put(Work.toTaskKey(origin.location(), origin.name()), origin.name()));
             }
         }
         sources = Optional.of(describeSources(sourceFiles, taskNames));

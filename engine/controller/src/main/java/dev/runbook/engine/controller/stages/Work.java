@@ -53,6 +53,11 @@ record Work(
         return key.host();
     }
 
+    /** Identifies a task within one version of a playbook. A lookup can add a task at the location of another. */
+    static String toTaskKey(String location, String name) {
+        return location + " " + name;
+    }
+
     String describe() {
         return "task \"" + task + item + "\"";
     }

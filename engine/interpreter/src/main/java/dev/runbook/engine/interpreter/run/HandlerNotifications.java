@@ -29,15 +29,25 @@ record HandlerNotifications(PlayScopes scopes) {
                             "define the handler, or correct the name")
                     .at(run.task.findInherited("notify").orElseThrow().position());
         }
-        var steps = run.items.stream()
-                .flatMap(item -> item.result.steps.stream())
-                .filter(HostStep::hasKey)
-                .toList();
-        handlers.forEach(handler -> stages.dueHandlers().recordNotification(handler, host.name(), trigger, steps));
+        recordDue(handlers, trigger, run);
         host.topics.merge(topic, trigger, Trigger::or);
         if (isInHandler) {
             resolveTopics(host);
         }
+    }
+
+    /** Records the handlers that are due on a host where a task has succeeded, before a failure elsewhere stops the run. */
+    void recordBeforeStop(TaskRun run) {
+        run.listNotifications().forEach((topic, trigger) -> recordDue(findHandlers(topic, run.state), trigger, run));
+    }
+
+    private void recordDue(List<Task> handlers, Trigger trigger, TaskRun run) {
+        var steps = run.items.stream()
+                .flatMap(item -> item.result.steps.stream())
+                .filter(HostStep::hasKey)
+                .toList();
+        var due = scopes.sources().stages().dueHandlers();
+        handlers.forEach(handler -> due.recordNotification(handler, run.state.name(), trigger, steps));
     }
 
     /** Turns the topics of a host into notifications of the handlers that exist now. */

@@ -662,6 +662,7 @@ final class PlayRun {
             if (!hasUnhandledFailure(task.own().position())) {
                 return;
             }
+            runs.forEach(notifications::recordBeforeStop);
             // Such a task, which often ends a `rescue` section, would fail again in every resume.
             boolean alwaysFails = sources.modules().has(task, ModuleTrait.ALWAYS_FAILS)
                     && task.listConditions().isEmpty();
