@@ -11,7 +11,9 @@ import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import net.schmizz.sshj.SSHClient;
+import net.schmizz.sshj.transport.TransportException;
 
 /** An SSH client that also closes the jump host connections or the ProxyCommand process that it connects through. */
 final class JumpHostSshClient extends SSHClient {
@@ -43,6 +45,20 @@ final class JumpHostSshClient extends SSHClient {
         } else {
             deadline.start(timeout, () -> getSocket().close());
             connect(host.address(), host.port());
+        }
+    }
+
+    /**
+     * Reports why the connection has ended if that happens before the key exchange begins. The reader thread of sshj 0.41
+     * can already have rejected the server's algorithms, and sshj would only say that it is not connected.
+     */
+    @Override
+    protected void doKex() throws TransportException {
+        try {
+            super.doKex();
+        } catch (IllegalStateException e) {
+            getTransport().join(1, TimeUnit.SECONDS);
+            throw new TransportException("the connection ended before the key exchange", e);
         }
     }
 
