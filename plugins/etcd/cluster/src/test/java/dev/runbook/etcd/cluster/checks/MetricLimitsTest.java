@@ -64,7 +64,7 @@ class MetricLimitsTest {
         - alarms == 0 or fsync_p99 < 25         | 5:36 | `<` cannot be applied to a duration and an integer | duration("25ms")
         - alarms                                | 5:11 | the expression is not a comparison      | a < b
         - 1 < 2                                 | 5:11 | the expression always has the same result, because it does not use any of the available variables | valid names: alarms
-        - alarms ==                             | 5:20 | metrics: expected an expression, not the end of the expression | Jinja
+        - alarms ==                             | 5:20 | expected an expression, not the end of the expression | Jinja
         """)
     void reportsInvalidConditionWithItsPosition(String limit, String position, String summary, String hint)
             throws IOException {
