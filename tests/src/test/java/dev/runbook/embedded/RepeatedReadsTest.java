@@ -261,6 +261,25 @@ class RepeatedReadsTest extends LocalShellsTestBase {
         assertThat(resume(run)).isInstanceOf(RunOutcome.SuccessOutcome.class);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"a", "b", "c"})
+    void resumeRepeatsTheReadOfAnyBatch(String host) throws Exception {
+        Files.writeString(
+                directory.resolve("inventory.yml"),
+                "all: {hosts: {a: {}, b: {}, c: {}}, vars: {ansible_connection: local}}");
+        var run = apply("- hosts: all\n  serial: 1\n  tasks:\n" + FIND + "  - shell: 'true'\n"
+                        + "  - shell: test -e DIR/ready -o {{ inventory_hostname }} != " + host + "\n" + GUARDED)
+                .run();
+        Files.deleteIfExists(directory.resolve("out"));
+        Files.createFile(directory.resolve("ready"));
+        changeFiles();
+        assertThat(resume(run)).isInstanceOf(RunOutcome.NotStartedOutcome.class);
+        assertThat(directory.resolve("out")).doesNotExist();
+
+        Files.delete(directory.resolve("data/new.yml"));
+        assertThat(resume(run)).isInstanceOf(RunOutcome.SuccessOutcome.class);
+    }
+
     @Test
     void resumeAfterCrashRefusesUnlessTheChangeIsAllowed() throws Exception {
         var crash = new RunListener() {

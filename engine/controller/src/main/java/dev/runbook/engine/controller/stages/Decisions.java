@@ -1,5 +1,6 @@
 package dev.runbook.engine.controller.stages;
 
+import java.util.HashSet;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.model.SensitiveString;
 import dev.runbook.engine.interpreter.stage.ActionStep;
@@ -67,11 +68,20 @@ record Decisions(List<Decision> all) {
         return new Decisions(all);
     }
 
-    /** Returns the decisions that follow the last one at any of the given locations. */
-    Decisions skipTasks(Set<String> locations) {
-        int from = all.size();
-        while (from > 0 && !locations.contains(all.get(from - 1).location())) {
-            from--;
+    /** Returns the decisions that follow the last finished one. */
+    Decisions skipTasks(FinishedTasks finished) {
+        int from = 0;
+        var passed = new HashSet<String>();
+        for (int index = 0; index < all.size(); index++) {
+            var location = all.get(index).location();
+            if (index > 0 && !all.get(index - 1).location().equals(location)) {
+                passed.add(all.get(index - 1).location());
+            }
+            // The journal has the delegate instead of the host, so only a task that recurs is matched by its host.
+            if (finished.locations().contains(location)
+                    && (!passed.contains(location) || finished.hasReached(location, all.get(index).host()))) {
+                from = index + 1;
+            }
         }
         return new Decisions(all.subList(from, all.size()));
     }

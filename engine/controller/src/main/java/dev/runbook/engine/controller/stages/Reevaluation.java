@@ -139,13 +139,13 @@ record Reevaluation(
      * Returns a remaining change that the tasks would no longer make. This comparison serves where the exact decisions are
      * not known: after a crash, and for the reads of later stages.
      */
-    Optional<PlanChange> findOutdatedChange(Stop stop, Set<String> laterReads, Set<String> finished, RunState state) {
+    Optional<PlanChange> findOutdatedChange(Stop stop, Set<String> laterReads, FinishedTasks finished, RunState state) {
         var repeated = new HashSet<>(stop.later().isPresent() ? laterReads : Set.of());
 
-        // A read that has yet to run gets the new value anyway.
+        // A read that has yet to run gets the new value anyway, unless an earlier batch has made that read.
         state.listPlannedSteps()
                 .forEach(step -> step.location()
-                        .filter(location -> !finished.contains(location))
+                        .filter(location -> !finished.locations().contains(location) && !finished.hosts().containsKey(location))
                         .ifPresent(repeated::remove));
         if (stop.stopped().isPresent() && repeated.isEmpty()) {
             return Optional.empty();
@@ -187,9 +187,8 @@ record Reevaluation(
      * changed keeps the answer of the plan, as a registered result does in Ansible.
      *
      * @param planned the evaluation with the answers of the plan
-     * @param finished the locations of the tasks that have no step left to run
      */
-    Optional<PlanChange> findChangeSince(Answers stopped, Result planned, Set<String> finished, boolean comparesFiles) {
+    Optional<PlanChange> findChangeSince(Answers stopped, Result planned, FinishedTasks finished, boolean comparesFiles) {
         var known = planned.reader().answers();
         var changed = planned.reader().readAgain().retainDifferencesFrom(stopped);
         if (!comparesFiles) {
@@ -217,23 +216,5 @@ record Reevaluation(
                     ? Optional.empty()
                     : remaining.findChangeFrom(planned.decisions(true).skipTasks(finished));
         }
-    }
-
-    /** Returns the locations of the tasks that have no step left to run. */
-    static Set<String> listFinishedTasks(RunState state) {
-        var finished = new HashSet<String>();
-        var unfinished = new HashSet<String>();
-        var plan = state.plan().orElseThrow();
-        int end = state.canRetryFromCheckpoint()
-                ? state.findLastCheckpoint().orElse(0)
-                : plan.steps().size();
-        for (var step : plan.steps()) {
-            if (!plan.isSuperseded(step.index())) {
-                boolean isDone = step.index() <= end && state.finished().contains(step.index());
-                step.location().ifPresent((isDone ? finished : unfinished)::add);
-            }
-        }
-        finished.removeAll(unfinished);
-        return finished;
     }
 }

@@ -508,7 +508,7 @@ public final class StageDriver implements StageSource, AutoCloseable {
                 .map(correction -> correction.retainReusedReads(recorded))
                 .orElse(recorded);
         var finished =
-                pendingCorrection.map(Correction::finishedTasks).orElseGet(() -> Reevaluation.listFinishedTasks(state));
+                pendingCorrection.map(correction -> new FinishedTasks(correction.finishedTasks(), Map.of())).orElseGet(() -> FinishedTasks.of(state));
         var reevaluation = createReevaluation();
         try (var planned = reevaluation.evaluate(stop.planned().with(stop.planned()))) {
             if (planned.failure().isPresent()) {
@@ -519,7 +519,7 @@ public final class StageDriver implements StageSource, AutoCloseable {
                 return Optional.empty();
             }
             // A correction has no replay, and keeps the result of every finished read.
-            var laterReads = hasCorrection() ? finished : firstReader.listLaterReads();
+            var laterReads = hasCorrection() ? finished.locations() : firstReader.listLaterReads();
             return stop.stopped()
                     .flatMap(stopped -> reevaluation.findChangeSince(stopped, planned, finished, keepsRecordedFiles))
                     .or(() -> reevaluation.findOutdatedChange(stop, laterReads, finished, state));
