@@ -41,7 +41,7 @@ public final class SecretOptions {
                             "to accept other problems, end this run, and pass `-e allow=CODE` to `runbook apply`")
                     .asWarning());
         }
-        return RunbookLoader.loadSecrets(request, problems);
+        return RunbookLoader.loadSecrets(request.withValues(listVariables(environment)), problems);
     }
 
     public boolean allows(CommandEnvironment environment, String code) {

@@ -320,8 +320,8 @@ class CorrectedPlaybookTest {
                 - {name: Mark, command: "LOG mark {{ lookup('file', 'word') }} HOST"}
                 - {name: Erase, command: LOG erase, when: not data.stat.exists}
                 """);
-        assertThat(resume("-e", "allow=unit-running").expect(ExitCode.STUCK).stdout())
-                .doesNotContain("New plan");
+        assertThat(resume("-e", "allow=unit-running").expect(ExitCode.STUCK).toString())
+                .doesNotContain("New plan", "secret-in-arguments");
         write("files/word", "good");
         write("site.yml", "# The tasks have moved.\n\n" + Files.readString(directory.resolve("site.yml")));
         var data = Files.createFile(hosts.resolve("b", "/srv/data"));
