@@ -281,6 +281,21 @@ class RepeatedReadsTest extends LocalShellsTestBase {
     }
 
     @Test
+    void resumeRepeatsTheReadOfALaterInclude() throws Exception {
+        Files.writeString(
+                directory.resolve("part.yml"),
+                (FIND + "  - shell: test -e DIR/ready -o {{ item }} = 1\n" + GUARDED)
+                        .replace("DIR", directory.toString()));
+        var run = apply(PLAY + "  - {include_tasks: part.yml, loop: [1, 2]}").run();
+        Files.createFile(directory.resolve("ready"));
+        changeFiles();
+        assertThat(resume(run)).isInstanceOf(RunOutcome.NotStartedOutcome.class);
+
+        Files.delete(directory.resolve("data/new.yml"));
+        assertThat(resume(run)).isInstanceOf(RunOutcome.SuccessOutcome.class);
+    }
+
+    @Test
     void resumeAfterCrashRefusesUnlessTheChangeIsAllowed() throws Exception {
         var crash = new RunListener() {
             @Override

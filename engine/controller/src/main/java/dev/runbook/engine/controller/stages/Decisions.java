@@ -1,6 +1,5 @@
 package dev.runbook.engine.controller.stages;
 
-import java.util.HashSet;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.model.SensitiveString;
 import dev.runbook.engine.interpreter.stage.ActionStep;
@@ -10,10 +9,11 @@ import dev.runbook.engine.language.StepWhenCondition.TaskCondition;
 import dev.runbook.engine.language.TaskOrigin;
 import dev.runbook.engine.runtime.planfile.SavedEvaluation.Decision;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -72,14 +72,17 @@ record Decisions(List<Decision> all) {
     Decisions skipTasks(FinishedTasks finished) {
         int from = 0;
         var passed = new HashSet<String>();
+        var counts = new HashMap<List<String>, Integer>();
         for (int index = 0; index < all.size(); index++) {
             var location = all.get(index).location();
+            var host = all.get(index).host();
+            int count = counts.merge(List.of(location, host), 1, Integer::sum);
             if (index > 0 && !all.get(index - 1).location().equals(location)) {
                 passed.add(all.get(index - 1).location());
             }
             // The journal has the delegate instead of the host, so only a task that recurs is matched by its host.
             if (finished.locations().contains(location)
-                    && (!passed.contains(location) || finished.hasReached(location, all.get(index).host()))) {
+                    && (!passed.contains(location) || finished.hasReached(location, host, count))) {
                 from = index + 1;
             }
         }

@@ -1,20 +1,24 @@
 package dev.runbook.engine.controller.stages;
 
 import dev.runbook.engine.runtime.journal.RunState;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
 /**
- * How far a run has come. The batches of {@code serial} share their locations, and a later one may have no steps yet.
+ * How far a run has come. A task recurs in each batch of {@code serial} and in each include of its file, and a later
+ * occurrence may have no steps yet.
  *
  * @param locations the tasks that have no planned step left to run
- * @param hosts where some step of a task has finished, by location. Empty if {@code locations} covers every batch.
+ * @param hosts the hosts of each finished step, by location. Empty if {@code locations} covers every occurrence.
  */
-record FinishedTasks(Set<String> locations, Map<String, Set<String>> hosts) {
+record FinishedTasks(Set<String> locations, Map<String, List<String>> hosts) {
     static FinishedTasks of(RunState state) {
-        var hosts = new HashMap<String, Set<String>>();
+        var hosts = new HashMap<String, List<String>>();
         var unfinished = new HashSet<String>();
         var plan = state.plan().orElseThrow();
         int end = state.canRetryFromCheckpoint()
@@ -25,7 +29,7 @@ record FinishedTasks(Set<String> locations, Map<String, Set<String>> hosts) {
                 continue;
             }
             if (step.index() <= end && state.finished().contains(step.index())) {
-                hosts.computeIfAbsent(step.location().get(), _ -> new HashSet<>())
+                hosts.computeIfAbsent(step.location().get(), _ -> new ArrayList<>())
                         .addAll(step.actions().keySet());
             } else {
                 unfinished.add(step.location().get());
@@ -36,7 +40,9 @@ record FinishedTasks(Set<String> locations, Map<String, Set<String>> hosts) {
         return new FinishedTasks(locations, hosts);
     }
 
-    boolean hasReached(String location, String host) {
-        return hosts.getOrDefault(location, Set.of(host)).contains(host);
+    /** Returns whether that many steps of a task have finished on a host. */
+    boolean hasReached(String location, String host, int count) {
+        var done = hosts.get(location);
+        return done == null || Collections.frequency(done, host) >= count;
     }
 }

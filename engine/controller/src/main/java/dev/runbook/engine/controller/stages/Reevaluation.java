@@ -145,7 +145,8 @@ record Reevaluation(
         // A read that has yet to run gets the new value anyway, unless an earlier batch has made that read.
         state.listPlannedSteps()
                 .forEach(step -> step.location()
-                        .filter(location -> !finished.locations().contains(location) && !finished.hosts().containsKey(location))
+                        .filter(location -> !finished.locations().contains(location)
+                                && !finished.hosts().containsKey(location))
                         .ifPresent(repeated::remove));
         if (stop.stopped().isPresent() && repeated.isEmpty()) {
             return Optional.empty();
@@ -188,7 +189,8 @@ record Reevaluation(
      *
      * @param planned the evaluation with the answers of the plan
      */
-    Optional<PlanChange> findChangeSince(Answers stopped, Result planned, FinishedTasks finished, boolean comparesFiles) {
+    Optional<PlanChange> findChangeSince(
+            Answers stopped, Result planned, FinishedTasks finished, boolean comparesFiles) {
         var known = planned.reader().answers();
         var changed = planned.reader().readAgain().retainDifferencesFrom(stopped);
         if (!comparesFiles) {

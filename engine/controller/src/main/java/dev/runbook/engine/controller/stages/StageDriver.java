@@ -507,8 +507,9 @@ public final class StageDriver implements StageSource, AutoCloseable {
         var stop = pendingCorrection
                 .map(correction -> correction.retainReusedReads(recorded))
                 .orElse(recorded);
-        var finished =
-                pendingCorrection.map(correction -> new FinishedTasks(correction.finishedTasks(), Map.of())).orElseGet(() -> FinishedTasks.of(state));
+        var finished = pendingCorrection
+                .map(correction -> new FinishedTasks(correction.finishedTasks(), Map.of()))
+                .orElseGet(() -> FinishedTasks.of(state));
         var reevaluation = createReevaluation();
         try (var planned = reevaluation.evaluate(stop.planned().with(stop.planned()))) {
             if (planned.failure().isPresent()) {
