@@ -44,8 +44,10 @@ public final class SecretOptions {
         return RunbookLoader.loadSecrets(request.withValues(listVariables(environment)), problems);
     }
 
-    public boolean allows(CommandEnvironment environment, String code) {
-        return AllowedProblems.listCodes(buildRequest(environment)).contains(code);
+    public List<String> listAllowedProblems(CommandEnvironment environment) {
+        return AllowedProblems.listCodes(buildRequest(environment)).stream()
+                .map(String::valueOf)
+                .toList();
     }
 
     private RunbookLoadRequest buildRequest(CommandEnvironment environment) {

@@ -9,7 +9,6 @@ import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.controller.runs.PreviousRun;
 import dev.runbook.engine.controller.takeover.RecoveryRequest;
 import dev.runbook.engine.formats.text.Secrets;
-import dev.runbook.engine.language.AllowedProblems;
 import java.io.IOException;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;
@@ -43,8 +42,7 @@ public final class ResumeCommand extends AbstractRunRecoveryCommand {
 
     @Override
     ExitCode finishRun(RunRecoveryWorkflow session, PreviousRun run) throws UsageException, IOException {
-        run.setAllowsRunningUnits(secrets.allows(environment, AllowedProblems.UNIT_RUNNING));
-        run.setAllowsChangedReads(secrets.allows(environment, AllowedProblems.READ_CHANGED));
+        run.setAllowedProblems(secrets.listAllowedProblems(environment));
         return session.resume(run, inDoubt.parseDecisions(), secrets.listVariables(environment));
     }
 }

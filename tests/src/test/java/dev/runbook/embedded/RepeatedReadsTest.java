@@ -316,7 +316,7 @@ class RepeatedReadsTest extends LocalShellsTestBase {
         assertThat(directory.resolve("out")).doesNotExist();
 
         var earlier = engine.findRun(run);
-        earlier.setAllowsChangedReads(true);
+        earlier.setAllowedProblems(List.of("read-changed"));
         var operator = new RunListener() {
             @Override
             public void accept(RunEvent event) {}

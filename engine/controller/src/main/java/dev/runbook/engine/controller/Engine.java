@@ -44,6 +44,7 @@ import dev.runbook.engine.controller.takeover.RecoveryRequest;
 import dev.runbook.engine.controller.takeover.RunTakeover;
 import dev.runbook.engine.controller.takeover.TakeoverResult;
 import dev.runbook.engine.formats.text.Secrets;
+import dev.runbook.engine.language.AllowedProblems;
 import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.language.catalog.Catalog;
 import dev.runbook.engine.runtime.execute.LaterRunGuard;
@@ -678,12 +679,12 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
                         store::hasEnded,
                         listener::confirm);
                 configure(executor, run.startEvent().call(), listener);
-                executor.setAllowsRunningUnits(run.allowsRunningUnits());
+                executor.setAllowsRunningUnits(run.allowedProblems().contains(AllowedProblems.UNIT_RUNNING));
                 executor.setStageSource(source);
                 executor.setOutageGuard(createOutageGuard(run, listener));
                 if (source instanceof StageDriver driver) {
                     driver.attach(fleet, run.startEvent().call(), run.secrets(), interrupt, listener);
-                    driver.setAllowsChangedReads(run.allowsChangedReads());
+                    driver.setAllowedProblems(run.allowedProblems());
                 }
                 store.findUntrustedPlanDigest(id).ifPresent(executor::requireStoredPlan);
                 var outcome = lock.adjustForTakeover(operation.apply(executor));

@@ -61,8 +61,7 @@ public final class PreviousRun {
     /** Whether the run's local files have been verified. This is done only once, because hashing is slow. */
     private boolean filesChecked;
 
-    private boolean allowsRunningUnits;
-    private boolean allowsChangedReads;
+    private List<String> allowedProblems = List.of();
     private Secrets secrets = Secrets.NONE;
 
     private Optional<RunbookLoadRequest> inventory = Optional.empty();
@@ -436,22 +435,13 @@ public final class PreviousRun {
         }
     }
 
-    /** Sets whether a resume continues although a unit runs that a task of the run has stopped. */
-    public void setAllowsRunningUnits(boolean isAllowed) {
-        allowsRunningUnits = isAllowed;
+    /** Sets the codes of the problems that a resume accepts, such as {@link AllowedProblems#UNIT_RUNNING}. */
+    public void setAllowedProblems(List<String> codes) {
+        allowedProblems = List.copyOf(codes);
     }
 
-    public boolean allowsRunningUnits() {
-        return allowsRunningUnits;
-    }
-
-    /** Lets a resume continue with the values that the tasks have read, although those have changed. */
-    public void setAllowsChangedReads(boolean isAllowed) {
-        allowsChangedReads = isAllowed;
-    }
-
-    public boolean allowsChangedReads() {
-        return allowsChangedReads;
+    public List<String> allowedProblems() {
+        return allowedProblems;
     }
 
     public Optional<RunLock> lock() {

@@ -87,7 +87,7 @@ public final class StageDriver implements StageSource, AutoCloseable {
     private Optional<StagePlanner.PlannedStage> firstPlan = Optional.empty();
     private List<LocalFileReader.Digest> uploads = List.of();
     private boolean hasWaited;
-    private boolean allowsChangedReads;
+    private List<String> allowedProblems = List.of();
 
     /** Whether this process has run the tasks. A rollback must not take the changes of others for those of the run. */
     private boolean goesForward;
@@ -415,8 +415,8 @@ public final class StageDriver implements StageSource, AutoCloseable {
         recordFirstStage(now.stage());
     }
 
-    public void setAllowsChangedReads(boolean isAllowed) {
-        allowsChangedReads = isAllowed;
+    public void setAllowedProblems(List<String> codes) {
+        allowedProblems = codes;
     }
 
     private boolean canRepeatReads() {
@@ -472,20 +472,7 @@ public final class StageDriver implements StageSource, AutoCloseable {
             }
             return refuseResume(
                     change.host(),
-                    change.description()
-                            + (stop.stopped().isPresent()
-                                    ? " since the run stopped. Apply the playbook again to use the new value, or undo that change and resume"
-                                    : " since the plan was created, possibly through this run. To use the new value, "
-                                            + (state.isStopped()
-                                                    ? ""
-                                                    : "end the run with "
-                                                            + SuggestedCommand.of("rollback", run.id())
-                                                                    .inBackticks() + " and ")
-                                            + "apply the playbook again")
-                            + ". To continue with the old value, use "
-                            + SuggestedCommand.of("resume", run.id())
-                                    .withInputs("allow=" + AllowedProblems.READ_CHANGED)
-                                    .inBackticks());
+                    change.description() + describeWaysOn(state, stop.stopped().isPresent()));
         } catch (PlaybookHostReader.UnreadableHostException e) {
             return refuseResume("localhost", toCause(e.problems).orElseThrow().describe());
         } catch (IOException e) {
@@ -493,6 +480,24 @@ public final class StageDriver implements StageSource, AutoCloseable {
         } finally {
             new RunSecrets(state.plan().orElseThrow(), supplement).distribute(secrets(), fleet);
         }
+    }
+
+    /** @param excludesOwnChanges whether the change is known to have happened after the run stopped */
+    private String describeWaysOn(RunState state, boolean excludesOwnChanges) {
+        // The command keeps the accepted codes, because their guards would otherwise refuse it.
+        var codes = new ArrayList<>(allowedProblems);
+        codes.add(AllowedProblems.READ_CHANGED);
+        var override = SuggestedCommand.of("resume", run.id())
+                .withInputs("allow=" + String.join(",", codes))
+                .inBackticks();
+        if (excludesOwnChanges) {
+            return " since the run stopped. Apply the playbook again to use the new value, or undo that change and resume."
+                    + " To continue with the old value, use " + override;
+        }
+        var rollback = SuggestedCommand.of("rollback", run.id()).inBackticks();
+        return " since the plan was created. If this run has made that change, continue with " + override
+                + ". Otherwise, " + (state.isStopped() ? "" : "end the run with " + rollback + " and ")
+                + "apply the playbook again";
     }
 
     private List<RunOutcome.UnresolvedAction> refuseResume(String host, String reason) {
@@ -516,7 +521,7 @@ public final class StageDriver implements StageSource, AutoCloseable {
                 return Optional.empty();
             }
             firstReader.adoptReadsOf(planned.reader());
-            if (allowsChangedReads) {
+            if (allowedProblems.contains(AllowedProblems.READ_CHANGED)) {
                 return Optional.empty();
             }
             // A correction has no replay, and keeps the result of every finished read.
