@@ -181,7 +181,7 @@ public final class PlanCommand extends AbstractPlanningCommand {
             var text =
                     "This is the plan for " + source.request().runbook() + ", which creates the file for the input \""
                             + name + "\". `apply` runs this plan first, then plans " + options.runbook()
-                            + " with the resulting file and asks for confirmation again.";
+                            + " with the result, and asks for confirmation.";
             reporting.terminal().println(text);
         }
         return code;

@@ -1,5 +1,10 @@
 package dev.runbook.cli.apply;
 
+import java.time.temporal.ChronoUnit;
+import dev.runbook.engine.formats.text.CountFormatter;
+import dev.runbook.api.action.Action;
+import dev.runbook.etcd.operations.restore.RestoreSnapshot;
+import dev.runbook.etcd.cluster.snapshot.SnapshotOnHost;
 import dev.runbook.api.action.TransferAction;
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.cli.snapshot.SnapshotDiffPrinter;
@@ -126,9 +131,12 @@ final class RestoreImpactPreview {
                 .filter(step -> step.roles().contains(ControlPlaneRoles.RESTORES_DATA))
                 .flatMap(step -> step.hosts().values().stream())
                 .flatMap(host -> host.actions().stream())
-                .filter(TransferAction.SendFile.class::isInstance)
-                .map(action -> ((TransferAction.SendFile) action).source())
-                .findFirst();
+                .flatMap(action -> switch (action) {
+ case TransferAction.SendFile send -> Stream.of(send.source());
+ case RestoreSnapshot restore when restore.sizeInPlace().isPresent() -> restore.origin().map(Path::of).stream();
+ case Action _ -> Stream.empty();
+})
+.findFirst();
     }
 
     private static boolean isLargeWithDefaultPrefix(KeyspaceView snapshot) throws InvalidSnapshotException {
@@ -162,12 +170,26 @@ final class RestoreImpactPreview {
         return narrowed;
     }
 
-    private List<String> compareWithCluster(Instant now) {
+    /** A salvage downloads its snapshot if a running member may have a write that the snapshot lacks. */
+private List<String> describeExaminedSnapshot(SnapshotOnHost file, Instant now) {
+ var contents = file.contents().orElseThrow();
+ var age = "The data of " + file.origin() + ": revision " + contents.facts().revision() + ", " + CountFormatter.format(contents.facts().keys(), "key")
+    + contents.lastRenewal().map(time -> ", last written at " + SnapshotDiffPrinter.describeTime(time.truncatedTo(ChronoUnit.SECONDS), now)).orElse("");
+ return List.of(age, ClusterFacts.from(ready.plan().facts()).memberStatuses().findAny().isPresent()
+    ? "No running member has a write that this data lacks."
+    : "No etcd member is reachable, so the effect of a restore on current objects is unknown.");
+}
+
+private List<String> compareWithCluster(Instant now) {
         if (findRestoredSnapshot().isEmpty()) {
             return List.of();
         }
         var snapshot = findRestoredSnapshot().orElseThrow();
-        if (!Files.exists(snapshot)) {
+        var examined = CachingSnapshotReader.of(ready.files()).findOnHost(snapshot).filter(file -> file.contents().isPresent());
+if (examined.isPresent()) {
+ return describeExaminedSnapshot(examined.get(), now);
+}
+if (!Files.exists(snapshot)) {
             return List.of(
                     "The snapshot is not on this machine, so the effect of a restore on current objects is unknown.");
         }

@@ -75,13 +75,13 @@ public final class SnapshotDiffPrinter implements Consumer<KeyChange> {
     public static String describeAge(KeyspaceView snapshot, String file, Instant now) throws InvalidSnapshotException {
         return file + ": revision " + snapshot.revision() + ", "
                 + SnapshotAgeEstimator.findNewestCreationTime(snapshot)
-                        .map(instant -> "newest object created at " + instant + " ("
-                                + (instant.isAfter(now)
-                                        ? "in the future, which indicates clock skew"
-                                        : Durations.describe(Duration.between(instant, now)) + " ago")
-                                + ")")
-                        .orElse("age unknown because its newest keys have no creation timestamp");
-    }
+                        .map(instant -> "newest object created at " + describeTime(instant, now))
+.orElse("age unknown because its newest keys have no creation timestamp");
+}
+
+public static String describeTime(Instant time, Instant now) {
+ return time + " (" + (time.isAfter(now) ? "in the future, which indicates clock skew" : Durations.describe(Duration.between(time, now)) + " ago") + ")";
+}
 
     @Override
     public void accept(KeyChange change) {

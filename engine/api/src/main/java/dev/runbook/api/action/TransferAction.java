@@ -53,6 +53,7 @@ public sealed interface TransferAction extends Action {
      * @param stored the file's location in a backup store, from which the target host can download it directly
      * @param sharedAt the address at which other hosts can reach the target host. If present, the file is uploaded only
      *     once and then copied between the hosts.
+     * @param heldBy another host of the run that has the file. If present, {@code source} is only a name, and is not read.
      */
     @StoredName("transfer.send")
     record SendFile(
@@ -62,8 +63,22 @@ public sealed interface TransferAction extends Action {
             String sha256,
             PathAttributes attributes,
             Optional<BackupStoreFile> stored,
-            Optional<String> sharedAt)
+            Optional<String> sharedAt,
+            Optional<FileOnHost> heldBy)
             implements TransferAction {
+        /**
+         * A file on a host of the run.
+         *
+         * @param address the address at which other hosts can download the file. If it is empty, or the download
+         *     fails, the controller relays the file.
+         */
+        public record FileOnHost(String host, String path, Optional<String> address) {}
+
+        /** Creates an action that sends a file which no host has yet. */
+        public SendFile(Path source, String path, long size, String sha256, PathAttributes attributes, Optional<BackupStoreFile> stored, Optional<String> sharedAt) {
+            this(source, path, size, sha256, attributes, stored, sharedAt, Optional.empty());
+        }
+
         /** Creates an action that uploads a file directly from the runbook controller to a single host. */
         public SendFile(Path source, String path, long size, String sha256, PathAttributes attributes) {
             this(source, path, size, sha256, attributes, Optional.empty(), Optional.empty());
@@ -71,12 +86,12 @@ public sealed interface TransferAction extends Action {
 
         /** Returns whether the file to upload must exist on the runbook controller. */
         public boolean needsLocalSourceFile() {
-            return stored.filter(BackupStoreFile::requiresDirectDownload).isEmpty();
+            return heldBy.isEmpty() && stored.filter(BackupStoreFile::requiresDirectDownload).isEmpty();
         }
 
         @Override
         public List<Effect> effects() {
-            var effects = new ArrayList<Effect>(List.of(new Effect.ReceivesFile(path, Optional.empty())));
+            var effects = new ArrayList<Effect>(List.of(new Effect.ReceivesFile(path, heldBy.map(FileOnHost::host))));
             stored.ifPresent(_ -> effects.add(new Effect.UsesControllerCredentials()));
             if (needsLocalSourceFile()) {
                 effects.add(new Effect.ReadsControllerFile(source, size, sha256));
@@ -86,7 +101,10 @@ public sealed interface TransferAction extends Action {
 
         @Override
         public String describe() {
-            return "upload " + source.getFileName() + (path.startsWith(RUN_DIRECTORY_PREFIX) ? "" : " to " + path)
+            if (heldBy.isPresent()) {
+ return "copy " + heldBy.get().host() + ":" + heldBy.get().path() + " to " + path + " (" + size + " bytes)";
+}
+return "upload " + source.getFileName() + (path.startsWith(RUN_DIRECTORY_PREFIX) ? "" : " to " + path)
                     + " (" + size + " bytes"
                     + stored.map(from -> ", directly from " + from + " if the host can reach it")
                             .orElse("") + (sharedAt.isPresent() ? ", once for all hosts)" : ")");

@@ -1,5 +1,7 @@
 package dev.runbook.engine.controller.sequence;
 
+import java.nio.file.Files;
+import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.RunIdentity;
 import dev.runbook.engine.controller.Engine;
@@ -71,7 +73,7 @@ public record RunSequence(Engine engine, boolean strict, PlanListener listener, 
         if (planned instanceof PlanResult.MissingInput(var prerequisite, var file, var _)) {
             applyAfter(prerequisite, file, request, run);
         } else {
-            applyWithRetries(planned, request, UnaryOperator.identity());
+            applyWithRetries(planned, request, false);
         }
     }
 
@@ -94,16 +96,12 @@ public record RunSequence(Engine engine, boolean strict, PlanListener listener, 
                 + ", then " + request.runbook() + ".");
         var withExcludedHosts = engine.planToApply(first, run, strict, listener);
         var source = startEarlyIfAllowed(withExcludedHosts);
-        boolean isCreated = (source instanceof PreparedPlan ready
-                        && listStrategies().stream().anyMatch(strategy -> strategy.canSkipConfirmation(ready)))
-                ? operator.applyUnconfirmed(ready)
-                : applyWithRetries(source, first, this::startEarlyIfAllowed);
-        if (!isCreated) {
+        if (!applyWithRetries(source, first, true)) {
             listener.onNotice(
                     request.runbook() + " was not started because it needs the output of " + first.runbook() + ".");
             return;
         }
-        operator.announce("Applying " + request.runbook() + " with " + input.name() + "=" + file);
+        operator.announce("Applying " + request.runbook() + " with " + (Files.exists(file) ? input.name() + "=" + file : "the result"));
         var planned = plan(prerequisite.completeRequest(request, file));
         // A host may have responded during the first run, and be unreachable again.
         var responding = findRespondingHosts(withExcludedHosts);
@@ -117,15 +115,32 @@ public record RunSequence(Engine engine, boolean strict, PlanListener listener, 
                 var stale = strategy.findStaleInput(before.plan(), ready.plan());
                 if (stale.isPresent()) {
                     ready.close();
-                    throw new UsageException(stale.get());
+releaseInput(request, file, false);
+throw new UsageException(stale.get());
                 }
             }
         }
-        if (!operator.confirmAndApply(planned) && !findRespondingHosts(planned).isEmpty()) {
-            engine.store().deleteArtifact(file);
-            listener.onNotice("Deleted " + file + ", because it was created without a host that is responding.");
-        }
-    }
+        boolean hasSucceeded = operator.confirmAndApply(planned);
+if (!hasSucceeded && !findRespondingHosts(planned).isEmpty() && Files.exists(file)) {
+ engine.store().deleteArtifact(file);
+ listener.onNotice("Deleted " + file + ", because it was created without a host that is responding.");
+}
+if (hasSucceeded || !canBeResumed(planned)) {
+ releaseInput(request, file, hasSucceeded);
+}
+}
+
+private boolean canBeResumed(PlanResult failed) throws UsageException {
+ if (!(failed instanceof PreparedPlan ready)) {
+   return false;
+ }
+ var events = engine.store().readEvents(ready.plan().run().id()).orElse(List.of());
+ return !events.isEmpty() && events.stream().noneMatch(event -> event instanceof RunEvent.RunEnded ended && ended.ending() == RunEvent.ExitState.ROLLED_BACK);
+}
+
+private void releaseInput(RunbookLoadRequest request, Path file, boolean isUsed) {
+ listStrategies().forEach(strategy -> strategy.releaseInput(this, request, file, isUsed));
+}
 
     /** Lets a prerequisite overlap with the attempts to reach the excluded hosts, for which the next run waits. */
     private PlanResult startEarlyIfAllowed(PlanResult planned) {
@@ -145,9 +160,8 @@ public record RunSequence(Engine engine, boolean strict, PlanListener listener, 
         };
     }
 
-    private boolean applyWithRetries(PlanResult planned, RunbookLoadRequest request, UnaryOperator<PlanResult> adjust)
-            throws UsageException, IOException {
-        if (operator.confirmAndApply(planned)) {
+    private boolean applyWithRetries(PlanResult planned, RunbookLoadRequest request, boolean isPrerequisite) throws UsageException, IOException {
+if (applyOnce(planned, isPrerequisite)) {
             return true;
         }
         var retries = findRetries(planned);
@@ -156,8 +170,8 @@ public record RunSequence(Engine engine, boolean strict, PlanListener listener, 
         }
         for (var retry : retries.get().attempts()) {
             operator.announce(retry.announcement());
-            var next = adjust.apply(plan(request.with(retry.input())));
-            if (operator.confirmAndApply(next)) {
+            var next = plan(request.with(retry.input()));
+if (applyOnce(isPrerequisite ? startEarlyIfAllowed(next) : next, isPrerequisite)) {
                 return true;
             }
             if (findRetries(next).isEmpty()) {
@@ -168,7 +182,12 @@ public record RunSequence(Engine engine, boolean strict, PlanListener listener, 
         return false;
     }
 
-    private Optional<SequenceStrategy.Retries> findRetries(PlanResult planned) throws UsageException {
+    private boolean applyOnce(PlanResult planned, boolean isPrerequisite) throws UsageException, IOException {
+ return isPrerequisite && planned instanceof PreparedPlan ready && listStrategies().stream().anyMatch(strategy -> strategy.canSkipConfirmation(ready))
+   ? operator.applyUnconfirmed(ready) : operator.confirmAndApply(planned);
+}
+
+private Optional<SequenceStrategy.Retries> findRetries(PlanResult planned) throws UsageException {
         if (planned instanceof PreparedPlan failed) {
             for (var strategy : listStrategies()) {
                 var retries = strategy.findRetries(failed, engine.store());

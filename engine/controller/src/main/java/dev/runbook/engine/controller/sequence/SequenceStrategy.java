@@ -1,5 +1,6 @@
 package dev.runbook.engine.controller.sequence;
 
+import java.nio.file.Path;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.RunIdentity;
 import dev.runbook.engine.controller.Engine;
@@ -59,6 +60,15 @@ public interface SequenceStrategy {
     /** Returns an error if the file that a prerequisite has created is already too old for the next plan. */
     Optional<Problem> findStaleInput(Plan prerequisite, Plan next);
 
-    /** Returns the ways to repeat a plan that has not succeeded, or empty if the plugin does not know the failure. */
+    /**
+ * Removes what a prerequisite has left on the hosts for the next run, which has ended or has not started. Reports a
+ * failure as a notice.
+ *
+ * @param file the file that the prerequisite has created
+ * @param isUsed whether the next run has succeeded
+ */
+void releaseInput(RunSequence runs, RunbookLoadRequest request, Path file, boolean isUsed);
+
+/** Returns the ways to repeat a plan that has not succeeded, or empty if the plugin does not know the failure. */
     Optional<Retries> findRetries(PreparedPlan failed, RunStore store) throws UsageException;
 }

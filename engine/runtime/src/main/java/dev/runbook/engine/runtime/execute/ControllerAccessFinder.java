@@ -1,5 +1,6 @@
 package dev.runbook.engine.runtime.execute;
 
+import dev.runbook.api.action.TransferAction;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.Effect;
 import dev.runbook.api.action.PluginAction;
@@ -29,7 +30,9 @@ public record ControllerAccessFinder(Path runDirectory, Predicate<Effect.ReadsCo
         return switch (value) {
             case BackupStoreFile _ -> true;
             case Action action when action.hasEffect(Effect.UsesControllerCredentials.class) -> true;
-            // Only the engine's own upload is known to verify the checksum and to do nothing else with the file.
+            // The path on the controller is only the name of a file that another host has.
+case TransferAction.SendFile send when send.heldBy().isPresent() -> false;
+// Only the engine's own upload is known to verify the checksum and to do nothing else with the file.
             case Action action
             when action.hasEffect(Effect.ReadsControllerFile.class) ->
                 action instanceof PluginAction

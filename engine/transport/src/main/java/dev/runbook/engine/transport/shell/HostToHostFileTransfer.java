@@ -18,13 +18,17 @@ final class HostToHostFileTransfer {
     /** The time allowed for the source host to generate a TLS key and start listening for the download. */
     private static final Duration OFFER_TIMEOUT = Duration.ofSeconds(20);
 
-    private final SharedFileRegistry.FileCopyOnHost copy;
+    private final RemoteShellNode holder;
+private final String source;
+private final String address;
     private final SendFile send;
     private final Duration grace;
     private boolean sourceReachable;
 
-    HostToHostFileTransfer(SharedFileRegistry.FileCopyOnHost copy, SendFile send, Duration grace) {
-        this.copy = copy;
+    HostToHostFileTransfer(RemoteShellNode holder, String source, String address, SendFile send, Duration grace) {
+this.holder = holder;
+this.source = source;
+this.address = address;
         this.send = send;
         this.grace = grace;
     }
@@ -36,8 +40,8 @@ final class HostToHostFileTransfer {
      * @throws ShellDisconnectedException if the connection to the receiving host is lost
      */
     Optional<String> execute(RemoteShellSession shell, LongConsumer onProgress) throws ShellDisconnectedException {
-        try (var offering = copy.holder().openAdditionalShell()) {
-            var path = ScriptArguments.normalizePath(copy.send().path());
+        try (var offering = holder.openAdditionalShell()) {
+            var path = ScriptArguments.normalizePath(source);
             offering.sendScript(BatchScriptRenderer.renderQuery(
                     0, List.of("rb_serve_file", path, ScriptArguments.formatSeconds(send.deadline()))));
             // The source host replies with the port, compression format, file name and TLS key. The key contains
@@ -51,7 +55,7 @@ final class HostToHostFileTransfer {
                             ScriptArguments.normalizePath(send.path()),
                             ScriptArguments.formatSeconds(send.deadline()),
                             UrlHostFormatter.formatHostForUrl(
-                                            copy.send().sharedAt().orElseThrow()) + ":" + offer[0],
+                                            address) + ":" + offer[0],
                             offer[1],
                             offer[2],
                             Long.toString(send.size()),

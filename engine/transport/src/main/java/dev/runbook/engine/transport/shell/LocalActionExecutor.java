@@ -59,7 +59,10 @@ record LocalActionExecutor(RemoteShellNode node, SharedFileRegistry shared, Dura
             String run, TransferAction.SendFile send, LongConsumer onProgress, Consumer<String> onStatus)
             throws ShellDisconnectedException {
         try {
-            if (send.needsLocalSourceFile() && Files.size(send.source()) != send.size()) {
+            if (send.heldBy().isPresent()) {
+return copyFromHolder(run, send, send.heldBy().get(), onProgress, onStatus);
+}
+if (send.needsLocalSourceFile() && Files.size(send.source()) != send.size()) {
                 return Optional.of(send.source() + " has changed since planning: expected " + send.size() + " bytes");
             }
             try (var shell = node.openReceivingShell(run)) {
@@ -92,7 +95,36 @@ record LocalActionExecutor(RemoteShellNode node, SharedFileRegistry shared, Dura
         }
     }
 
-    /** Makes the host download the file directly from a store. Returns the reason for failure, or empty on success. */
+    /** Copies a file that is on another host. The controller relays it only if the hosts cannot transfer it directly. */
+private Optional<String> copyFromHolder(String run, TransferAction.SendFile send, TransferAction.SendFile.FileOnHost file, LongConsumer onProgress, Consumer<String> onStatus)
+ throws NodeUnreachableException, ShellDisconnectedException {
+ var holder = node.findPeer(file.host());
+ if (holder.isPresent() && file.address().isPresent()) {
+   onStatus.accept("downloading from " + file.host());
+   try (var shell = node.openReceivingShell(run)) {
+     var failure = new HostToHostFileTransfer(holder.get(), file.path(), file.address().get(), send, grace).execute(shell, onProgress);
+     if (failure.isEmpty()) {
+        onProgress.accept(send.size());
+        return Optional.empty();
+     }
+     onStatus.accept("download from " + file.host() + " failed (" + failure.get() + "); relaying through this machine instead");
+   }
+ }
+ try {
+   var relay = new TransferAction.RelayFile(file.host(), file.path(), send.path(), send.deadline());
+   new FileRelay(run, relay, node, cancelled).execute(_ -> onProgress);
+   return Optional.empty();
+ } catch (IOException e) {
+   var reason = "cannot copy " + file.path() + " from " + file.host() + ": " + e.getMessage();
+   // Like an upload, a relay is repeated after a lost connection.
+   if (e.getCause() instanceof ShellDisconnectedException) {
+     throw new ShellDisconnectedException(reason);
+   }
+   return Optional.of(reason);
+ }
+}
+
+/** Makes the host download the file directly from a store. Returns the reason for failure, or empty on success. */
     private Optional<String> downloadFromStore(
             TransferAction.SendFile send, RemoteShellSession shell, LongConsumer onProgress, Consumer<String> onStatus)
             throws ShellDisconnectedException {
@@ -123,7 +155,8 @@ record LocalActionExecutor(RemoteShellNode node, SharedFileRegistry shared, Dura
                 copy = shared.waitForCompleteCopyOnAnotherHost(node, send, cancelled)) {
             var other = copy.get().holder().name();
             onStatus.accept("downloading from " + other);
-            var fetching = new HostToHostFileTransfer(copy.get(), send, grace);
+            var first = copy.get().send();
+var fetching = new HostToHostFileTransfer(copy.get().holder(), first.path(), first.sharedAt().orElseThrow(), send, grace);
             var failure = fetching.execute(shell, onProgress);
             if (failure.isEmpty()) {
                 return true;

@@ -1,5 +1,8 @@
 package dev.runbook.etcd.operations;
 
+import java.util.TreeSet;
+import java.nio.file.Files;
+import dev.runbook.etcd.operations.restore.RestoreSnapshot;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.TransferAction;
 import dev.runbook.api.model.ActionResult;
@@ -48,7 +51,13 @@ public final class EtcdRunSummary {
         if (hasCommittedRestore(run)) {
             lines.add("The cluster now has the data of the snapshot."
                     + describeOldData(run).map(sentence -> " " + sentence).orElse(""));
-            lines.add("next: check your workloads, and take a new backup");
+            var holders = listHostsWithOnlyCopy(run.plan());
+if (holders.isEmpty()) {
+lines.add("next: check your workloads, and take a new backup");
+} else {
+ lines.add("The recovered data exists only on " + String.join(", ", holders) + ".");
+ lines.add("next: check your workloads, and take a backup with " + SuggestedCommand.apply("backup").withInventory().withInputs("to=after-" + run.run() + ".db").inBackticks());
+}
         } else {
             for (var event : run.events()) {
                 if (event instanceof RunEvent.ActionEnded ended
@@ -89,7 +98,24 @@ public final class EtcdRunSummary {
         return hasCommittedRestore(run) ? Optional.empty() : BackupSide.explainMissingCurrent(sides);
     }
 
-    private static boolean hasCommittedRestore(FollowUpCommandSuggester run) {
+    /** Returns the restored hosts if the snapshot was created on one of them, and the controller does not have it. */
+private static Set<String> listHostsWithOnlyCopy(RunPlan plan) {
+ var hosts = new TreeSet<String>();
+ boolean isOnlyOnHosts = false;
+ for (var step : plan.steps()) {
+   for (var host : step.actions().keySet()) {
+     for (var action : step.actionsOn(host)) {
+       if (action instanceof RestoreSnapshot restore) {
+         hosts.add(host);
+         isOnlyOnHosts |= restore.sizeInPlace().isPresent() && restore.origin().filter(file -> Files.exists(Path.of(file))).isEmpty();
+       }
+     }
+   }
+ }
+ return isOnlyOnHosts ? hosts : Set.of();
+}
+
+private static boolean hasCommittedRestore(FollowUpCommandSuggester run) {
         return run.isRunCommitted() && run.hasStepWithExecutionRole(ControlPlaneRoles.RESTORES_DATA);
     }
 

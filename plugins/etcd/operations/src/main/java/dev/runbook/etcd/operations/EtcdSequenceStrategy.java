@@ -1,5 +1,11 @@
 package dev.runbook.etcd.operations;
 
+import java.util.stream.Stream;
+import java.nio.file.Path;
+import dev.runbook.etcd.operations.restore.CopyDatabase;
+import dev.runbook.etcd.operations.restore.CopyMemberData;
+import dev.runbook.etcd.operations.restore.SalvagedSnapshotCleaner;
+import dev.runbook.engine.controller.sequence.RunSequence;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.RunIdentity;
@@ -32,10 +38,10 @@ public final class EtcdSequenceStrategy implements SequenceStrategy {
         return isOneStepWith(prerequisite, TemporaryClusterAction.class);
     }
 
-    /** The replay of a write-ahead log does not modify the cluster. */
+    /** Neither a replay nor a salvage modifies the cluster. */
     @Override
     public boolean canSkipConfirmation(PreparedPlan prerequisite) {
-        return isOneStepWith(prerequisite, VerifyReplayAction.class);
+        return Stream.of(VerifyReplayAction.class, CopyMemberData.class, CopyDatabase.class).anyMatch(action -> isOneStepWith(prerequisite, action));
     }
 
     private static boolean isOneStepWith(PreparedPlan ready, Class<? extends Action> action) {
@@ -51,6 +57,11 @@ public final class EtcdSequenceStrategy implements SequenceStrategy {
     }
 
     @Override
+public void releaseInput(RunSequence runs, RunbookLoadRequest request, Path file, boolean isUsed) {
+ SalvagedSnapshotCleaner.remove(runs, request, file, isUsed);
+}
+
+@Override
     public Optional<Retries> findRetries(PreparedPlan failed, RunStore store) throws UsageException {
         return FailedLogReplay.findRetries(failed, store);
     }

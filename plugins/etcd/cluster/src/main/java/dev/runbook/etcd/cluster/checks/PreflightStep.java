@@ -369,14 +369,16 @@ public final class PreflightStep extends ControlPlaneStep<PreflightStep.Paramete
         var data = member.data();
         // The restore needs free space of twice the snapshot size. The disk first holds the snapshot and its compressed
         // copy, and later the snapshot and the restored data.
-        long needed = Math.max(2 * snapshot.size(), 2 * data.databaseBytes()) + data.walBytes();
+        // A host that has created the snapshot restores it in place.
+boolean isInPlace = context.snapshots().findOnHost(snapshot.path()).filter(file -> file.host().equals(context.host())).isPresent();
+long needed = Math.max(2 * snapshot.size(), 2 * data.databaseBytes()) + data.walBytes() - (isInPlace ? snapshot.size() : 0);
         if (data.freeBytes() < needed) {
             var noSpace = Problem.onHost(
                     context.host(),
                     "no-space",
                     "the file system of " + data.path() + " has "
                             + formatMebibytes(data.freeBytes()) + " free, but " + formatMebibytes(needed)
-                            + " is required (twice the database size plus the WAL)",
+                            + " is required (" + (isInPlace ? "" : "twice ") + "the database size plus the WAL)",
                     buildNoSpaceHint(context, snapshot));
             problems.add(DefragTempFileCheck.addLeftoverDetails(noSpace, context.host(), data));
         }

@@ -1,5 +1,6 @@
 package dev.runbook.etcd.cluster.downtime;
 
+import dev.runbook.etcd.cluster.model.MemberDataRestore;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.ControllerEvaluatedAction;
 import dev.runbook.api.action.FileAction;
@@ -90,11 +91,13 @@ final class StepDurationEstimator {
                 .filter(TransferAction.SendFile.class::isInstance)
                 .map(TransferAction.SendFile.class::cast)
                 .toList();
-        long bytes =
-                restored.stream().mapToLong(TransferAction.SendFile::size).max().orElse(0);
+        long bytes = steps.stream()
+ .filter(step -> step.roles().contains(ControlPlaneRoles.RESTORES_DATA))
+ .flatMap(step -> step.actions().values().stream().flatMap(List::stream))
+ .mapToLong(StepDurationEstimator::findSnapshotSize).max().orElse(0);
         // If the plan has no predicted HashKV, the etcd members are queried for their hashes one at a time.
         long sequentialHashes =
-                restored.stream().filter(send -> !send.needsLocalSourceFile()).count();
+                restored.stream().filter(send -> !send.needsLocalSourceFile() && send.heldBy().isEmpty()).count();
         var transfers = Duration.ZERO;
         for (var step : outageSteps) {
             if (step.roles().contains(ControlPlaneRoles.RESTORES_DATA)) {
@@ -113,7 +116,14 @@ final class StepDurationEstimator {
                 Duration.ofSeconds(Math.max(1, sequentialHashes) * bytes / HASH_BYTES_PER_SECOND));
     }
 
-    static Duration estimate(DowntimeStepSummary step) {
+    private static long findSnapshotSize(Action action) {
+ if (action instanceof MemberDataRestore restore) {
+   return restore.sizeInPlace().orElse(0L);
+ }
+ return action instanceof TransferAction.SendFile send ? send.size() : 0;
+}
+
+static Duration estimate(DowntimeStepSummary step) {
         return step.actions().values().stream()
                 .map(StepDurationEstimator::estimateForHost)
                 .max(Duration::compareTo)

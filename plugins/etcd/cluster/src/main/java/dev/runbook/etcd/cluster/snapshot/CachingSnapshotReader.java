@@ -1,5 +1,6 @@
 package dev.runbook.etcd.cluster.snapshot;
 
+import java.nio.file.Files;
 import dev.runbook.api.model.BackupStoreFile;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SensitiveString;
@@ -42,7 +43,10 @@ public final class CachingSnapshotReader implements SnapshotReader {
         /** A snapshot that was not downloaded and is known only from its manifest in the store. */
         record RemoteSnapshot(SnapshotFacts facts) implements CacheEntry {}
 
-        record InvalidSnapshot(Problem problem) implements CacheEntry {}
+        /** A snapshot that is only on a host, where an isolated etcd has examined it. */
+record ExaminedSnapshot(String host, SnapshotOnHost.Contents contents) implements CacheEntry {}
+
+record InvalidSnapshot(Problem problem) implements CacheEntry {}
     }
 
     /** The cached snapshots, keyed by the local path of the decompressed snapshot file. */
@@ -90,7 +94,8 @@ public final class CachingSnapshotReader implements SnapshotReader {
         return switch (getOrLoadEntry(path)) {
             case CacheEntry.LoadedSnapshot good -> new SnapshotReadResult.ValidSnapshot(good.facts());
             case CacheEntry.RemoteSnapshot described -> new SnapshotReadResult.ValidSnapshot(described.facts());
-            case CacheEntry.InvalidSnapshot bad -> new SnapshotReadResult.UnusableSnapshot(bad.problem());
+            case CacheEntry.ExaminedSnapshot examined -> new SnapshotReadResult.ValidSnapshot(examined.contents().facts());
+case CacheEntry.InvalidSnapshot bad -> new SnapshotReadResult.UnusableSnapshot(bad.problem());
         };
     }
 
@@ -101,7 +106,8 @@ public final class CachingSnapshotReader implements SnapshotReader {
             switch (entry) {
                 case CacheEntry.LoadedSnapshot loaded -> snapshots.add(loaded.facts());
                 case CacheEntry.RemoteSnapshot described -> snapshots.add(described.facts());
-                case CacheEntry.InvalidSnapshot _ -> {}
+                case CacheEntry.ExaminedSnapshot examined -> snapshots.add(examined.contents().facts());
+case CacheEntry.InvalidSnapshot _ -> {}
             }
         }
         return snapshots;
@@ -121,7 +127,8 @@ public final class CachingSnapshotReader implements SnapshotReader {
                         good.contents().keys().restoredKeyspaceSummary().predictHashKv(bump);
                 yield new ExpectedRevisionAndHash(prediction.revision(), OptionalLong.of(prediction.hash()));
             }
-            // Predict the restored revision by adding the revision bump to the revision of the last write, which the
+            case CacheEntry.ExaminedSnapshot examined -> examined.contents().predict(bump);
+// Predict the restored revision by adding the revision bump to the revision of the last write, which the
             // backup manifest records. The prediction is a lower bound, because a compaction can make the actual
             // revision higher.
             case CacheEntry.RemoteSnapshot(var facts) ->
@@ -134,7 +141,18 @@ public final class CachingSnapshotReader implements SnapshotReader {
     }
 
     @Override
-    public Optional<List<SampledWrite>> sampleWrites(Path path) {
+    public Optional<SnapshotOnHost> findOnHost(Path path) {
+ if (!(read(path) instanceof SnapshotReadResult.ValidSnapshot(var facts))) {
+   return Optional.empty();
+ }
+ return SnapshotOnHost.find(path).filter(file -> file.sha256().equals(facts.sha256()));
+}
+
+@Override
+public Optional<List<SampledWrite>> sampleWrites(Path path) {
+if (getOrLoadEntry(path) instanceof CacheEntry.ExaminedSnapshot examined) {
+ return examined.contents().writes();
+}
         if (!(getOrLoadEntry(path) instanceof CacheEntry.LoadedSnapshot(var facts, var _))) {
             return Optional.empty();
         }
@@ -155,6 +173,7 @@ public final class CachingSnapshotReader implements SnapshotReader {
     public SnapshotFile.SnapshotContents contents(Path path) throws InvalidSnapshotException {
         return switch (getOrLoadEntry(path)) {
             case CacheEntry.LoadedSnapshot good -> good.contents();
+case CacheEntry.ExaminedSnapshot examined -> throw new InvalidSnapshotException(path, new UnreadableFileReason("the snapshot is only on " + examined.host()));
             case CacheEntry.RemoteSnapshot _ ->
                 throw new InvalidSnapshotException(
                         path,
@@ -216,7 +235,7 @@ public final class CachingSnapshotReader implements SnapshotReader {
     }
 
     private SpaceUsageSummary summarizeSpaceUsage(Path path) {
-        if (getOrLoadEntry(path) instanceof CacheEntry.RemoteSnapshot) {
+        if (getOrLoadEntry(path) instanceof CacheEntry.RemoteSnapshot || getOrLoadEntry(path) instanceof CacheEntry.ExaminedSnapshot) {
             return new SpaceUsageSummary(0, List.of(), Optional.empty());
         }
         try {
@@ -239,7 +258,12 @@ public final class CachingSnapshotReader implements SnapshotReader {
         if (described.isPresent()) {
             return new CacheEntry.RemoteSnapshot(described.get());
         }
-        try {
+        // The facts name the snapshot by its path, so a record that was moved is not used.
+var examined = SnapshotOnHost.find(path).flatMap(file -> file.contents().filter(contents -> contents.facts().path().equals(path)).map(contents -> new CacheEntry.ExaminedSnapshot(file.host(), contents)));
+if (examined.isPresent() && !Files.exists(path)) {
+ return examined.get();
+}
+try {
             var contents = SnapshotFile.open(path).read();
             var summary = contents.summary();
             if (summary.storage().trailer() instanceof SnapshotChecksumResult.Mismatch mismatch) {
@@ -249,7 +273,7 @@ public final class CachingSnapshotReader implements SnapshotReader {
                                 + "), so it was modified after it was saved",
                         "use another copy of the snapshot"));
             }
-            return new CacheEntry.LoadedSnapshot(toSnapshotFacts(path, summary), contents);
+            return new CacheEntry.LoadedSnapshot(toSnapshotFacts(path, summary, summary.storage().trailer() instanceof SnapshotChecksumResult.TrailerVerified), contents);
         } catch (InvalidSnapshotException e) {
             return new CacheEntry.InvalidSnapshot(Problem.onCommandLine(
                     "bad-snapshot",
@@ -258,12 +282,11 @@ public final class CachingSnapshotReader implements SnapshotReader {
         }
     }
 
-    private static SnapshotFacts toSnapshotFacts(Path path, SnapshotSummary summary) {
+    public static SnapshotFacts toSnapshotFacts(Path path, SnapshotSummary summary, boolean hasTrailer) {
         return new SnapshotFacts(
                 path,
                 summary.storage().fileSize(),
-                summary.storage().sha256().orElseThrow(),
-                summary.storage().trailer() instanceof SnapshotChecksumResult.TrailerVerified,
+                summary.storage().sha256().orElseThrow(), hasTrailer,
                 summary.revisions().latest(),
                 summary.clusterVersion(),
                 summary.members().stream()

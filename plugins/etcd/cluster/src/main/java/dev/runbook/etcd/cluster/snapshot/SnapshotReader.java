@@ -27,7 +27,12 @@ public interface SnapshotReader {
      */
     List<Path> remoteOnlyBackups();
 
-    /** Samples the writes in a valid snapshot. Returns empty if the snapshot was not downloaded. */
+    /** Returns the host that already has a valid snapshot, because an earlier run has created it there. */
+default Optional<SnapshotOnHost> findOnHost(Path path) {
+return Optional.empty();
+}
+
+/** Samples the writes in a valid snapshot. Returns empty if the snapshot was not downloaded. */
     default Optional<List<SampledWrite>> sampleWrites(Path path) {
         return Optional.empty();
     }

@@ -46,7 +46,11 @@ public final class RemoteBboltFile<E extends Exception> {
         return new RemoteBboltFile<>(range, meta);
     }
 
-    /** Returns the length of both meta pages in bytes. Every transaction rewrites one of these pages. */
+    public MetaPage meta() {
+return meta;
+}
+
+/** Returns the length of both meta pages in bytes. Every transaction rewrites one of these pages. */
     public int metaBytes() {
         return 2 * meta.pageSize();
     }

@@ -92,7 +92,8 @@ public final class LogClock {
                 .isPresent();
     }
 
-    private static Optional<Instant> readRenewTime(MemorySegment lease) {
+    /** Returns the time of the last renewal of a Kubernetes Lease, or empty for any other value. */
+public static Optional<Instant> readRenewTime(MemorySegment lease) {
         try {
             return ObjectState.findProtobufObject(lease)
                     .map(object -> object.getMessage(2).getMessage(4))

@@ -32,19 +32,9 @@ import tools.jackson.databind.json.JsonMapper;
 final class SnapshotSummarizer {
     private final SnapshotFile file;
     private final BboltFile database;
-    private final List<Member> members = new ArrayList<>();
-    private final List<Alarm> alarms = new ArrayList<>();
-    private final List<MemberId> removed = new ArrayList<>();
-    private Optional<String> downgradeTo = Optional.empty();
-    private boolean authEnabled;
+    private final MetadataBuckets metadata = new MetadataBuckets();
     private long entries;
     private long statusHash;
-    private OptionalLong scheduledCompact = OptionalLong.empty();
-    private OptionalLong finishedCompact = OptionalLong.empty();
-    private OptionalLong term = OptionalLong.empty();
-    private long consistentIndex;
-    private @Nullable String clusterVersion;
-    private @Nullable String storageVersion;
 
     SnapshotSummarizer(SnapshotFile file, BboltFile database) {
         this.file = file;
@@ -119,123 +109,18 @@ final class SnapshotSummarizer {
         while (cursor.advanceWithoutCorruptionCheck()) {
             entries++;
             statusHash = Crc32c.extendChecksum(statusHash, cursor.currentKeyAndValue());
-            read(name, cursor);
+            metadata.read(name, new MetadataBuckets.Entry(cursor.key(), cursor.value(), cursor::createCorruptionError));
         }
     }
 
     private SnapshotSummary buildSummary(SnapshotFileHash hash, KeyspaceView keys) {
         var scan = keys.scan();
         var meta = database.pageReader().meta();
-        members.sort(Comparator.comparing(Member::id));
+        
         long liveKeys = keys.restoredKeyspaceSummary().liveKeys() + (scan.bump.isPresent() ? 1 : 0);
-        return new SnapshotSummary(
-                new SnapshotSummary.StorageInfo(
+        return metadata.toSummary(new SnapshotSummary.StorageInfo(
                         file.size(), hash.sha256(), hash.trailer(), meta.pageSize(), meta.transaction()),
-                new SnapshotSummary.RevisionInfo(scan.lastRevision, scheduledCompact, finishedCompact, scan.bump),
-                new SnapshotSummary.AppliedRaftPosition(consistentIndex, term),
-                new SnapshotSummary.SnapshotStatus(statusHash, entries + scan.entryCount(), liveKeys, meta.usedBytes()),
-                members,
-                Optional.ofNullable(clusterVersion),
-                Optional.ofNullable(storageVersion),
-                alarms,
-                new AuthAndMembershipState(downgradeTo, authEnabled, removed));
-    }
-
-    private void read(String bucket, BboltCursor cursor) {
-        switch (bucket) {
-            case "meta" -> readMeta(cursor);
-            case "cluster" -> {
-                switch (MappedMemoryReader.decodeUtf8(cursor.key())) {
-                    case "clusterVersion" -> clusterVersion = MappedMemoryReader.decodeUtf8(cursor.value());
-                    case "downgrade" -> readDowngrade(cursor);
-                    default -> {}
-                }
-            }
-            case "members" -> members.add(parseMember(cursor));
-            case "members_removed" -> readRemovedMember(cursor);
-            case "auth" -> readAuth(cursor);
-            case "alarm" -> alarms.add(parseAlarm(cursor));
-            default -> {}
-        }
-    }
-
-    private void readMeta(BboltCursor cursor) {
-        switch (MappedMemoryReader.decodeUtf8(cursor.key())) {
-            case "consistent_index" -> consistentIndex = readLongValue(cursor);
-            case "term" -> term = OptionalLong.of(readLongValue(cursor));
-            case "scheduledCompactRev" -> scheduledCompact = OptionalLong.of(KeyRevision.readMainRevision(cursor));
-            case "finishedCompactRev" -> finishedCompact = OptionalLong.of(KeyRevision.readMainRevision(cursor));
-            case "storageVersion" -> storageVersion = MappedMemoryReader.decodeUtf8(cursor.value());
-            default -> {}
-        }
-    }
-
-    private static long readLongValue(BboltCursor cursor) {
-        long length = cursor.value().byteSize();
-        if (length != Long.BYTES) {
-            throw cursor.createCorruptionError(
-                    "an integer in the 'meta' bucket has an invalid length of " + length + " bytes");
-        }
-        return MappedMemoryReader.readBigEndian64(cursor.value(), 0);
-    }
-
-    /**
-     * Parses an alarm. The key is an AlarmMember message (etcd: api/etcdserverpb/rpc.proto), and the value is empty.
-     */
-    private static Alarm parseAlarm(BboltCursor cursor) {
-        long member = 0;
-        long type = 0;
-        ProtobufFieldReader fields = new ProtobufFieldReader(cursor.key(), cursor::createCorruptionError);
-        while (fields.advanceToNextField()) {
-            switch (fields.fieldNumber()) {
-                case 1 -> member = fields.varintValue();
-                case 2 -> type = fields.varintValue();
-                default -> {}
-            }
-        }
-        return Alarm.of(new MemberId(member), type);
-    }
-
-    private static Member parseMember(BboltCursor cursor) {
-        try {
-            return Member.parseJson(
-                    MemberId.parse(MappedMemoryReader.decodeUtf8(cursor.key())),
-                    MappedMemoryReader.copyToByteArray(cursor.value()));
-        } catch (IllegalArgumentException malformed) {
-            throw cursor.createCorruptionError("cannot parse a member entry: " + malformed.getMessage());
-        }
-    }
-
-    /**
-     * Reads the {@code downgrade} key of the {@code cluster} bucket. After a downgrade finishes or is cancelled, the
-     * key remains but is marked as disabled.
-     */
-    private void readDowngrade(BboltCursor cursor) {
-        try {
-            var downgrade = JsonMapper.shared().readTree(MappedMemoryReader.copyToByteArray(cursor.value()));
-            downgradeTo = downgrade.path("enabled").asBoolean(false)
-                    ? Optional.of(downgrade.path("target-version").asString(""))
-                    : Optional.empty();
-        } catch (JacksonException malformed) {
-            throw cursor.createCorruptionError("the key 'downgrade' in the 'cluster' bucket is not valid JSON");
-        }
-    }
-
-    /**
-     * Reads an entry of the {@code auth} bucket. The setting is a single byte, which is 1 if authentication is enabled.
-     */
-    private void readAuth(BboltCursor cursor) {
-        if (MappedMemoryReader.decodeUtf8(cursor.key()).equals("authEnabled")) {
-            var value = MappedMemoryReader.copyToByteArray(cursor.value());
-            authEnabled = value.length == 1 && value[0] == 1;
-        }
-    }
-
-    private void readRemovedMember(BboltCursor cursor) {
-        try {
-            removed.add(MemberId.parse(MappedMemoryReader.decodeUtf8(cursor.key())));
-        } catch (IllegalArgumentException malformed) {
-            throw cursor.createCorruptionError("cannot parse the ID of a removed member: " + malformed.getMessage());
-        }
+                scan.lastRevision, scan.bump,
+                new SnapshotSummary.SnapshotStatus(statusHash, entries + scan.entryCount(), liveKeys, meta.usedBytes()));
     }
 }

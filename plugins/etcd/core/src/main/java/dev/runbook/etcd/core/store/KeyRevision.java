@@ -1,5 +1,7 @@
 package dev.runbook.etcd.core.store;
 
+import dev.runbook.etcd.core.bbolt.CorruptPageException;
+import java.util.function.Function;
 import dev.runbook.etcd.core.bbolt.BboltCursor;
 import dev.runbook.etcd.core.bbolt.MappedMemoryReader;
 import java.lang.foreign.MemorySegment;
@@ -53,9 +55,12 @@ public record KeyRevision(long main, long sub, boolean tombstone) {
      * {@code key} bucket.
      */
     public static long readMainRevision(BboltCursor cursor) {
-        MemorySegment value = cursor.value();
+return readMainRevision(cursor.value(), cursor::createCorruptionError);
+}
+
+public static long readMainRevision(MemorySegment value, Function<String, CorruptPageException> errors) {
         if (value.byteSize() < Long.BYTES || MappedMemoryReader.readBigEndian64(value, 0) < 0) {
-            throw cursor.createCorruptionError("a value in the 'meta' bucket is not a valid revision");
+            throw errors.apply("a value in the 'meta' bucket is not a valid revision");
         }
         return MappedMemoryReader.readBigEndian64(value, 0);
     }

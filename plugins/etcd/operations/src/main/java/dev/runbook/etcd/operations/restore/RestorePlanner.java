@@ -1,5 +1,6 @@
 package dev.runbook.etcd.operations.restore;
 
+import dev.runbook.etcd.cluster.snapshot.SnapshotOnHost;
 import dev.runbook.api.action.FileAction;
 import dev.runbook.api.action.TransferAction;
 import dev.runbook.api.model.PathAttributes;
@@ -51,6 +52,10 @@ final class RestorePlanner {
     private final ControlPlaneContext context;
     private final SnapshotFacts snapshot;
     private final boolean remoteOnly;
+
+/** The copy of the snapshot on one of the restored hosts. */
+private final Optional<SnapshotOnHost> onHost;
+
     private final ExcludedMemberGuard excludedMembers;
     private final List<Problem> problems = new ArrayList<>();
     private final List<Problem> warnings = new ArrayList<>();
@@ -62,7 +67,8 @@ final class RestorePlanner {
         this.snapshot = snapshot;
         this.excludedMembers = new ExcludedMemberGuard(context, snapshot);
         this.remoteOnly = context.snapshots().remoteOnlyBackups().contains(snapshot.path());
-    }
+this.onHost = context.snapshots().findOnHost(snapshot.path()).filter(file -> context.stepHosts().contains(file.host()));
+}
 
     StepPlan plan() {
         var member = context.facts().member();
@@ -117,7 +123,11 @@ final class RestorePlanner {
                     .ifPresent(warnings::add);
         }
         var spec = buildMemberSpec(member.get(), cluster, bump);
-        if (remoteOnly && context.isFirstHost()) {
+        checkExaminationSuffices(spec);
+if (context.isFirstHost()) {
+ onHost.ifPresent(file -> notes.add("restores the data of " + file.origin() + ", from a snapshot that is already on " + file.host()));
+}
+if (remoteOnly && context.isFirstHost()) {
             reportNoDownloadLimitations();
         }
         return problems.isEmpty()
@@ -141,7 +151,26 @@ final class RestorePlanner {
         return Optional.of(target.get().directory());
     }
 
-    /** Reports the limitations of restoring a backup with --no-download. They are the same for all hosts. */
+    /** Refuses a snapshot that is only on a host if a check of this plan needs more than its examination has found. */
+private void checkExaminationSuffices(RestoredMemberSpec spec) {
+ var file = context.snapshots().findOnHost(snapshot.path()).filter(found -> found.contents().isPresent());
+ if (file.isEmpty()) {
+   return;
+ }
+ var cluster = context.cluster();
+ if (cluster.memberStatuses().anyMatch(status -> status.leaderId().isPresent())) {
+   problems.add(LostQuorumGuard.createRegainedQuorumProblem());
+ } else if (onHost.isEmpty()
+     || spec.hash().isEmpty()
+     || cluster.memberStatuses().anyMatch(status -> status.revision() > spec.revision() - spec.bump().orElse(0))
+     || cluster.hosts().values().stream().anyMatch(host -> host.encryption().isPresent())) {
+   problems.add(Problem.onCommandLine("not-downloaded",
+      "the salvaged snapshot is only on " + file.get().host() + ", but this restore needs it on the controller",
+      "run " + SuggestedCommand.apply("salvage").withInventory().withInputs("to=salvaged.db").inBackticks() + ", and repeat this command with -e snapshot=salvaged.db"));
+ }
+}
+
+/** Reports the limitations of restoring a backup with --no-download. They are the same for all hosts. */
     private void reportNoDownloadLimitations() {
         if (!parameters.share()) {
             addProblem(
@@ -230,36 +259,27 @@ final class RestorePlanner {
             layout = layout.relocateTo(target.get(), context.run());
             actions.ensureDirectory(layout.workDirectory(), layout.workDirectoryAttributes());
         }
-        actions.add(new TransferAction.SendFile(
-                snapshot.path(),
-                layout.uploadedSnapshotPath(),
-                snapshot.size(),
-                snapshot.sha256(),
-                PathAttributes.PRIVATE_FILE,
-                shouldHostsFetchSnapshot() || remoteOnly
-                        ? context.snapshots().findStoredFile(snapshot.path())
-                        : Optional.empty(),
-                findAddressForServingSnapshotToPeers(member)));
+        var inPlace = onHost.filter(file -> file.host().equals(context.host())).map(SnapshotOnHost::path);
+if (inPlace.isEmpty()) {
+  actions.add(planTransfer(member, layout.uploadedSnapshotPath()));
+}
         actions.add(new RestoreSnapshot(
-                tool.tool(),
-                layout.uploadedSnapshotPath(),
+                tool.tool(), inPlace.orElse(layout.uploadedSnapshotPath()),
                 layout.newDataDirectory(),
                 layout.newWalDirectory(),
                 spec,
                 member.data().attributes(),
                 // The controller has verified the checksum in the snapshot, and the upload verifies the SHA-256 of the
-                // copy. The check of the restore tool would hash the same bytes a third time.
-                parameters.skipHashCheck() || !remoteOnly,
+                // copy. The check of the restore tool would hash the same bytes a third time. A file in place has no upload.
+                parameters.skipHashCheck() || (!remoteOnly && inPlace.isEmpty()),
                 context.timeoutOrDefault(Duration.ofMinutes(10), snapshot.size()),
                 layout.findCurrentData(),
-                snapshot.path().equals(parameters.snapshot())
-                        ? Optional.empty()
-                        : Optional.of(parameters.snapshot().toString())));
+                snapshot.path().equals(parameters.snapshot()) && inPlace.isEmpty() ? Optional.empty() : Optional.of(parameters.snapshot().toString()), inPlace.map(_ -> snapshot.size())));
         layout.copyDataDirectoryAttributes(actions);
         if (target.isPresent()) {
             layout.installNewData(actions, target.get(), Optional.empty());
         }
-        if (snapshot.size() > MAX_RETAINED_UPLOAD_SIZE) {
+        if (snapshot.size() > MAX_RETAINED_UPLOAD_SIZE && inPlace.isEmpty()) {
             // Free the disk space and the page cache before the member has to read its new database.
             actions.add(new FileAction.RemoveUploadedFile(layout.uploadedSnapshotPath()));
         }
@@ -294,7 +314,18 @@ final class RestorePlanner {
                 .build();
     }
 
-    private boolean shouldHostsFetchSnapshot() {
+    private TransferAction.SendFile planTransfer(MemberFacts member, String path) {
+ // A relay crosses the controller's connections twice, and an upload only once.
+ var heldBy = onHost.filter(file -> file.contents().isPresent() || shouldHostsFetchSnapshot())
+    .map(file -> new TransferAction.SendFile.FileOnHost(file.host(), file.path(), context.cluster().of(file.host()).member().flatMap(this::findAddressForServingSnapshotToPeers)));
+ return new TransferAction.SendFile(
+    snapshot.path(), path, snapshot.size(), snapshot.sha256(), PathAttributes.PRIVATE_FILE,
+    shouldHostsFetchSnapshot() || remoteOnly ? context.snapshots().findStoredFile(snapshot.path()) : Optional.empty(),
+    heldBy.isPresent() ? Optional.empty() : findAddressForServingSnapshotToPeers(member),
+    heldBy);
+}
+
+private boolean shouldHostsFetchSnapshot() {
         return parameters.share() && snapshot.size() >= MIN_SHARED_SIZE;
     }
 

@@ -43,7 +43,8 @@ import java.util.Optional;
  *
  * @param replaces the location, before the run, of the data that the new directory will replace. Empty if the
  *     member has no data. The action does not touch this data, but {@code runbook revert} needs the location.
- * @param origin the file on the controller that the step has named, if a decompressed copy is uploaded in its place
+ * @param origin the file on the controller that the step has named, if a decompressed copy is uploaded in its place,
+ *     or nothing is uploaded
  */
 @StoredName("data.restore")
 public record RestoreSnapshot(
@@ -56,8 +57,7 @@ public record RestoreSnapshot(
         boolean skipHashCheck,
         Duration deadline,
         Optional<MemberDataLocation> replaces,
-        Optional<String> origin)
-        implements ControlPlaneAction, TimedAction, MemberDataRestore, AttemptForTrial.Preparation {
+        Optional<String> origin, Optional<Long> sizeInPlace) implements ControlPlaneAction, TimedAction, MemberDataRestore, AttemptForTrial.Preparation {
     /** The suffix of the file next to the data directory that records a completed restore. */
     static final String RESTORE_MARKER_SUFFIX = ".restored";
 
@@ -71,7 +71,7 @@ public record RestoreSnapshot(
             boolean skipHashCheck,
             Duration deadline,
             Optional<MemberDataLocation> replaces) {
-        this(tool, snapshot, dataDir, walDir, member, attributes, skipHashCheck, deadline, replaces, Optional.empty());
+        this(tool, snapshot, dataDir, walDir, member, attributes, skipHashCheck, deadline, replaces, Optional.empty(), Optional.empty());
     }
 
     @Override

@@ -81,7 +81,7 @@ final class RestoreTrial {
         var source = stagedData.isPresent() && !snapshot.leftovers().authEnabled()
                 ? stagedData.get() + "/member/snap/db"
                 : upload(actions, context, snapshot, scratch);
-        for (var action : startMember(context, snapshot, scratch, source, memory)) {
+        for (var action : startMember(context, scratch, source, snapshot.size(), snapshot.revision(), OptionalLong.empty(), Optional.empty())) {
             actions.add(new AttemptForTrial(scratch, action));
         }
         actions.addAll(trial.startAndVerifyApiServer());
@@ -132,15 +132,12 @@ final class RestoreTrial {
         return path;
     }
 
-    private static List<AttemptForTrial.Preparation> startMember(
-            ControlPlaneContext context,
-            SnapshotFacts snapshot,
-            RemoteTemporaryDirectory scratch,
-            String source,
-            long memory) {
+    /** Returns the actions that restore a snapshot of the given size and revision into a temporary member, and start it. */
+static List<AttemptForTrial.Preparation> startMember(ControlPlaneContext context, RemoteTemporaryDirectory scratch, String source, long size, long revision, OptionalLong bump, Optional<EtcdTool.EtcdBinary> etcdctl) {
+long memory = size + TemporaryMemberResources.MEMORY;
         var etcd = EtcdServerBinary.find(context.facts()).orElseThrow();
         var restoreTool = TrialPlanner.findRestoreTool(context.facts()).orElseThrow();
-        var time = context.timeoutOrDefault(Duration.ofMinutes(2), snapshot.size());
+        var time = context.timeoutOrDefault(Duration.ofMinutes(2), size);
         int port = TemporaryMemberResources.FIRST_PORT;
         var peerUrl = EtcdConnectionConfig.formatRelativeSocketUrl(port + 1);
         var cluster = InitialCluster.of(Map.of(MEMBER, peerUrl));
@@ -149,11 +146,8 @@ final class RestoreTrial {
                 MEMBER,
                 List.of(peerUrl),
                 cluster.toString(),
-                context.run().token(),
-                OptionalLong.empty(),
-                ids.getMemberId(MEMBER).toString(),
-                ids.clusterId().toString(),
-                snapshot.revision(),
+                context.run().token(), bump, ids.getMemberId(MEMBER).toString(),
+                ids.clusterId().toString(), revision + bump.orElse(0),
                 OptionalLong.empty(),
                 Optional.empty());
         return List.of(
@@ -169,9 +163,7 @@ final class RestoreTrial {
                         Optional.empty()),
                 new StartTemporaryMember(
                         scratch,
-                        new EtcdTool.ResourceLimitedBinary(etcd.tool(), memory),
-                        Optional.empty(),
-                        MEMBER,
+                        new EtcdTool.ResourceLimitedBinary(etcd.tool(), memory), etcdctl, MEMBER,
                         port,
                         port + 1,
                         TemporaryMemberResources.NO_QUOTA,

@@ -1,5 +1,7 @@
 package dev.runbook.etcd.operations.restore;
 
+import dev.runbook.api.action.FileAction;
+import dev.runbook.api.action.RollbackStrategy;
 import static dev.runbook.engine.transport.shell.script.ScriptArguments.formatSeconds;
 import static dev.runbook.engine.transport.shell.script.ScriptArguments.normalizePath;
 
@@ -19,7 +21,7 @@ import java.util.List;
  * Shuts down a temporary member that has replayed its log, and turns its database into a snapshot file. No client
  * connects to the member, so this also works if etcd authentication is enabled.
  *
- * @param path the snapshot file, in the temporary directory
+ * @param path the snapshot file, in the temporary directory or in a directory of the run next to it
  * @param fallback the remaining options if the member fails on this data
  */
 @StoredName("temporary.save-member-data")
@@ -50,6 +52,11 @@ public record SaveTemporaryMemberData(
     }
 
     @Override
+public RollbackStrategy rollbackStrategy() {
+ return path.startsWith(directory() + "/") ? RollbackStrategy.NONE : RollbackStrategy.ofActions(new FileAction.RemoveUploadedFile(path));
+}
+
+@Override
     public PredictedHostState applyToPredictedState(PredictedHostState before) {
         return before.withPath(path, new PathState.FileWithUnknownContent(PathAttributes.PRIVATE_FILE));
     }

@@ -25,7 +25,7 @@ public sealed interface TemporaryClusterAction extends ControlPlaneAction
                 AwaitTemporaryMembers,
                 SaveTemporaryMemberData,
                 AttemptForTrial,
-                CheckTrialHost,
+                CheckTrialHost, CheckExamination, RecordSnapshotOnHost,
                 StartTrialApiServer,
                 VerifyTrialApiServer,
                 RemoveTemporaryDirectory {

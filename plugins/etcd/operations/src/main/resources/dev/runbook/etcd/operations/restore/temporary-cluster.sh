@@ -55,7 +55,7 @@ rb_find_temporary_processes() { # data-directory
 # copy is therefore repeated until the source still has the copied meta pages.
 rb_copy_checked() { # member-directory target meta-bytes seconds
     for _ in 1 2 3 4 5; do
-        rb_run_with_timeout "$4" cp -- "$1/member/snap/db" "$2"
+        rb_run_with_timeout "$4" cp --reflink=auto -- "$1/member/snap/db" "$2"
         [ "$(head -c "$3" -- "$2" | sha256sum)" != "$(head -c "$3" -- "$1/member/snap/db" | sha256sum)" ] || return 0
     done
     rb_fail "the database in $1 changed during each of 5 attempts to copy it; stop etcd on this host, and create a new plan"
@@ -75,7 +75,7 @@ rb_copy_member() { # directory name member-directory meta-bytes seconds wal-dire
             *.wal) rb_target=$rb_copy/wal ;;
             *) rb_target=$rb_copy/snap ;;
         esac
-        [ ! -e "$rb_file" ] || rb_run_with_timeout "$5" cp -- "$rb_file" "$rb_target/"
+        [ ! -e "$rb_file" ] || rb_run_with_timeout "$5" cp --reflink=auto -- "$rb_file" "$rb_target/"
         [ "${rb_file##*/}" != "$7" ] || break
     done
     [ -e "$rb_copy/wal/$7" ] || rb_fail "$6/$7 was removed after the plan was created; create a new plan"
@@ -105,7 +105,24 @@ rb_complete_snapshot() { # path
         printf "\\$(printf %03o "0x${rb_remaining%"$rb_rest"}")" >>"$1.part"
         rb_remaining=$rb_rest
     done
+    sync "$1.part"
     mv -- "$1.part" "$1"
+    sync "${1%/*}"
+}
+
+# grep also finds the values in old revisions and free pages, so a miss is certain. With -z, no line is longer than a value.
+rb_check_examination() { # directory snapshot disk-bytes
+    rb_require_free_resources "$1" "$3" 0 ''
+    rb_found=0
+    LC_ALL=C grep -qzF k8s:enc: -- "$2" || rb_found=$?
+    [ "$rb_found" != 0 ] || rb_refuse "the data has encrypted values"
+    [ "$rb_found" = 1 ] || rb_refuse "grep cannot search $2"
+}
+
+rb_print_snapshot_state() { # directory snapshot
+    rb_compute_large_sha256 "$2"
+    printf '%s %s ' "$rb_sum" "$(stat -c %s -- "$2")"
+    cat -- "$1/skipped" 2>/dev/null || printf -- -
 }
 
 # Replaces the only WAL segment of a restored member. A hard link needs no space, and can be made again after a crash.
