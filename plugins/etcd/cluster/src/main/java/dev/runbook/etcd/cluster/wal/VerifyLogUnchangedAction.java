@@ -1,5 +1,6 @@
 package dev.runbook.etcd.cluster.wal;
 
+import dev.runbook.etcd.cluster.facts.gather.RemoteWalTail;
 import static dev.runbook.engine.runtime.simulator.SimulatedActionResults.createSuccessResult;
 
 import dev.runbook.api.action.ActionId;
@@ -70,7 +71,7 @@ public record VerifyLogUnchangedAction(String directory, String segment, long te
     private ActionResult verifyLogUnchanged(Execution.Context context) {
         var watch = Stopwatch.createStarted();
         var node = TunnelledMemberConnector.of(context.host()).node();
-        var log = new WalTailReader();
+        WalTailReader.WalEndPosition end;
         try {
             var names = node.query(List.of(new HostQuery.DirectoryListingQuery(directory)), deadline())
                                     .getFirst()
@@ -80,20 +81,15 @@ public record VerifyLogUnchangedAction(String directory, String segment, long te
             var later = names.stream()
                     .filter(name -> name.endsWith(".wal") && name.compareTo(segment) > 0)
                     .sorted();
-            for (var name : Stream.concat(Stream.of(segment), later).toList()) {
-                log.startNextSegment();
-                try (var file = NodeFileReader.open(node, directory + "/" + name)) {
-                    byte[] chunk;
-                    do {
-                        chunk = file.readNBytes(1 << 20);
-                    } while (chunk.length > 0 && log.readChunk(chunk));
-                }
-            }
-        } catch (IOException | NodeUnreachableException | ShellDisconnectedException | CorruptPageException e) {
+            end = new RemoteWalTail(node).read(directory, Stream.concat(Stream.of(segment), later).toList()).getLogEnd();
+} catch (NodeUnreachableException | CorruptPageException e) {
             return ActionResultParser.createFailedResult(
                     "cannot read the write-ahead log in " + directory + ": " + e.getMessage(), watch);
         }
-        var end = log.getLogEnd();
+        // Every segment begins with the member's ID.
+if (end.memberId() == 0 || end.offset() == 0) {
+ return ActionResultParser.createFailedResult("cannot read the write-ahead log in " + directory + ": a segment is missing or unreadable", watch);
+}
         // The index is 0 if the last entry is in an earlier segment.
         return end.index() == 0 || (end.index() == index && end.term() == term)
                 ? new ActionResult.SuccessResult(watch.elapsed())
