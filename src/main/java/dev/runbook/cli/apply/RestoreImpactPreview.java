@@ -1,31 +1,31 @@
 package dev.runbook.cli.apply;
 
-import java.time.temporal.ChronoUnit;
-import dev.runbook.engine.formats.text.CountFormatter;
 import dev.runbook.api.action.Action;
-import dev.runbook.etcd.operations.restore.RestoreSnapshot;
-import dev.runbook.etcd.cluster.snapshot.SnapshotOnHost;
 import dev.runbook.api.action.TransferAction;
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.cli.snapshot.SnapshotDiffPrinter;
 import dev.runbook.cli.terminal.ProgressTicker;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.planning.PlanResult;
+import dev.runbook.engine.formats.text.CountFormatter;
 import dev.runbook.engine.transport.NodeSet;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.kubeadm.KubeadmConfigComparison;
 import dev.runbook.etcd.cluster.model.ControlPlaneRoles;
 import dev.runbook.etcd.cluster.snapshot.CachingSnapshotReader;
 import dev.runbook.etcd.cluster.snapshot.SnapshotClusterComparator;
+import dev.runbook.etcd.cluster.snapshot.SnapshotOnHost;
 import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.core.snapshot.KeyspaceView;
 import dev.runbook.etcd.operations.restore.RestoreDiffCounter;
 import dev.runbook.etcd.operations.restore.RestoreSideEffect;
 import dev.runbook.etcd.operations.restore.RestoreSideEffectFinder;
+import dev.runbook.etcd.operations.restore.RestoreSnapshot;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -132,11 +132,12 @@ final class RestoreImpactPreview {
                 .flatMap(step -> step.hosts().values().stream())
                 .flatMap(host -> host.actions().stream())
                 .flatMap(action -> switch (action) {
- case TransferAction.SendFile send -> Stream.of(send.source());
- case RestoreSnapshot restore when restore.sizeInPlace().isPresent() -> restore.origin().map(Path::of).stream();
- case Action _ -> Stream.empty();
-})
-.findFirst();
+                    case TransferAction.SendFile send -> Stream.of(send.source());
+                    case RestoreSnapshot restore
+                    when restore.sizeInPlace().isPresent() -> restore.origin().map(Path::of).stream();
+                    case Action _ -> Stream.empty();
+                })
+                .findFirst();
     }
 
     private static boolean isLargeWithDefaultPrefix(KeyspaceView snapshot) throws InvalidSnapshotException {
@@ -171,25 +172,37 @@ final class RestoreImpactPreview {
     }
 
     /** A salvage downloads its snapshot if a running member may have a write that the snapshot lacks. */
-private List<String> describeExaminedSnapshot(SnapshotOnHost file, Instant now) {
- var contents = file.contents().orElseThrow();
- var age = "The data of " + file.origin() + ": revision " + contents.facts().revision() + ", " + CountFormatter.format(contents.facts().keys(), "key")
-    + contents.lastRenewal().map(time -> ", last written at " + SnapshotDiffPrinter.describeTime(time.truncatedTo(ChronoUnit.SECONDS), now)).orElse("");
- return List.of(age, ClusterFacts.from(ready.plan().facts()).memberStatuses().findAny().isPresent()
-    ? "No running member has a write that this data lacks."
-    : "No etcd member is reachable, so the effect of a restore on current objects is unknown.");
-}
+    private List<String> describeExaminedSnapshot(SnapshotOnHost file, Instant now) {
+        var contents = file.contents().orElseThrow();
+        var age = "The data of " + file.origin() + ": revision "
+                + contents.facts().revision() + ", "
+                + CountFormatter.format(contents.facts().keys(), "key")
+                + contents.lastRenewal()
+                        .map(time -> ", last written at "
+                                + SnapshotDiffPrinter.describeTime(time.truncatedTo(ChronoUnit.SECONDS), now))
+                        .orElse("");
+        return List.of(
+                age,
+                ClusterFacts.from(ready.plan().facts())
+                                .memberStatuses()
+                                .findAny()
+                                .isPresent()
+                        ? "No running member has a write that this data lacks."
+                        : "No etcd member is reachable, so the effect of a restore on current objects is unknown.");
+    }
 
-private List<String> compareWithCluster(Instant now) {
+    private List<String> compareWithCluster(Instant now) {
         if (findRestoredSnapshot().isEmpty()) {
             return List.of();
         }
         var snapshot = findRestoredSnapshot().orElseThrow();
-        var examined = CachingSnapshotReader.of(ready.files()).findOnHost(snapshot).filter(file -> file.contents().isPresent());
-if (examined.isPresent()) {
- return describeExaminedSnapshot(examined.get(), now);
-}
-if (!Files.exists(snapshot)) {
+        var examined = CachingSnapshotReader.of(ready.files())
+                .findOnHost(snapshot)
+                .filter(file -> file.contents().isPresent());
+        if (examined.isPresent()) {
+            return describeExaminedSnapshot(examined.get(), now);
+        }
+        if (!Files.exists(snapshot)) {
             return List.of(
                     "The snapshot is not on this machine, so the effect of a restore on current objects is unknown.");
         }

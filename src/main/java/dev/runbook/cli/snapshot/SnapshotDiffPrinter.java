@@ -76,12 +76,16 @@ public final class SnapshotDiffPrinter implements Consumer<KeyChange> {
         return file + ": revision " + snapshot.revision() + ", "
                 + SnapshotAgeEstimator.findNewestCreationTime(snapshot)
                         .map(instant -> "newest object created at " + describeTime(instant, now))
-.orElse("age unknown because its newest keys have no creation timestamp");
-}
+                        .orElse("age unknown because its newest keys have no creation timestamp");
+    }
 
-public static String describeTime(Instant time, Instant now) {
- return time + " (" + (time.isAfter(now) ? "in the future, which indicates clock skew" : Durations.describe(Duration.between(time, now)) + " ago") + ")";
-}
+    public static String describeTime(Instant time, Instant now) {
+        return time + " ("
+                + (time.isAfter(now)
+                        ? "in the future, which indicates clock skew"
+                        : Durations.describe(Duration.between(time, now)) + " ago")
+                + ")";
+    }
 
     @Override
     public void accept(KeyChange change) {

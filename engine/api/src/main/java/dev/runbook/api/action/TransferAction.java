@@ -75,7 +75,14 @@ public sealed interface TransferAction extends Action {
         public record FileOnHost(String host, String path, Optional<String> address) {}
 
         /** Creates an action that sends a file which no host has yet. */
-        public SendFile(Path source, String path, long size, String sha256, PathAttributes attributes, Optional<BackupStoreFile> stored, Optional<String> sharedAt) {
+        public SendFile(
+                Path source,
+                String path,
+                long size,
+                String sha256,
+                PathAttributes attributes,
+                Optional<BackupStoreFile> stored,
+                Optional<String> sharedAt) {
             this(source, path, size, sha256, attributes, stored, sharedAt, Optional.empty());
         }
 
@@ -86,7 +93,8 @@ public sealed interface TransferAction extends Action {
 
         /** Returns whether the file to upload must exist on the runbook controller. */
         public boolean needsLocalSourceFile() {
-            return heldBy.isEmpty() && stored.filter(BackupStoreFile::requiresDirectDownload).isEmpty();
+            return heldBy.isEmpty()
+                    && stored.filter(BackupStoreFile::requiresDirectDownload).isEmpty();
         }
 
         @Override
@@ -102,9 +110,10 @@ public sealed interface TransferAction extends Action {
         @Override
         public String describe() {
             if (heldBy.isPresent()) {
- return "copy " + heldBy.get().host() + ":" + heldBy.get().path() + " to " + path + " (" + size + " bytes)";
-}
-return "upload " + source.getFileName() + (path.startsWith(RUN_DIRECTORY_PREFIX) ? "" : " to " + path)
+                return "copy " + heldBy.get().host() + ":" + heldBy.get().path() + " to " + path + " (" + size
+                        + " bytes)";
+            }
+            return "upload " + source.getFileName() + (path.startsWith(RUN_DIRECTORY_PREFIX) ? "" : " to " + path)
                     + " (" + size + " bytes"
                     + stored.map(from -> ", directly from " + from + " if the host can reach it")
                             .orElse("") + (sharedAt.isPresent() ? ", once for all hosts)" : ")");

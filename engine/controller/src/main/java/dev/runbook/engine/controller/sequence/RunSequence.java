@@ -1,7 +1,5 @@
 package dev.runbook.engine.controller.sequence;
 
-import java.nio.file.Files;
-import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.RunIdentity;
 import dev.runbook.engine.controller.Engine;
@@ -12,12 +10,13 @@ import dev.runbook.engine.controller.planning.PlanResult.PreparedPlan;
 import dev.runbook.engine.controller.store.RunIdentityGenerator;
 import dev.runbook.engine.language.PrerequisiteRunbook;
 import dev.runbook.engine.language.RunbookLoadRequest;
+import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.plan.UnreachableHostPolicy;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.UnaryOperator;
 
 /**
  * The runs that apply one runbook. If an input file is missing, the runbook that creates it runs first. A
@@ -101,7 +100,8 @@ public record RunSequence(Engine engine, boolean strict, PlanListener listener, 
                     request.runbook() + " was not started because it needs the output of " + first.runbook() + ".");
             return;
         }
-        operator.announce("Applying " + request.runbook() + " with " + (Files.exists(file) ? input.name() + "=" + file : "the result"));
+        operator.announce("Applying " + request.runbook() + " with "
+                + (Files.exists(file) ? input.name() + "=" + file : "the result"));
         var planned = plan(prerequisite.completeRequest(request, file));
         // A host may have responded during the first run, and be unreachable again.
         var responding = findRespondingHosts(withExcludedHosts);
@@ -115,32 +115,35 @@ public record RunSequence(Engine engine, boolean strict, PlanListener listener, 
                 var stale = strategy.findStaleInput(before.plan(), ready.plan());
                 if (stale.isPresent()) {
                     ready.close();
-releaseInput(request, file, false);
-throw new UsageException(stale.get());
+                    releaseInput(request, file, false);
+                    throw new UsageException(stale.get());
                 }
             }
         }
         boolean hasSucceeded = operator.confirmAndApply(planned);
-if (!hasSucceeded && !findRespondingHosts(planned).isEmpty() && Files.exists(file)) {
- engine.store().deleteArtifact(file);
- listener.onNotice("Deleted " + file + ", because it was created without a host that is responding.");
-}
-if (hasSucceeded || !canBeResumed(planned)) {
- releaseInput(request, file, hasSucceeded);
-}
-}
+        if (!hasSucceeded && !findRespondingHosts(planned).isEmpty() && Files.exists(file)) {
+            engine.store().deleteArtifact(file);
+            listener.onNotice("Deleted " + file + ", because it was created without a host that is responding.");
+        }
+        if (hasSucceeded || !canBeResumed(planned)) {
+            releaseInput(request, file, hasSucceeded);
+        }
+    }
 
-private boolean canBeResumed(PlanResult failed) throws UsageException {
- if (!(failed instanceof PreparedPlan ready)) {
-   return false;
- }
- var events = engine.store().readEvents(ready.plan().run().id()).orElse(List.of());
- return !events.isEmpty() && events.stream().noneMatch(event -> event instanceof RunEvent.RunEnded ended && ended.ending() == RunEvent.ExitState.ROLLED_BACK);
-}
+    private boolean canBeResumed(PlanResult failed) throws UsageException {
+        if (!(failed instanceof PreparedPlan ready)) {
+            return false;
+        }
+        var events = engine.store().readEvents(ready.plan().run().id()).orElse(List.of());
+        return !events.isEmpty()
+                && events.stream()
+                        .noneMatch(event -> event instanceof RunEvent.RunEnded ended
+                                && ended.ending() == RunEvent.ExitState.ROLLED_BACK);
+    }
 
-private void releaseInput(RunbookLoadRequest request, Path file, boolean isUsed) {
- listStrategies().forEach(strategy -> strategy.releaseInput(this, request, file, isUsed));
-}
+    private void releaseInput(RunbookLoadRequest request, Path file, boolean isUsed) {
+        listStrategies().forEach(strategy -> strategy.releaseInput(this, request, file, isUsed));
+    }
 
     /** Lets a prerequisite overlap with the attempts to reach the excluded hosts, for which the next run waits. */
     private PlanResult startEarlyIfAllowed(PlanResult planned) {
@@ -160,8 +163,9 @@ private void releaseInput(RunbookLoadRequest request, Path file, boolean isUsed)
         };
     }
 
-    private boolean applyWithRetries(PlanResult planned, RunbookLoadRequest request, boolean isPrerequisite) throws UsageException, IOException {
-if (applyOnce(planned, isPrerequisite)) {
+    private boolean applyWithRetries(PlanResult planned, RunbookLoadRequest request, boolean isPrerequisite)
+            throws UsageException, IOException {
+        if (applyOnce(planned, isPrerequisite)) {
             return true;
         }
         var retries = findRetries(planned);
@@ -171,7 +175,7 @@ if (applyOnce(planned, isPrerequisite)) {
         for (var retry : retries.get().attempts()) {
             operator.announce(retry.announcement());
             var next = plan(request.with(retry.input()));
-if (applyOnce(isPrerequisite ? startEarlyIfAllowed(next) : next, isPrerequisite)) {
+            if (applyOnce(isPrerequisite ? startEarlyIfAllowed(next) : next, isPrerequisite)) {
                 return true;
             }
             if (findRetries(next).isEmpty()) {
@@ -183,11 +187,14 @@ if (applyOnce(isPrerequisite ? startEarlyIfAllowed(next) : next, isPrerequisite)
     }
 
     private boolean applyOnce(PlanResult planned, boolean isPrerequisite) throws UsageException, IOException {
- return isPrerequisite && planned instanceof PreparedPlan ready && listStrategies().stream().anyMatch(strategy -> strategy.canSkipConfirmation(ready))
-   ? operator.applyUnconfirmed(ready) : operator.confirmAndApply(planned);
-}
+        return isPrerequisite
+                        && planned instanceof PreparedPlan ready
+                        && listStrategies().stream().anyMatch(strategy -> strategy.canSkipConfirmation(ready))
+                ? operator.applyUnconfirmed(ready)
+                : operator.confirmAndApply(planned);
+    }
 
-private Optional<SequenceStrategy.Retries> findRetries(PlanResult planned) throws UsageException {
+    private Optional<SequenceStrategy.Retries> findRetries(PlanResult planned) throws UsageException {
         if (planned instanceof PreparedPlan failed) {
             for (var strategy : listStrategies()) {
                 var retries = strategy.findRetries(failed, engine.store());

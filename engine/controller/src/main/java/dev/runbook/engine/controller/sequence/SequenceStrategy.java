@@ -1,6 +1,5 @@
 package dev.runbook.engine.controller.sequence;
 
-import java.nio.file.Path;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.RunIdentity;
 import dev.runbook.engine.controller.Engine;
@@ -12,6 +11,7 @@ import dev.runbook.engine.controller.store.RunStore;
 import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.runtime.plan.Plan;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
@@ -61,14 +61,14 @@ public interface SequenceStrategy {
     Optional<Problem> findStaleInput(Plan prerequisite, Plan next);
 
     /**
- * Removes what a prerequisite has left on the hosts for the next run, which has ended or has not started. Reports a
- * failure as a notice.
- *
- * @param file the file that the prerequisite has created
- * @param isUsed whether the next run has succeeded
- */
-void releaseInput(RunSequence runs, RunbookLoadRequest request, Path file, boolean isUsed);
+     * Removes what a prerequisite has left on the hosts for the next run, which has ended or has not started. Reports a
+     * failure as a notice.
+     *
+     * @param file the file that the prerequisite has created
+     * @param isUsed whether the next run has succeeded
+     */
+    void releaseInput(RunSequence runs, RunbookLoadRequest request, Path file, boolean isUsed);
 
-/** Returns the ways to repeat a plan that has not succeeded, or empty if the plugin does not know the failure. */
+    /** Returns the ways to repeat a plan that has not succeeded, or empty if the plugin does not know the failure. */
     Optional<Retries> findRetries(PreparedPlan failed, RunStore store) throws UsageException;
 }

@@ -19,16 +19,16 @@ final class HostToHostFileTransfer {
     private static final Duration OFFER_TIMEOUT = Duration.ofSeconds(20);
 
     private final RemoteShellNode holder;
-private final String source;
-private final String address;
+    private final String source;
+    private final String address;
     private final SendFile send;
     private final Duration grace;
     private boolean sourceReachable;
 
     HostToHostFileTransfer(RemoteShellNode holder, String source, String address, SendFile send, Duration grace) {
-this.holder = holder;
-this.source = source;
-this.address = address;
+        this.holder = holder;
+        this.source = source;
+        this.address = address;
         this.send = send;
         this.grace = grace;
     }
@@ -54,8 +54,7 @@ this.address = address;
                             "rb_download_from_peer",
                             ScriptArguments.normalizePath(send.path()),
                             ScriptArguments.formatSeconds(send.deadline()),
-                            UrlHostFormatter.formatHostForUrl(
-                                            address) + ":" + offer[0],
+                            UrlHostFormatter.formatHostForUrl(address) + ":" + offer[0],
                             offer[1],
                             offer[2],
                             Long.toString(send.size()),

@@ -60,9 +60,9 @@ record LocalActionExecutor(RemoteShellNode node, SharedFileRegistry shared, Dura
             throws ShellDisconnectedException {
         try {
             if (send.heldBy().isPresent()) {
-return copyFromHolder(run, send, send.heldBy().get(), onProgress, onStatus);
-}
-if (send.needsLocalSourceFile() && Files.size(send.source()) != send.size()) {
+                return copyFromHolder(run, send, send.heldBy().get(), onProgress, onStatus);
+            }
+            if (send.needsLocalSourceFile() && Files.size(send.source()) != send.size()) {
                 return Optional.of(send.source() + " has changed since planning: expected " + send.size() + " bytes");
             }
             try (var shell = node.openReceivingShell(run)) {
@@ -96,35 +96,43 @@ if (send.needsLocalSourceFile() && Files.size(send.source()) != send.size()) {
     }
 
     /** Copies a file that is on another host. The controller relays it only if the hosts cannot transfer it directly. */
-private Optional<String> copyFromHolder(String run, TransferAction.SendFile send, TransferAction.SendFile.FileOnHost file, LongConsumer onProgress, Consumer<String> onStatus)
- throws NodeUnreachableException, ShellDisconnectedException {
- var holder = node.findPeer(file.host());
- if (holder.isPresent() && file.address().isPresent()) {
-   onStatus.accept("downloading from " + file.host());
-   try (var shell = node.openReceivingShell(run)) {
-     var failure = new HostToHostFileTransfer(holder.get(), file.path(), file.address().get(), send, grace).execute(shell, onProgress);
-     if (failure.isEmpty()) {
-        onProgress.accept(send.size());
-        return Optional.empty();
-     }
-     onStatus.accept("download from " + file.host() + " failed (" + failure.get() + "); relaying through this machine instead");
-   }
- }
- try {
-   var relay = new TransferAction.RelayFile(file.host(), file.path(), send.path(), send.deadline());
-   new FileRelay(run, relay, node, cancelled).execute(_ -> onProgress);
-   return Optional.empty();
- } catch (IOException e) {
-   var reason = "cannot copy " + file.path() + " from " + file.host() + ": " + e.getMessage();
-   // Like an upload, a relay is repeated after a lost connection.
-   if (e.getCause() instanceof ShellDisconnectedException) {
-     throw new ShellDisconnectedException(reason);
-   }
-   return Optional.of(reason);
- }
-}
+    private Optional<String> copyFromHolder(
+            String run,
+            TransferAction.SendFile send,
+            TransferAction.SendFile.FileOnHost file,
+            LongConsumer onProgress,
+            Consumer<String> onStatus)
+            throws NodeUnreachableException, ShellDisconnectedException {
+        var holder = node.findPeer(file.host());
+        if (holder.isPresent() && file.address().isPresent()) {
+            onStatus.accept("downloading from " + file.host());
+            try (var shell = node.openReceivingShell(run)) {
+                var failure = new HostToHostFileTransfer(
+                                holder.get(), file.path(), file.address().get(), send, grace)
+                        .execute(shell, onProgress);
+                if (failure.isEmpty()) {
+                    onProgress.accept(send.size());
+                    return Optional.empty();
+                }
+                onStatus.accept("download from " + file.host() + " failed (" + failure.get()
+                        + "); relaying through this machine instead");
+            }
+        }
+        try {
+            var relay = new TransferAction.RelayFile(file.host(), file.path(), send.path(), send.deadline());
+            new FileRelay(run, relay, node, cancelled).execute(_ -> onProgress);
+            return Optional.empty();
+        } catch (IOException e) {
+            var reason = "cannot copy " + file.path() + " from " + file.host() + ": " + e.getMessage();
+            // Like an upload, a relay is repeated after a lost connection.
+            if (e.getCause() instanceof ShellDisconnectedException) {
+                throw new ShellDisconnectedException(reason);
+            }
+            return Optional.of(reason);
+        }
+    }
 
-/** Makes the host download the file directly from a store. Returns the reason for failure, or empty on success. */
+    /** Makes the host download the file directly from a store. Returns the reason for failure, or empty on success. */
     private Optional<String> downloadFromStore(
             TransferAction.SendFile send, RemoteShellSession shell, LongConsumer onProgress, Consumer<String> onStatus)
             throws ShellDisconnectedException {
@@ -156,7 +164,8 @@ private Optional<String> copyFromHolder(String run, TransferAction.SendFile send
             var other = copy.get().holder().name();
             onStatus.accept("downloading from " + other);
             var first = copy.get().send();
-var fetching = new HostToHostFileTransfer(copy.get().holder(), first.path(), first.sharedAt().orElseThrow(), send, grace);
+            var fetching = new HostToHostFileTransfer(
+                    copy.get().holder(), first.path(), first.sharedAt().orElseThrow(), send, grace);
             var failure = fetching.execute(shell, onProgress);
             if (failure.isEmpty()) {
                 return true;

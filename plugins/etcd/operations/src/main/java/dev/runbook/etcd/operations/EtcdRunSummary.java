@@ -1,8 +1,5 @@
 package dev.runbook.etcd.operations;
 
-import java.util.TreeSet;
-import java.nio.file.Files;
-import dev.runbook.etcd.operations.restore.RestoreSnapshot;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.TransferAction;
 import dev.runbook.api.model.ActionResult;
@@ -18,16 +15,19 @@ import dev.runbook.etcd.backup.actions.BackUpSnapshot;
 import dev.runbook.etcd.backup.actions.SnapshotAction;
 import dev.runbook.etcd.backup.actions.StreamSnapshot;
 import dev.runbook.etcd.cluster.model.ControlPlaneRoles;
+import dev.runbook.etcd.cluster.snapshot.SnapshotOnHost;
 import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.core.snapshot.SnapshotFile;
 import dev.runbook.etcd.operations.restore.ReplacedDataFinder;
 import dev.runbook.etcd.operations.restore.RestoreReversal;
+import dev.runbook.etcd.operations.restore.RestoreSnapshot;
 import dev.runbook.etcd.operations.restore.VerifyReplayAction;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 
 /** Describes what is true after a successful run with etcd steps, and what the operator can do next. */
 public final class EtcdRunSummary {
@@ -52,12 +52,15 @@ public final class EtcdRunSummary {
             lines.add("The cluster now has the data of the snapshot."
                     + describeOldData(run).map(sentence -> " " + sentence).orElse(""));
             var holders = listHostsWithOnlyCopy(run.plan());
-if (holders.isEmpty()) {
-lines.add("next: check your workloads, and take a new backup");
-} else {
- lines.add("The recovered data exists only on " + String.join(", ", holders) + ".");
- lines.add("next: check your workloads, and take a backup with " + SuggestedCommand.apply("backup").withInventory().withInputs("to=after-" + run.run() + ".db").inBackticks());
-}
+            if (holders.isEmpty()) {
+                lines.add("next: check your workloads, and take a new backup");
+            } else {
+                lines.add("The recovered data exists only on " + String.join(", ", holders) + ".");
+                lines.add("next: check your workloads, and take a backup with "
+                        + SuggestedCommand.apply("backup")
+                                .withInputs("to=after-" + run.run() + ".db")
+                                .inBackticks());
+            }
         } else {
             for (var event : run.events()) {
                 if (event instanceof RunEvent.ActionEnded ended
@@ -99,23 +102,27 @@ lines.add("next: check your workloads, and take a new backup");
     }
 
     /** Returns the restored hosts if the snapshot was created on one of them, and the controller does not have it. */
-private static Set<String> listHostsWithOnlyCopy(RunPlan plan) {
- var hosts = new TreeSet<String>();
- boolean isOnlyOnHosts = false;
- for (var step : plan.steps()) {
-   for (var host : step.actions().keySet()) {
-     for (var action : step.actionsOn(host)) {
-       if (action instanceof RestoreSnapshot restore) {
-         hosts.add(host);
-         isOnlyOnHosts |= restore.sizeInPlace().isPresent() && restore.origin().filter(file -> Files.exists(Path.of(file))).isEmpty();
-       }
-     }
-   }
- }
- return isOnlyOnHosts ? hosts : Set.of();
-}
+    private static Set<String> listHostsWithOnlyCopy(RunPlan plan) {
+        var hosts = new TreeSet<String>();
+        boolean isOnlyOnHosts = false;
+        for (var step : plan.steps()) {
+            for (var host : step.actions().keySet()) {
+                for (var action : step.actionsOn(host)) {
+                    if (action instanceof RestoreSnapshot restore) {
+                        hosts.add(host);
+                        isOnlyOnHosts |= restore.sizeInPlace().isPresent()
+                                && restore.origin()
+                                        .map(Path::of)
+                                        .filter(SnapshotOnHost::isDownloaded)
+                                        .isEmpty();
+                    }
+                }
+            }
+        }
+        return isOnlyOnHosts ? hosts : Set.of();
+    }
 
-private static boolean hasCommittedRestore(FollowUpCommandSuggester run) {
+    private static boolean hasCommittedRestore(FollowUpCommandSuggester run) {
         return run.isRunCommitted() && run.hasStepWithExecutionRole(ControlPlaneRoles.RESTORES_DATA);
     }
 

@@ -1,11 +1,5 @@
 package dev.runbook.etcd.operations;
 
-import java.util.stream.Stream;
-import java.nio.file.Path;
-import dev.runbook.etcd.operations.restore.CopyDatabase;
-import dev.runbook.etcd.operations.restore.CopyMemberData;
-import dev.runbook.etcd.operations.restore.SalvagedSnapshotCleaner;
-import dev.runbook.engine.controller.sequence.RunSequence;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.RunIdentity;
@@ -13,16 +7,22 @@ import dev.runbook.engine.controller.Engine;
 import dev.runbook.engine.controller.caller.PlanListener;
 import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.controller.planning.PlanResult.PreparedPlan;
+import dev.runbook.engine.controller.sequence.RunSequence;
 import dev.runbook.engine.controller.sequence.SequenceStrategy;
 import dev.runbook.engine.controller.store.RunStore;
 import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.runtime.plan.Plan;
 import dev.runbook.etcd.operations.members.Rejoin;
+import dev.runbook.etcd.operations.restore.CopyDatabase;
+import dev.runbook.etcd.operations.restore.CopyMemberData;
 import dev.runbook.etcd.operations.restore.FailedLogReplay;
 import dev.runbook.etcd.operations.restore.LostQuorumGuard;
+import dev.runbook.etcd.operations.restore.SalvagedSnapshotCleaner;
 import dev.runbook.etcd.operations.restore.TemporaryClusterAction;
 import dev.runbook.etcd.operations.restore.VerifyReplayAction;
+import java.nio.file.Path;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Orders the runs of a rejoin, and guards the runs that create a snapshot for a restore. */
 public final class EtcdSequenceStrategy implements SequenceStrategy {
@@ -41,7 +41,8 @@ public final class EtcdSequenceStrategy implements SequenceStrategy {
     /** Neither a replay nor a salvage modifies the cluster. */
     @Override
     public boolean canSkipConfirmation(PreparedPlan prerequisite) {
-        return Stream.of(VerifyReplayAction.class, CopyMemberData.class, CopyDatabase.class).anyMatch(action -> isOneStepWith(prerequisite, action));
+        return Stream.of(VerifyReplayAction.class, CopyMemberData.class, CopyDatabase.class)
+                .anyMatch(action -> isOneStepWith(prerequisite, action));
     }
 
     private static boolean isOneStepWith(PreparedPlan ready, Class<? extends Action> action) {
@@ -57,11 +58,11 @@ public final class EtcdSequenceStrategy implements SequenceStrategy {
     }
 
     @Override
-public void releaseInput(RunSequence runs, RunbookLoadRequest request, Path file, boolean isUsed) {
- SalvagedSnapshotCleaner.remove(runs, request, file, isUsed);
-}
+    public void releaseInput(RunSequence runs, RunbookLoadRequest request, Path file, boolean isUsed) {
+        SalvagedSnapshotCleaner.remove(runs, request, file, isUsed);
+    }
 
-@Override
+    @Override
     public Optional<Retries> findRetries(PreparedPlan failed, RunStore store) throws UsageException {
         return FailedLogReplay.findRetries(failed, store);
     }

@@ -64,6 +64,7 @@ import dev.runbook.etcd.operations.members.RemoveAddedMember;
 import dev.runbook.etcd.operations.members.RemoveMember;
 import dev.runbook.etcd.operations.restore.AttemptForTrial;
 import dev.runbook.etcd.operations.restore.AwaitTemporaryMembers;
+import dev.runbook.etcd.operations.restore.CheckExamination;
 import dev.runbook.etcd.operations.restore.CheckTrialHost;
 import dev.runbook.etcd.operations.restore.CopyDatabase;
 import dev.runbook.etcd.operations.restore.CopyMemberData;
@@ -199,6 +200,7 @@ public final class ScriptExamples {
                         false),
                 new AwaitTemporaryMembers(SCRATCH, List.of("drill1", "drill2"), MINUTE),
                 new AttemptForTrial(SCRATCH, new AwaitTemporaryMembers(SCRATCH, List.of("trial"), MINUTE)),
+                new CheckExamination(SCRATCH, "/var/lib/runbook-r1/snapshot.db", 1L << 30, MINUTE),
                 new CheckTrialHost(SCRATCH, 1L << 30, 1L << 30, List.of("https://10.0.0.1:6443"), Optional.empty()),
                 new StartTrialApiServer(
                         SCRATCH,

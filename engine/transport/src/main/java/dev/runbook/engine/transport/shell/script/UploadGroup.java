@@ -78,7 +78,8 @@ public record UploadGroup(List<Upload> uploads, WriteGroup writes) {
 
     private static Optional<String> readSmallText(SendFile send) {
         if (send.size() > MAX_FILE_BYTES
-                || send.stored().isPresent() || send.heldBy().isPresent()
+                || send.stored().isPresent()
+                || send.heldBy().isPresent()
                 || send.sharedAt().isPresent()
                 || !PathAction.isStaged(send.path())
                 || !Files.isRegularFile(send.source())) {

@@ -370,8 +370,13 @@ public final class PreflightStep extends ControlPlaneStep<PreflightStep.Paramete
         // The restore needs free space of twice the snapshot size. The disk first holds the snapshot and its compressed
         // copy, and later the snapshot and the restored data.
         // A host that has created the snapshot restores it in place.
-boolean isInPlace = context.snapshots().findOnHost(snapshot.path()).filter(file -> file.host().equals(context.host())).isPresent();
-long needed = Math.max(2 * snapshot.size(), 2 * data.databaseBytes()) + data.walBytes() - (isInPlace ? snapshot.size() : 0);
+        boolean isInPlace = context.snapshots()
+                .findOnHost(snapshot.path())
+                .filter(file -> file.host().equals(context.host()))
+                .isPresent();
+        long needed = Math.max(2 * snapshot.size(), 2 * data.databaseBytes())
+                + data.walBytes()
+                - (isInPlace ? snapshot.size() : 0);
         if (data.freeBytes() < needed) {
             var noSpace = Problem.onHost(
                     context.host(),

@@ -1,6 +1,5 @@
 package dev.runbook.etcd.cluster.downtime;
 
-import dev.runbook.etcd.cluster.model.MemberDataRestore;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.ControllerEvaluatedAction;
 import dev.runbook.api.action.FileAction;
@@ -17,6 +16,7 @@ import dev.runbook.etcd.cluster.containers.ContainerRunningProbe;
 import dev.runbook.etcd.cluster.containers.StopContainers;
 import dev.runbook.etcd.cluster.containers.TerminateContainers;
 import dev.runbook.etcd.cluster.model.ControlPlaneRoles;
+import dev.runbook.etcd.cluster.model.MemberDataRestore;
 import dev.runbook.etcd.cluster.probes.ApiServerRedundancyProbe;
 import dev.runbook.etcd.cluster.probes.AuthenticatedApiRequestProbe;
 import dev.runbook.etcd.cluster.probes.KubeletHeartbeatProbe;
@@ -92,12 +92,15 @@ final class StepDurationEstimator {
                 .map(TransferAction.SendFile.class::cast)
                 .toList();
         long bytes = steps.stream()
- .filter(step -> step.roles().contains(ControlPlaneRoles.RESTORES_DATA))
- .flatMap(step -> step.actions().values().stream().flatMap(List::stream))
- .mapToLong(StepDurationEstimator::findSnapshotSize).max().orElse(0);
+                .filter(step -> step.roles().contains(ControlPlaneRoles.RESTORES_DATA))
+                .flatMap(step -> step.actions().values().stream().flatMap(List::stream))
+                .mapToLong(StepDurationEstimator::findSnapshotSize)
+                .max()
+                .orElse(0);
         // If the plan has no predicted HashKV, the etcd members are queried for their hashes one at a time.
-        long sequentialHashes =
-                restored.stream().filter(send -> !send.needsLocalSourceFile() && send.heldBy().isEmpty()).count();
+        long sequentialHashes = restored.stream()
+                .filter(send -> !send.needsLocalSourceFile() && send.heldBy().isEmpty())
+                .count();
         var transfers = Duration.ZERO;
         for (var step : outageSteps) {
             if (step.roles().contains(ControlPlaneRoles.RESTORES_DATA)) {
@@ -117,13 +120,13 @@ final class StepDurationEstimator {
     }
 
     private static long findSnapshotSize(Action action) {
- if (action instanceof MemberDataRestore restore) {
-   return restore.sizeInPlace().orElse(0L);
- }
- return action instanceof TransferAction.SendFile send ? send.size() : 0;
-}
+        if (action instanceof MemberDataRestore restore) {
+            return restore.sizeInPlace().orElse(0L);
+        }
+        return action instanceof TransferAction.SendFile send ? send.size() : 0;
+    }
 
-static Duration estimate(DowntimeStepSummary step) {
+    static Duration estimate(DowntimeStepSummary step) {
         return step.actions().values().stream()
                 .map(StepDurationEstimator::estimateForHost)
                 .max(Duration::compareTo)

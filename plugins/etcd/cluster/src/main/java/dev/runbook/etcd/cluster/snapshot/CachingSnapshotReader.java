@@ -1,6 +1,5 @@
 package dev.runbook.etcd.cluster.snapshot;
 
-import java.nio.file.Files;
 import dev.runbook.api.model.BackupStoreFile;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SensitiveString;
@@ -44,9 +43,9 @@ public final class CachingSnapshotReader implements SnapshotReader {
         record RemoteSnapshot(SnapshotFacts facts) implements CacheEntry {}
 
         /** A snapshot that is only on a host, where an isolated etcd has examined it. */
-record ExaminedSnapshot(String host, SnapshotOnHost.Contents contents) implements CacheEntry {}
+        record ExaminedSnapshot(String host, SnapshotOnHost.Contents contents) implements CacheEntry {}
 
-record InvalidSnapshot(Problem problem) implements CacheEntry {}
+        record InvalidSnapshot(Problem problem) implements CacheEntry {}
     }
 
     /** The cached snapshots, keyed by the local path of the decompressed snapshot file. */
@@ -94,8 +93,9 @@ record InvalidSnapshot(Problem problem) implements CacheEntry {}
         return switch (getOrLoadEntry(path)) {
             case CacheEntry.LoadedSnapshot good -> new SnapshotReadResult.ValidSnapshot(good.facts());
             case CacheEntry.RemoteSnapshot described -> new SnapshotReadResult.ValidSnapshot(described.facts());
-            case CacheEntry.ExaminedSnapshot examined -> new SnapshotReadResult.ValidSnapshot(examined.contents().facts());
-case CacheEntry.InvalidSnapshot bad -> new SnapshotReadResult.UnusableSnapshot(bad.problem());
+            case CacheEntry.ExaminedSnapshot examined ->
+                new SnapshotReadResult.ValidSnapshot(examined.contents().facts());
+            case CacheEntry.InvalidSnapshot bad -> new SnapshotReadResult.UnusableSnapshot(bad.problem());
         };
     }
 
@@ -106,8 +106,9 @@ case CacheEntry.InvalidSnapshot bad -> new SnapshotReadResult.UnusableSnapshot(b
             switch (entry) {
                 case CacheEntry.LoadedSnapshot loaded -> snapshots.add(loaded.facts());
                 case CacheEntry.RemoteSnapshot described -> snapshots.add(described.facts());
-                case CacheEntry.ExaminedSnapshot examined -> snapshots.add(examined.contents().facts());
-case CacheEntry.InvalidSnapshot _ -> {}
+                case CacheEntry.ExaminedSnapshot examined ->
+                    snapshots.add(examined.contents().facts());
+                case CacheEntry.InvalidSnapshot _ -> {}
             }
         }
         return snapshots;
@@ -128,7 +129,7 @@ case CacheEntry.InvalidSnapshot _ -> {}
                 yield new ExpectedRevisionAndHash(prediction.revision(), OptionalLong.of(prediction.hash()));
             }
             case CacheEntry.ExaminedSnapshot examined -> examined.contents().predict(bump);
-// Predict the restored revision by adding the revision bump to the revision of the last write, which the
+            // Predict the restored revision by adding the revision bump to the revision of the last write, which the
             // backup manifest records. The prediction is a lower bound, because a compaction can make the actual
             // revision higher.
             case CacheEntry.RemoteSnapshot(var facts) ->
@@ -142,17 +143,17 @@ case CacheEntry.InvalidSnapshot _ -> {}
 
     @Override
     public Optional<SnapshotOnHost> findOnHost(Path path) {
- if (!(read(path) instanceof SnapshotReadResult.ValidSnapshot(var facts))) {
-   return Optional.empty();
- }
- return SnapshotOnHost.find(path).filter(file -> file.sha256().equals(facts.sha256()));
-}
+        if (!(read(path) instanceof SnapshotReadResult.ValidSnapshot(var facts))) {
+            return Optional.empty();
+        }
+        return SnapshotOnHost.find(path).filter(file -> file.sha256().equals(facts.sha256()));
+    }
 
-@Override
-public Optional<List<SampledWrite>> sampleWrites(Path path) {
-if (getOrLoadEntry(path) instanceof CacheEntry.ExaminedSnapshot examined) {
- return examined.contents().writes();
-}
+    @Override
+    public Optional<List<SampledWrite>> sampleWrites(Path path) {
+        if (getOrLoadEntry(path) instanceof CacheEntry.ExaminedSnapshot examined) {
+            return examined.contents().writes();
+        }
         if (!(getOrLoadEntry(path) instanceof CacheEntry.LoadedSnapshot(var facts, var _))) {
             return Optional.empty();
         }
@@ -173,7 +174,9 @@ if (getOrLoadEntry(path) instanceof CacheEntry.ExaminedSnapshot examined) {
     public SnapshotFile.SnapshotContents contents(Path path) throws InvalidSnapshotException {
         return switch (getOrLoadEntry(path)) {
             case CacheEntry.LoadedSnapshot good -> good.contents();
-case CacheEntry.ExaminedSnapshot examined -> throw new InvalidSnapshotException(path, new UnreadableFileReason("the snapshot is only on " + examined.host()));
+            case CacheEntry.ExaminedSnapshot examined ->
+                throw new InvalidSnapshotException(
+                        path, new UnreadableFileReason("the snapshot is only on " + examined.host()));
             case CacheEntry.RemoteSnapshot _ ->
                 throw new InvalidSnapshotException(
                         path,
@@ -235,7 +238,8 @@ case CacheEntry.ExaminedSnapshot examined -> throw new InvalidSnapshotException(
     }
 
     private SpaceUsageSummary summarizeSpaceUsage(Path path) {
-        if (getOrLoadEntry(path) instanceof CacheEntry.RemoteSnapshot || getOrLoadEntry(path) instanceof CacheEntry.ExaminedSnapshot) {
+        if (getOrLoadEntry(path) instanceof CacheEntry.RemoteSnapshot
+                || getOrLoadEntry(path) instanceof CacheEntry.ExaminedSnapshot) {
             return new SpaceUsageSummary(0, List.of(), Optional.empty());
         }
         try {
@@ -259,11 +263,14 @@ case CacheEntry.ExaminedSnapshot examined -> throw new InvalidSnapshotException(
             return new CacheEntry.RemoteSnapshot(described.get());
         }
         // The facts name the snapshot by its path, so a record that was moved is not used.
-var examined = SnapshotOnHost.find(path).flatMap(file -> file.contents().filter(contents -> contents.facts().path().equals(path)).map(contents -> new CacheEntry.ExaminedSnapshot(file.host(), contents)));
-if (examined.isPresent() && !Files.exists(path)) {
- return examined.get();
-}
-try {
+        var examined = SnapshotOnHost.find(path)
+                .flatMap(file -> file.contents()
+                        .filter(contents -> contents.facts().path().equals(path))
+                        .map(contents -> new CacheEntry.ExaminedSnapshot(file.host(), contents)));
+        if (examined.isPresent() && !SnapshotOnHost.isDownloaded(path)) {
+            return examined.get();
+        }
+        try {
             var contents = SnapshotFile.open(path).read();
             var summary = contents.summary();
             if (summary.storage().trailer() instanceof SnapshotChecksumResult.Mismatch mismatch) {
@@ -273,7 +280,12 @@ try {
                                 + "), so it was modified after it was saved",
                         "use another copy of the snapshot"));
             }
-            return new CacheEntry.LoadedSnapshot(toSnapshotFacts(path, summary, summary.storage().trailer() instanceof SnapshotChecksumResult.TrailerVerified), contents);
+            return new CacheEntry.LoadedSnapshot(
+                    toSnapshotFacts(
+                            path,
+                            summary,
+                            summary.storage().trailer() instanceof SnapshotChecksumResult.TrailerVerified),
+                    contents);
         } catch (InvalidSnapshotException e) {
             return new CacheEntry.InvalidSnapshot(Problem.onCommandLine(
                     "bad-snapshot",
@@ -286,7 +298,8 @@ try {
         return new SnapshotFacts(
                 path,
                 summary.storage().fileSize(),
-                summary.storage().sha256().orElseThrow(), hasTrailer,
+                summary.storage().sha256().orElseThrow(),
+                hasTrailer,
                 summary.revisions().latest(),
                 summary.clusterVersion(),
                 summary.members().stream()

@@ -24,7 +24,8 @@ import tools.jackson.databind.json.JsonMapper;
  * @param origin the data that the snapshot was made from
  * @param contents what a plan needs to know about the snapshot, or empty if the snapshot was also downloaded
  */
-public record SnapshotOnHost(String run, String host, String path, String sha256, String origin, Optional<Contents> contents) {
+public record SnapshotOnHost(
+        String run, String host, String path, String sha256, String origin, Optional<Contents> contents) {
     /**
      * The contents of a snapshot in which no value is encrypted.
      *
@@ -32,7 +33,12 @@ public record SnapshotOnHost(String run, String host, String path, String sha256
      * @param hashed the revision and the HashKV of that etcd
      * @param lastRenewal when the control plane last renewed its Lease, which dates the data
      */
-    public record Contents(SnapshotFacts facts, OptionalLong bump, ExpectedRevisionAndHash hashed, Optional<List<SampledWrite>> writes, Optional<Instant> lastRenewal) {
+    public record Contents(
+            SnapshotFacts facts,
+            OptionalLong bump,
+            ExpectedRevisionAndHash hashed,
+            Optional<List<SampledWrite>> writes,
+            Optional<Instant> lastRenewal) {
         /** Predicts the result of a restore. The hash is unknown if only one of the two restores has a bump. */
         public ExpectedRevisionAndHash predict(OptionalLong otherBump) {
             if (otherBump.equals(bump)) {
@@ -42,7 +48,10 @@ public record SnapshotOnHost(String run, String host, String path, String sha256
             if (bump.isEmpty() || otherBump.isEmpty()) {
                 return new ExpectedRevisionAndHash(revision, OptionalLong.empty());
             }
-            return new ExpectedRevisionAndHash(revision, OptionalLong.of(RestoredKeyspaceSummary.convertBumpedHash(hashed.hash().orElseThrow(), hashed.revision(), revision)));
+            return new ExpectedRevisionAndHash(
+                    revision,
+                    OptionalLong.of(RestoredKeyspaceSummary.convertBumpedHash(
+                            hashed.hash().orElseThrow(), hashed.revision(), revision)));
         }
     }
 
@@ -54,13 +63,20 @@ public record SnapshotOnHost(String run, String host, String path, String sha256
     /** Returns the record for a path on the controller, or empty if there is no readable record. */
     public static Optional<SnapshotOnHost> find(Path snapshot) {
         try {
-            return Optional.of(JsonMapper.shared().readValue(Files.readString(resolveRecord(snapshot)), SnapshotOnHost.class));
+            return Optional.of(
+                    JsonMapper.shared().readValue(Files.readString(resolveRecord(snapshot)), SnapshotOnHost.class));
         } catch (IOException | JacksonException e) {
             return Optional.empty();
         }
     }
 
+    /** Returns whether the controller has the snapshot itself. */
+    public static boolean isDownloaded(Path snapshot) {
+        return Files.exists(snapshot);
+    }
+
     public void save(Path snapshot) throws IOException, NodeUnreachableException {
-DownloadedFileWriter.replaceAtomically(resolveRecord(snapshot), file -> file.write(JsonMapper.shared().writeValueAsBytes(this)));
+        DownloadedFileWriter.replaceAtomically(
+                resolveRecord(snapshot), file -> file.write(JsonMapper.shared().writeValueAsBytes(this)));
     }
 }

@@ -28,11 +28,11 @@ public interface SnapshotReader {
     List<Path> remoteOnlyBackups();
 
     /** Returns the host that already has a valid snapshot, because an earlier run has created it there. */
-default Optional<SnapshotOnHost> findOnHost(Path path) {
-return Optional.empty();
-}
+    default Optional<SnapshotOnHost> findOnHost(Path path) {
+        return Optional.empty();
+    }
 
-/** Samples the writes in a valid snapshot. Returns empty if the snapshot was not downloaded. */
+    /** Samples the writes in a valid snapshot. Returns empty if the snapshot was not downloaded. */
     default Optional<List<SampledWrite>> sampleWrites(Path path) {
         return Optional.empty();
     }

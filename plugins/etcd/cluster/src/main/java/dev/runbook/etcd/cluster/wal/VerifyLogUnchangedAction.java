@@ -1,6 +1,5 @@
 package dev.runbook.etcd.cluster.wal;
 
-import dev.runbook.etcd.cluster.facts.gather.RemoteWalTail;
 import static dev.runbook.engine.runtime.simulator.SimulatedActionResults.createSuccessResult;
 
 import dev.runbook.api.action.ActionId;
@@ -11,19 +10,17 @@ import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.StoredName;
 import dev.runbook.api.model.SuggestedCommand;
-import dev.runbook.engine.transport.shell.NodeFileReader;
 import dev.runbook.engine.transport.shell.result.ActionResultParser;
-import dev.runbook.engine.transport.shell.wire.ShellDisconnectedException;
 import dev.runbook.engine.transport.shell.wire.Stopwatch;
 import dev.runbook.etcd.cluster.action.ControlPlaneAction;
 import dev.runbook.etcd.cluster.client.TunnelledMemberConnector;
 import dev.runbook.etcd.cluster.facts.MemberDataOnDisk;
+import dev.runbook.etcd.cluster.facts.gather.RemoteWalTail;
 import dev.runbook.etcd.cluster.simulation.ControlPlaneLatencies;
 import dev.runbook.etcd.cluster.simulation.SimulatedControlPlane;
 import dev.runbook.etcd.cluster.simulation.TimedAction;
 import dev.runbook.etcd.core.bbolt.CorruptPageException;
 import dev.runbook.etcd.core.wal.WalTailReader;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
@@ -81,15 +78,18 @@ public record VerifyLogUnchangedAction(String directory, String segment, long te
             var later = names.stream()
                     .filter(name -> name.endsWith(".wal") && name.compareTo(segment) > 0)
                     .sorted();
-            end = new RemoteWalTail(node).read(directory, Stream.concat(Stream.of(segment), later).toList()).getLogEnd();
-} catch (NodeUnreachableException | CorruptPageException e) {
+            end = new RemoteWalTail(node)
+                    .read(directory, Stream.concat(Stream.of(segment), later).toList())
+                    .getLogEnd();
+        } catch (NodeUnreachableException | CorruptPageException e) {
             return ActionResultParser.createFailedResult(
                     "cannot read the write-ahead log in " + directory + ": " + e.getMessage(), watch);
         }
         // Every segment begins with the member's ID.
-if (end.memberId() == 0 || end.offset() == 0) {
- return ActionResultParser.createFailedResult("cannot read the write-ahead log in " + directory + ": a segment is missing or unreadable", watch);
-}
+        if (end.memberId() == 0 || end.offset() == 0) {
+            return ActionResultParser.createFailedResult(
+                    "cannot read the write-ahead log in " + directory + ": a segment is missing or unreadable", watch);
+        }
         // The index is 0 if the last entry is in an earlier segment.
         return end.index() == 0 || (end.index() == index && end.term() == term)
                 ? new ActionResult.SuccessResult(watch.elapsed())

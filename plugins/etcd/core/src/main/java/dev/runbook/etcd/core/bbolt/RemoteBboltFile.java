@@ -47,10 +47,10 @@ public final class RemoteBboltFile<E extends Exception> {
     }
 
     public MetaPage meta() {
-return meta;
-}
+        return meta;
+    }
 
-/** Returns the length of both meta pages in bytes. Every transaction rewrites one of these pages. */
+    /** Returns the length of both meta pages in bytes. Every transaction rewrites one of these pages. */
     public int metaBytes() {
         return 2 * meta.pageSize();
     }

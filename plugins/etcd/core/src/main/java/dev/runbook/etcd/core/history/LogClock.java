@@ -93,7 +93,7 @@ public final class LogClock {
     }
 
     /** Returns the time of the last renewal of a Kubernetes Lease, or empty for any other value. */
-public static Optional<Instant> readRenewTime(MemorySegment lease) {
+    public static Optional<Instant> readRenewTime(MemorySegment lease) {
         try {
             return ObjectState.findProtobufObject(lease)
                     .map(object -> object.getMessage(2).getMessage(4))

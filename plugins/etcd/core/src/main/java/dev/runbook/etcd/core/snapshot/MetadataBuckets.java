@@ -1,43 +1,32 @@
 package dev.runbook.etcd.core.snapshot;
 
-import dev.runbook.etcd.core.bbolt.RemoteBboltFile;
 import dev.runbook.etcd.core.bbolt.CorruptPageException;
-import java.util.function.Function;
-import java.lang.foreign.MemorySegment;
-import dev.runbook.etcd.core.bbolt.BboltBucket;
-import dev.runbook.etcd.core.bbolt.BboltCursor;
-import dev.runbook.etcd.core.bbolt.BboltFile;
-import dev.runbook.etcd.core.bbolt.BboltPageReader;
-import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.core.bbolt.MappedMemoryReader;
-import dev.runbook.etcd.core.bbolt.PageBitmap;
+import dev.runbook.etcd.core.bbolt.RemoteBboltFile;
 import dev.runbook.etcd.core.bbolt.SnapshotFileHash;
 import dev.runbook.etcd.core.identity.Alarm;
 import dev.runbook.etcd.core.identity.Member;
 import dev.runbook.etcd.core.identity.MemberId;
-import dev.runbook.etcd.core.snapshot.SnapshotFile.SnapshotContents;
 import dev.runbook.etcd.core.snapshot.SnapshotSummary.AuthAndMembershipState;
-import dev.runbook.etcd.core.store.Crc32c;
 import dev.runbook.etcd.core.store.KeyRevision;
 import dev.runbook.etcd.core.store.ProtobufFieldReader;
+import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Collects what a snapshot records outside its keys, such as its members, alarms and versions. */
 public final class MetadataBuckets {
-private static final List<String> NAMES = List.of("meta", "cluster", "members", "members_removed", "auth", "alarm");
+    private static final List<String> NAMES = List.of("meta", "cluster", "members", "members_removed", "auth", "alarm");
 
-/** An entry of a bucket, and the function that creates the exception for invalid content. */
-record Entry(MemorySegment key, MemorySegment value, Function<String, CorruptPageException> errors) {}
+    /** An entry of a bucket, and the function that creates the exception for invalid content. */
+    record Entry(MemorySegment key, MemorySegment value, Function<String, CorruptPageException> errors) {}
 
     private final List<Member> members = new ArrayList<>();
     private final List<Alarm> alarms = new ArrayList<>();
@@ -51,47 +40,64 @@ record Entry(MemorySegment key, MemorySegment value, Function<String, CorruptPag
     private @Nullable String clusterVersion;
     private @Nullable String storageVersion;
 
-MetadataBuckets() {}
+    MetadataBuckets() {}
 
-/**
- * Summarizes a snapshot on another host from a few pages. Values that need a pass over the keys are absent or 0: the
- * last bump, and the hash and the entries of {@code snapshot status}. The checksum trailer is not verified.
- *
- * @param liveKeys the number of keys, as a member with this data has counted them
- */
-public static <E extends Exception> SnapshotSummary summarize(RemoteBboltFile<E> database, long size, String sha256, long liveKeys) throws E {
-  var buckets = new MetadataBuckets();
-  for (var name : NAMES) {
-    database.visitEntries(name, new byte[0], (key, value) -> {
-       buckets.read(name, new Entry(key, value, MetadataBuckets::createError));
-       return true;
-    });
-  }
-  var meta = database.meta();
-  return buckets.toSummary(
-     new SnapshotSummary.StorageInfo(size, Optional.of(sha256), SnapshotFileHash.NONE.trailer(), meta.pageSize(), meta.transaction()),
-     readLastRevision(database),
-     OptionalLong.empty(),
-     new SnapshotSummary.SnapshotStatus(0, 0, liveKeys, meta.usedBytes()));
-}
+    /**
+     * Summarizes a snapshot on another host from a few pages. Values that need a pass over the keys are absent or 0: the
+     * last bump, and the hash and the entries of {@code snapshot status}. The checksum trailer is not verified.
+     *
+     * @param liveKeys the number of keys, as a member with this data has counted them
+     */
+    public static <E extends Exception> SnapshotSummary summarize(
+            RemoteBboltFile<E> database, long size, String sha256, long liveKeys) throws E {
+        var buckets = new MetadataBuckets();
+        for (var name : NAMES) {
+            database.visitEntries(name, new byte[0], (key, value) -> {
+                buckets.read(name, new Entry(key, value, MetadataBuckets::createError));
+                return true;
+            });
+        }
+        var meta = database.meta();
+        return buckets.toSummary(
+                new SnapshotSummary.StorageInfo(
+                        size,
+                        Optional.of(sha256),
+                        SnapshotFileHash.NONE.trailer(),
+                        meta.pageSize(),
+                        meta.transaction()),
+                readLastRevision(database),
+                OptionalLong.empty(),
+                new SnapshotSummary.SnapshotStatus(0, 0, liveKeys, meta.usedBytes()));
+    }
 
-/** Returns the main revision of the last entry in the {@code key} bucket, or 0 if there is none. */
-public static <E extends Exception> long readLastRevision(RemoteBboltFile<E> database) throws E {
-  return database.readLastKey("key").map(key -> KeyRevision.readMainRevision(MemorySegment.ofArray(key), MetadataBuckets::createError)).orElse(0L);
-}
+    /** Returns the main revision of the last entry in the {@code key} bucket, or 0 if there is none. */
+    public static <E extends Exception> long readLastRevision(RemoteBboltFile<E> database) throws E {
+        return database.readLastKey("key")
+                .map(key -> KeyRevision.readMainRevision(MemorySegment.ofArray(key), MetadataBuckets::createError))
+                .orElse(0L);
+    }
 
-private static CorruptPageException createError(String reason) {
-  return new CorruptPageException(0, 0, reason);
-}
+    private static CorruptPageException createError(String reason) {
+        return new CorruptPageException(0, 0, reason);
+    }
 
-SnapshotSummary toSummary(SnapshotSummary.StorageInfo storage, long lastRevision, OptionalLong bump, SnapshotSummary.SnapshotStatus status) {
-  members.sort(Comparator.comparing(Member::id));
-  return new SnapshotSummary(storage,
-     new SnapshotSummary.RevisionInfo(lastRevision, scheduledCompact, finishedCompact, bump),
-     new SnapshotSummary.AppliedRaftPosition(consistentIndex, term),
-     status, members, Optional.ofNullable(clusterVersion), Optional.ofNullable(storageVersion), alarms,
-     new AuthAndMembershipState(downgradeTo, authEnabled, removed));
-}
+    SnapshotSummary toSummary(
+            SnapshotSummary.StorageInfo storage,
+            long lastRevision,
+            OptionalLong bump,
+            SnapshotSummary.SnapshotStatus status) {
+        members.sort(Comparator.comparing(Member::id));
+        return new SnapshotSummary(
+                storage,
+                new SnapshotSummary.RevisionInfo(lastRevision, scheduledCompact, finishedCompact, bump),
+                new SnapshotSummary.AppliedRaftPosition(consistentIndex, term),
+                status,
+                members,
+                Optional.ofNullable(clusterVersion),
+                Optional.ofNullable(storageVersion),
+                alarms,
+                new AuthAndMembershipState(downgradeTo, authEnabled, removed));
+    }
 
     void read(String bucket, Entry entry) {
         switch (bucket) {
@@ -115,8 +121,10 @@ SnapshotSummary toSummary(SnapshotSummary.StorageInfo storage, long lastRevision
         switch (MappedMemoryReader.decodeUtf8(entry.key())) {
             case "consistent_index" -> consistentIndex = readLongValue(entry);
             case "term" -> term = OptionalLong.of(readLongValue(entry));
-            case "scheduledCompactRev" -> scheduledCompact = OptionalLong.of(KeyRevision.readMainRevision(entry.value(), entry.errors()));
-            case "finishedCompactRev" -> finishedCompact = OptionalLong.of(KeyRevision.readMainRevision(entry.value(), entry.errors()));
+            case "scheduledCompactRev" ->
+                scheduledCompact = OptionalLong.of(KeyRevision.readMainRevision(entry.value(), entry.errors()));
+            case "finishedCompactRev" ->
+                finishedCompact = OptionalLong.of(KeyRevision.readMainRevision(entry.value(), entry.errors()));
             case "storageVersion" -> storageVersion = MappedMemoryReader.decodeUtf8(entry.value());
             default -> {}
         }
@@ -125,8 +133,7 @@ SnapshotSummary toSummary(SnapshotSummary.StorageInfo storage, long lastRevision
     private static long readLongValue(Entry entry) {
         long length = entry.value().byteSize();
         if (length != Long.BYTES) {
-            throw entry.errors().apply(
-                    "an integer in the 'meta' bucket has an invalid length of " + length + " bytes");
+            throw entry.errors().apply("an integer in the 'meta' bucket has an invalid length of " + length + " bytes");
         }
         return MappedMemoryReader.readBigEndian64(entry.value(), 0);
     }

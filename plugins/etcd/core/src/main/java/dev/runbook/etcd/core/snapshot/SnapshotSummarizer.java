@@ -8,25 +8,12 @@ import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.core.bbolt.MappedMemoryReader;
 import dev.runbook.etcd.core.bbolt.PageBitmap;
 import dev.runbook.etcd.core.bbolt.SnapshotFileHash;
-import dev.runbook.etcd.core.identity.Alarm;
-import dev.runbook.etcd.core.identity.Member;
-import dev.runbook.etcd.core.identity.MemberId;
 import dev.runbook.etcd.core.snapshot.SnapshotFile.SnapshotContents;
-import dev.runbook.etcd.core.snapshot.SnapshotSummary.AuthAndMembershipState;
 import dev.runbook.etcd.core.store.Crc32c;
-import dev.runbook.etcd.core.store.KeyRevision;
-import dev.runbook.etcd.core.store.ProtobufFieldReader;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JacksonException;
-import tools.jackson.databind.json.JsonMapper;
 
 /** Summarizes a snapshot in one pass over its buckets, while another thread hashes the file. */
 final class SnapshotSummarizer {
@@ -116,11 +103,14 @@ final class SnapshotSummarizer {
     private SnapshotSummary buildSummary(SnapshotFileHash hash, KeyspaceView keys) {
         var scan = keys.scan();
         var meta = database.pageReader().meta();
-        
+
         long liveKeys = keys.restoredKeyspaceSummary().liveKeys() + (scan.bump.isPresent() ? 1 : 0);
-        return metadata.toSummary(new SnapshotSummary.StorageInfo(
+        return metadata.toSummary(
+                new SnapshotSummary.StorageInfo(
                         file.size(), hash.sha256(), hash.trailer(), meta.pageSize(), meta.transaction()),
-                scan.lastRevision, scan.bump,
-                new SnapshotSummary.SnapshotStatus(statusHash, entries + scan.entryCount(), liveKeys, meta.usedBytes()));
+                scan.lastRevision,
+                scan.bump,
+                new SnapshotSummary.SnapshotStatus(
+                        statusHash, entries + scan.entryCount(), liveKeys, meta.usedBytes()));
     }
 }

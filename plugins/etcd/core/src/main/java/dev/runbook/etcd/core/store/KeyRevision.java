@@ -1,11 +1,11 @@
 package dev.runbook.etcd.core.store;
 
-import dev.runbook.etcd.core.bbolt.CorruptPageException;
-import java.util.function.Function;
 import dev.runbook.etcd.core.bbolt.BboltCursor;
+import dev.runbook.etcd.core.bbolt.CorruptPageException;
 import dev.runbook.etcd.core.bbolt.MappedMemoryReader;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
+import java.util.function.Function;
 
 /**
  * The revision of a single change, which etcd uses as the key in the {@code key} bucket (etcd:
@@ -55,10 +55,10 @@ public record KeyRevision(long main, long sub, boolean tombstone) {
      * {@code key} bucket.
      */
     public static long readMainRevision(BboltCursor cursor) {
-return readMainRevision(cursor.value(), cursor::createCorruptionError);
-}
+        return readMainRevision(cursor.value(), cursor::createCorruptionError);
+    }
 
-public static long readMainRevision(MemorySegment value, Function<String, CorruptPageException> errors) {
+    public static long readMainRevision(MemorySegment value, Function<String, CorruptPageException> errors) {
         if (value.byteSize() < Long.BYTES || MappedMemoryReader.readBigEndian64(value, 0) < 0) {
             throw errors.apply("a value in the 'meta' bucket is not a valid revision");
         }

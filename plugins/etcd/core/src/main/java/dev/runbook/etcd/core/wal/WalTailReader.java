@@ -25,25 +25,25 @@ public final class WalTailReader {
     private boolean damaged;
 
     /** Returns an independent reader at the same position. */
-public WalTailReader copy() {
-var copy = new WalTailReader();
-copy.pendingBytes = pendingBytes;
-copy.memberId = memberId;
-copy.clusterId = clusterId;
-copy.term = term;
-copy.index = index;
-copy.lastWrite = lastWrite;
-copy.votedTerm = votedTerm;
-copy.votedFor = votedFor;
-copy.commit = commit;
-copy.offset = offset;
-copy.crc = crc;
-copy.ended = ended;
-copy.damaged = damaged;
-return copy;
-}
+    public WalTailReader copy() {
+        var copy = new WalTailReader();
+        copy.pendingBytes = pendingBytes;
+        copy.memberId = memberId;
+        copy.clusterId = clusterId;
+        copy.term = term;
+        copy.index = index;
+        copy.lastWrite = lastWrite;
+        copy.votedTerm = votedTerm;
+        copy.votedFor = votedFor;
+        copy.commit = commit;
+        copy.offset = offset;
+        copy.crc = crc;
+        copy.ended = ended;
+        copy.damaged = damaged;
+        return copy;
+    }
 
-public void startNextSegment() {
+    public void startNextSegment() {
         pendingBytes = new byte[0];
         offset = 0;
         ended = false;

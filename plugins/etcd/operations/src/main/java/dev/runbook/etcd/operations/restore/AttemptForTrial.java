@@ -22,7 +22,8 @@ import java.util.List;
 public record AttemptForTrial(RemoteTemporaryDirectory scratch, Preparation action) implements TemporaryClusterAction {
     /** An action that calls a shell function, and can be confined to the temporary directory. */
     public sealed interface Preparation extends PluginAction
-            permits CheckTrialHost, CheckExamination,
+            permits CheckTrialHost,
+                    CheckExamination,
                     DisableAuthentication,
                     RestoreSnapshot,
                     StartTemporaryMember,

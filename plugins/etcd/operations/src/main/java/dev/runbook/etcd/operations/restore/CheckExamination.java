@@ -2,13 +2,13 @@ package dev.runbook.etcd.operations.restore;
 
 import static dev.runbook.engine.runtime.simulator.SimulatedActionResults.createSuccessResult;
 import static dev.runbook.engine.transport.shell.script.ScriptArguments.normalizePath;
-import static dev.runbook.engine.transport.shell.script.ScriptArguments.formatSeconds;
-import java.time.Duration;
+
 import dev.runbook.api.action.ActionId;
-import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.action.ShellCall;
+import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.StoredName;
 import dev.runbook.etcd.cluster.simulation.SimulatedControlPlane;
+import java.time.Duration;
 
 /**
  * Checks that an isolated etcd can examine a snapshot on its host. The host must have room for another copy, and no
@@ -21,7 +21,8 @@ public record CheckExamination(RemoteTemporaryDirectory scratch, String path, lo
         implements TemporaryClusterAction, AttemptForTrial.Preparation {
     @Override
     public String describe() {
-        return "check that " + path + " has no encrypted values, and that " + (disk >> 20) + " MiB of disk space are free";
+        return "check that " + path + " has no encrypted values, and that " + (disk >> 20)
+                + " MiB of disk space are free";
     }
 
     @Override

@@ -2,38 +2,38 @@ package dev.runbook.etcd.operations.restore;
 
 import static dev.runbook.engine.runtime.simulator.SimulatedActionResults.createSuccessResult;
 import static dev.runbook.engine.transport.shell.script.ScriptArguments.normalizePath;
-import static dev.runbook.engine.transport.shell.script.ScriptArguments.formatSeconds;
+
 import dev.runbook.api.action.ActionId;
-import dev.runbook.api.model.ActionResult;
-import dev.runbook.api.action.ShellCall;
-import dev.runbook.api.model.StoredName;
-import dev.runbook.etcd.cluster.simulation.SimulatedControlPlane;
 import dev.runbook.api.action.Execution;
-import dev.runbook.api.action.PluginQuery;
 import dev.runbook.api.action.HostQuery;
-import dev.runbook.api.model.HostQueryResult;
-import dev.runbook.api.action.SimulatedHost;
 import dev.runbook.api.action.NodeUnreachableException;
-import dev.runbook.engine.transport.shell.RemoteShellNode;
-import dev.runbook.engine.transport.shell.NodeFileReader;
-import dev.runbook.engine.transport.shell.DownloadedFileWriter;
-import dev.runbook.engine.transport.shell.result.ActionResultParser;
-import dev.runbook.engine.transport.shell.wire.ShellDisconnectedException;
+import dev.runbook.api.action.PluginQuery;
+import dev.runbook.api.action.ShellCall;
+import dev.runbook.api.action.SimulatedHost;
+import dev.runbook.api.model.ActionResult;
+import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.Sha256;
-import dev.runbook.etcd.cluster.snapshot.SnapshotOnHost;
-import dev.runbook.etcd.cluster.snapshot.CachingSnapshotReader;
-import dev.runbook.etcd.cluster.facts.gather.RemoteDatabase;
-import dev.runbook.etcd.core.snapshot.MetadataBuckets;
-import dev.runbook.etcd.core.copies.DatabaseSampler;
-import dev.runbook.etcd.core.bbolt.CorruptPageException;
+import dev.runbook.api.model.StoredName;
+import dev.runbook.engine.crypto.DecodingStreams;
+import dev.runbook.engine.transport.shell.DownloadedFileWriter;
+import dev.runbook.engine.transport.shell.NodeFileReader;
+import dev.runbook.engine.transport.shell.RemoteShellNode;
+import dev.runbook.engine.transport.shell.result.ActionResultParser;
+import dev.runbook.engine.transport.shell.wire.ProgressOutputStream;
+import dev.runbook.engine.transport.shell.wire.ShellDisconnectedException;
+import dev.runbook.engine.transport.shell.wire.Stopwatch;
 import dev.runbook.etcd.cluster.client.EtcdMemberClient;
 import dev.runbook.etcd.cluster.client.MemberUnreachableException;
+import dev.runbook.etcd.cluster.facts.gather.RemoteDatabase;
 import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
-import dev.runbook.etcd.core.history.LogClock;
-import dev.runbook.engine.transport.shell.wire.ProgressOutputStream;
-import dev.runbook.engine.crypto.DecodingStreams;
+import dev.runbook.etcd.cluster.simulation.SimulatedControlPlane;
+import dev.runbook.etcd.cluster.snapshot.CachingSnapshotReader;
+import dev.runbook.etcd.cluster.snapshot.SnapshotOnHost;
 import dev.runbook.etcd.cluster.snapshot.SnapshotReader.ExpectedRevisionAndHash;
-import dev.runbook.engine.transport.shell.wire.Stopwatch;
+import dev.runbook.etcd.core.bbolt.CorruptPageException;
+import dev.runbook.etcd.core.copies.DatabaseSampler;
+import dev.runbook.etcd.core.history.LogClock;
+import dev.runbook.etcd.core.snapshot.MetadataBuckets;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
@@ -54,7 +54,13 @@ import java.util.OptionalLong;
  * @param examination the member that runs on a restored copy, or empty to download the snapshot
  */
 @StoredName("temporary.record-snapshot")
-public record RecordSnapshotOnHost(RemoteTemporaryDirectory scratch, String path, Path target, String origin, Optional<Examination> examination, Duration deadline)
+public record RecordSnapshotOnHost(
+        RemoteTemporaryDirectory scratch,
+        String path,
+        Path target,
+        String origin,
+        Optional<Examination> examination,
+        Duration deadline)
         implements TemporaryClusterAction {
     /**
      * An isolated member on a restored copy of the snapshot.
@@ -113,7 +119,8 @@ public record RecordSnapshotOnHost(RemoteTemporaryDirectory scratch, String path
                 var note = record(context);
                 return new ActionResult.SuccessResult(watch.elapsed(), note);
             } catch (IOException e) {
-                return ActionResultParser.createFailedResult("cannot read " + path + " for the plan: " + e.getMessage(), watch);
+                return ActionResultParser.createFailedResult(
+                        "cannot read " + path + " for the plan: " + e.getMessage(), watch);
             }
         };
     }
@@ -123,15 +130,19 @@ public record RecordSnapshotOnHost(RemoteTemporaryDirectory scratch, String path
         if (!(context.host() instanceof RemoteShellNode node)) {
             throw new IOException("the connection to the host cannot transfer files");
         }
-        var result = node.query(List.<HostQuery>of(new SnapshotQuery(directory(), path)), deadline).getFirst();
-        if (!(result instanceof HostQueryResult.TextResult(var text)) || !text.matches("(?s)[0-9a-f]{64} \\d{1,18} .*")) {
-            throw new IOException(result instanceof HostQueryResult.QueryFailure(var reason) ? reason : "the file is missing");
+        var result = node.query(List.<HostQuery>of(new SnapshotQuery(directory(), path)), deadline)
+                .getFirst();
+        if (!(result instanceof HostQueryResult.TextResult(var text))
+                || !text.matches("(?s)[0-9a-f]{64} \\d{1,18} .*")) {
+            throw new IOException(
+                    result instanceof HostQueryResult.QueryFailure(var reason) ? reason : "the file is missing");
         }
         var fields = text.split(" ", 3);
         var sha256 = fields[0];
         long size = Long.parseLong(fields[1]);
         Optional<SnapshotOnHost.Contents> contents = Optional.empty();
-        var obstacle = Optional.of(fields[2].lines().findFirst().orElse("").strip()).filter(reason -> !reason.equals("-"));
+        var obstacle =
+                Optional.of(fields[2].lines().findFirst().orElse("").strip()).filter(reason -> !reason.equals("-"));
         if (examination.isPresent() && obstacle.isEmpty()) {
             context.reportStatus("waiting for the KV hash");
             try {
@@ -156,8 +167,13 @@ public record RecordSnapshotOnHost(RemoteTemporaryDirectory scratch, String path
         }
         // Leases expire on the member, so every query names the revision at which the member has started.
         var revisions = summary.revisions();
-        long revision = Math.max(revisions.latest() + copy.bump().orElse(0), Math.max(revisions.scheduledCompact().orElse(1), revisions.finishedCompact().orElse(1)));
-        try (var member = EtcdMemberClient.open(node, new EtcdConnectionConfig(directory(), copy.clientPort(), Optional.empty()))) {
+        long revision = Math.max(
+                revisions.latest() + copy.bump().orElse(0),
+                Math.max(
+                        revisions.scheduledCompact().orElse(1),
+                        revisions.finishedCompact().orElse(1)));
+        try (var member = EtcdMemberClient.open(
+                node, new EtcdConnectionConfig(directory(), copy.clientPort(), Optional.empty()))) {
             long keys = member.countKeys(revision);
             if (keys == 0) {
                 // The hash of such a store depends on the progress of its compaction.
@@ -165,21 +181,27 @@ public record RecordSnapshotOnHost(RemoteTemporaryDirectory scratch, String path
             }
             var hash = OptionalLong.of(member.computeHashAt(revision).hash());
             // The host has appended the checksum, and the restore tool on that host verifies it.
-            var facts = CachingSnapshotReader.toSnapshotFacts(target, MetadataBuckets.summarize(database, size, sha256, keys), true);
+            var facts = CachingSnapshotReader.toSnapshotFacts(
+                    target, MetadataBuckets.summarize(database, size, sha256, keys), true);
             return new SnapshotOnHost.Contents(
                     facts,
                     copy.bump(),
                     new ExpectedRevisionAndHash(revision, hash),
                     DatabaseSampler.sampleWrites(database, facts.revision()),
-                    member.readValue(copy.leaseKey()).map(MemorySegment::ofArray).flatMap(LogClock::readRenewTime));
+                    member.readValue(copy.leaseKey())
+                            .map(MemorySegment::ofArray)
+                            .flatMap(LogClock::readRenewTime));
         }
     }
 
-    private void download(Execution.Context context, RemoteShellNode node, long size, String sha256) throws IOException, NodeUnreachableException {
+    private void download(Execution.Context context, RemoteShellNode node, long size, String sha256)
+            throws IOException, NodeUnreachableException {
         DownloadedFileWriter.replaceAtomically(target, file -> {
             var digest = Sha256.newDigest();
-            try (var bytes = DecodingStreams.limitSize(NodeFileReader.open(node, path), size, () -> new IOException("the file has grown"))) {
-                bytes.transferTo(new ProgressOutputStream(new DigestOutputStream(file, digest), count -> context.reportTransfer(count, size)));
+            try (var bytes = DecodingStreams.limitSize(
+                    NodeFileReader.open(node, path), size, () -> new IOException("the file has grown"))) {
+                bytes.transferTo(new ProgressOutputStream(
+                        new DigestOutputStream(file, digest), count -> context.reportTransfer(count, size)));
             } catch (ShellDisconnectedException e) {
                 throw new IOException(e.getMessage(), e);
             }

@@ -1,13 +1,9 @@
 package dev.runbook.etcd.operations.restore;
 
-import java.util.OptionalLong;
-import dev.runbook.etcd.cluster.facts.ApiServerFacts;
-import dev.runbook.etcd.cluster.binaries.EtcdctlLocator;
-import dev.runbook.engine.controller.store.RunIdentityGenerator;
-import dev.runbook.api.model.PathAttributes;
-import dev.runbook.api.action.FileAction;
 import dev.runbook.api.action.Action;
+import dev.runbook.api.action.FileAction;
 import dev.runbook.api.action.TransferAction;
+import dev.runbook.api.model.PathAttributes;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.ControllerFileAccess;
@@ -21,12 +17,15 @@ import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.api.step.StepOutputDeclaration;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.api.step.ValueType;
+import dev.runbook.engine.controller.store.RunIdentityGenerator;
 import dev.runbook.engine.formats.text.CountFormatter;
 import dev.runbook.etcd.cluster.binaries.EtcdServerBinary;
+import dev.runbook.etcd.cluster.binaries.EtcdctlLocator;
 import dev.runbook.etcd.cluster.binaries.SnapshotRestoreBinary;
 import dev.runbook.etcd.cluster.datadir.DataConflict;
 import dev.runbook.etcd.cluster.datadir.DataDiskChecks;
 import dev.runbook.etcd.cluster.datadir.RecoverySource;
+import dev.runbook.etcd.cluster.facts.ApiServerFacts;
 import dev.runbook.etcd.cluster.facts.ClusterFactRequest;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberDataOnDisk;
@@ -48,6 +47,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.StringJoiner;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -109,8 +109,8 @@ public final class RecoverMemberDataStep extends ControlPlaneStep<RecoverMemberD
                 Parameters.class,
                 "Creates a snapshot from member data on disk, for example after a loss of quorum. Copies the data of"
                         + " the member with the most up-to-date log, replays the entire log on the copy with an"
-                        + " isolated etcd, and saves the resulting snapshot on the controller. The original member data"
-                        + " is not modified.",
+                        + " isolated etcd, and saves the resulting snapshot on the controller. A snapshot that is only the"
+                        + " input of a restore (`from`) stays on its host. The original member data is not modified.",
                 StepExecutionRole.MUST_RUN);
     }
 
@@ -258,9 +258,9 @@ public final class RecoverMemberDataStep extends ControlPlaneStep<RecoverMemberD
                         + SuggestedCommand.of("doctor", "--backups", "STORE").inBackticks()
                         + " shows whether a backup is newer");
             }
-if (staysOnHost()) {
- findReasonToDownload().ifPresent(reason -> notes.add("the snapshot is also downloaded, " + reason));
-}
+            if (staysOnHost()) {
+                findReasonToDownload().ifPresent(reason -> notes.add("the snapshot is also downloaded, " + reason));
+            }
             return notes;
         }
 
@@ -282,9 +282,9 @@ if (staysOnHost()) {
         private List<Action> planWalReplay(SnapshotRestoreBinary server) {
             long memory = best.data().databaseBytes() + TemporaryMemberResources.MEMORY;
             // The member that examines the result uses the first two numbers.
-int port = TemporaryMemberResources.FIRST_PORT + 2;
-var directory = staysOnHost() ? context.run().resolveRunDirectoryIn(parameters.workDir()) : scratch.path();
-var snapshot = directory + "/snapshot.db";
+            int port = TemporaryMemberResources.FIRST_PORT + 2;
+            var directory = staysOnHost() ? context.run().resolveRunDirectoryIn(parameters.workDir()) : scratch.path();
+            var snapshot = directory + "/snapshot.db";
             var member = new StartTemporaryMember(
                     scratch,
                     new EtcdTool.ResourceLimitedBinary(server.tool(), memory),
@@ -298,72 +298,101 @@ var snapshot = directory + "/snapshot.db";
                     timeout.multipliedBy(2),
                     true);
             var actions = new ArrayList<>(List.<Action>of(
- createTemporaryDirectoryAction(best.data().logBytes() + TemporaryMemberResources.WAL, memory),
- new CopyMemberData(scratch, MEMBER_NAME, best.data().files(), timeout),
- new VerifyLogUnchangedAction(best.data()),
- member,
- new AwaitTemporaryMembers(scratch, List.of(MEMBER_NAME), timeout)));
-if (staysOnHost()) {
- actions.add(new FileAction.CreateDirectory(directory, PathAttributes.PRIVATE_DIRECTORY));
-}
-actions.add(new SaveTemporaryMemberData(scratch, MEMBER_NAME, snapshot, timeout, planFallback()));
-actions.addAll(staysOnHost() ? planExamination(snapshot) : List.of(new TransferAction.FetchFile(snapshot, target, timeout)));
-actions.add(new RemoveTemporaryDirectory(scratch));
-return actions;
-}
+                    createTemporaryDirectoryAction(best.data().logBytes() + TemporaryMemberResources.WAL, memory),
+                    new CopyMemberData(scratch, MEMBER_NAME, best.data().files(), timeout),
+                    new VerifyLogUnchangedAction(best.data()),
+                    member,
+                    new AwaitTemporaryMembers(scratch, List.of(MEMBER_NAME), timeout)));
+            if (staysOnHost()) {
+                actions.add(new FileAction.CreateDirectory(directory, PathAttributes.PRIVATE_DIRECTORY));
+            }
+            actions.add(new SaveTemporaryMemberData(scratch, MEMBER_NAME, snapshot, timeout, planFallback()));
+            actions.addAll(
+                    staysOnHost()
+                            ? planExamination(snapshot)
+                            : List.of(new TransferAction.FetchFile(snapshot, target, timeout)));
+            actions.add(new RemoveTemporaryDirectory(scratch));
+            return actions;
+        }
 
-/** Returns whether the snapshot is only the input of a restore, which can then use it in place. */
-private boolean staysOnHost() {
- return parameters.to().isPresent()
-   && target.startsWith(context.run().artifacts().resolveSibling(""))
-   && !parameters.copiesOnly()
-   && best.etcd().isPresent()
-   && context.facts().member().isPresent()
-   && context.facts().identity().uid() == 0
-   && !RunIdentityGenerator.isSimulatedRunId(context.run().id());
-}
+        /** Returns whether the snapshot is only the input of a restore, which can then use it in place. */
+        private boolean staysOnHost() {
+            return parameters.to().isPresent()
+                    && target.startsWith(context.run().artifacts().resolveSibling(""))
+                    && !parameters.copiesOnly()
+                    && best.etcd().isPresent()
+                    && context.facts().member().isPresent()
+                    && context.facts().identity().uid() == 0
+                    && !RunIdentityGenerator.isSimulatedRunId(context.run().id());
+        }
 
-/** Returns why the plan of the restore needs the complete snapshot on the controller. */
-private Optional<String> findReasonToDownload() {
- var sources = survivors.ranked().stream().filter(CandidateDataDirectory::ownData).map(CandidateDataDirectory::host).toList();
- boolean hasEveryWrite = best.ownData()
-    && best.equals(survivors.ranked().getFirst())
-    && survivors.ranked().stream().allMatch(best::hasHistoryOf)
-    && context.cluster().hosts().values().stream().allMatch(host -> host.memberStatus().isEmpty() || sources.contains(host.host()));
- if (survivors.leader().isPresent() || (!hasEveryWrite && context.cluster().memberStatuses().findAny().isPresent())) {
-   return Optional.of("to compare it with the running members");
- }
- if (context.cluster().hosts().values().stream().anyMatch(host -> host.encryption().isPresent())) {
-   return Optional.of("to check its encryption keys");
- }
- if (TrialPlanner.findRestoreTool(context.facts()).isEmpty() || EtcdctlLocator.find(context.facts()).isEmpty()) {
-   return Optional.of("because " + best.host() + " lacks the etcd tools to examine it");
- }
- return Optional.empty();
-}
+        /** Returns why the plan of the restore needs the complete snapshot on the controller. */
+        private Optional<String> findReasonToDownload() {
+            var sources = survivors.ranked().stream()
+                    .filter(CandidateDataDirectory::ownData)
+                    .map(CandidateDataDirectory::host)
+                    .toList();
+            boolean hasEveryWrite = best.ownData()
+                    && best.equals(survivors.ranked().getFirst())
+                    && survivors.ranked().stream().allMatch(best::hasHistoryOf)
+                    && context.cluster().hosts().values().stream()
+                            .allMatch(host -> host.memberStatus().isEmpty() || sources.contains(host.host()));
+            if (survivors.leader().isPresent()
+                    || (!hasEveryWrite
+                            && context.cluster().memberStatuses().findAny().isPresent())) {
+                return Optional.of("to compare it with the running members");
+            }
+            if (context.cluster().hosts().values().stream()
+                    .anyMatch(host -> host.encryption().isPresent())) {
+                return Optional.of("to check its encryption keys");
+            }
+            if (TrialPlanner.findRestoreTool(context.facts()).isEmpty()
+                    || EtcdctlLocator.find(context.facts()).isEmpty()) {
+                return Optional.of("because " + best.host() + " lacks the etcd tools to examine it");
+            }
+            return Optional.empty();
+        }
 
-/**
- * Plans how the controller learns what is in the snapshot. The member that has replayed the log cannot tell, because
- * a restore with a bump changes the KV hash, and because its leases expire while it runs.
- */
-private List<Action> planExamination(String snapshot) {
- var actions = new ArrayList<Action>();
- Optional<RecordSnapshotOnHost.Examination> examination = Optional.empty();
- if (findReasonToDownload().isEmpty()) {
-   // The replay can add at most the log to the database.
-   long size = best.data().databaseBytes() + best.data().logBytes();
-   var bump = TrialPlanner.findRestoreTool(context.facts()).orElseThrow().version().canBumpRevision() ? OptionalLong.of(RevisionBump.MARGIN_FOR_UNKNOWN_REVISION) : OptionalLong.empty();
-   long disk = size + TemporaryMemberResources.WAL + TemporaryMemberResources.DISK_MARGIN;
-   actions.add(new AttemptForTrial(scratch, new CheckExamination(scratch, snapshot, disk, timeout)));
-   for (var action : RestoreTrial.startMember(context, scratch, snapshot, size, best.data().revision().orElse(1L), bump, EtcdctlLocator.find(context.facts()))) {
-     actions.add(new AttemptForTrial(scratch, action));
-   }
-   var prefix = context.facts().apiServer().map(ApiServerFacts::keyPrefix).orElse("/registry/");
-   examination = Optional.of(new RecordSnapshotOnHost.Examination(TemporaryMemberResources.FIRST_PORT, bump, prefix + "leases/kube-system/kube-controller-manager"));
- }
- actions.add(new RecordSnapshotOnHost(scratch, snapshot, target, best.name(), examination, timeout));
- return actions;
-}
+        /**
+         * Plans how the controller learns what is in the snapshot. The member that has replayed the log cannot tell, because
+         * a restore with a bump changes the KV hash, and because its leases expire while it runs.
+         */
+        private List<Action> planExamination(String snapshot) {
+            var actions = new ArrayList<Action>();
+            Optional<RecordSnapshotOnHost.Examination> examination = Optional.empty();
+            if (findReasonToDownload().isEmpty()) {
+                // The replay can add at most the log to the database.
+                long size = best.data().databaseBytes() + best.data().logBytes();
+                var bump = TrialPlanner.findRestoreTool(context.facts())
+                                .orElseThrow()
+                                .version()
+                                .canBumpRevision()
+                        ? OptionalLong.of(RevisionBump.MARGIN_FOR_UNKNOWN_REVISION)
+                        : OptionalLong.empty();
+                long disk = size + TemporaryMemberResources.WAL + TemporaryMemberResources.DISK_MARGIN;
+                actions.add(new AttemptForTrial(scratch, new CheckExamination(scratch, snapshot, disk, timeout)));
+                for (var action : RestoreTrial.startMember(
+                        context,
+                        scratch,
+                        snapshot,
+                        size,
+                        best.data().revision().orElse(1L),
+                        bump,
+                        EtcdctlLocator.find(context.facts()))) {
+                    actions.add(new AttemptForTrial(scratch, action));
+                }
+                var prefix = context.facts()
+                        .apiServer()
+                        .map(ApiServerFacts::keyPrefix)
+                        .orElse("/registry/");
+                examination = Optional.of(new RecordSnapshotOnHost.Examination(
+                        TemporaryMemberResources.FIRST_PORT,
+                        bump,
+                        prefix + "leases/kube-system/kube-controller-manager"));
+            }
+            actions.add(new RecordSnapshotOnHost(scratch, snapshot, target, best.name(), examination, timeout));
+            return actions;
+        }
 
         /**
          * Lists the options in case etcd cannot start with the selected data. Other data is tried only if it has at

@@ -1,6 +1,5 @@
 package dev.runbook.etcd.operations.restore;
 
-import dev.runbook.etcd.cluster.snapshot.SnapshotOnHost;
 import dev.runbook.api.action.FileAction;
 import dev.runbook.api.action.TransferAction;
 import dev.runbook.api.model.PathAttributes;
@@ -27,6 +26,7 @@ import dev.runbook.etcd.cluster.planning.EtcdAuthChecks;
 import dev.runbook.etcd.cluster.planning.MemberDiagnostics;
 import dev.runbook.etcd.cluster.snapshot.SnapshotFacts;
 import dev.runbook.etcd.cluster.snapshot.SnapshotFileChecks;
+import dev.runbook.etcd.cluster.snapshot.SnapshotOnHost;
 import dev.runbook.etcd.core.config.startup.EtcdVersion;
 import dev.runbook.etcd.core.identity.InitialCluster;
 import dev.runbook.etcd.core.identity.PeerUrl;
@@ -53,8 +53,8 @@ final class RestorePlanner {
     private final SnapshotFacts snapshot;
     private final boolean remoteOnly;
 
-/** The copy of the snapshot on one of the restored hosts. */
-private final Optional<SnapshotOnHost> onHost;
+    /** The copy of the snapshot on one of the restored hosts. */
+    private final Optional<SnapshotOnHost> onHost;
 
     private final ExcludedMemberGuard excludedMembers;
     private final List<Problem> problems = new ArrayList<>();
@@ -67,8 +67,10 @@ private final Optional<SnapshotOnHost> onHost;
         this.snapshot = snapshot;
         this.excludedMembers = new ExcludedMemberGuard(context, snapshot);
         this.remoteOnly = context.snapshots().remoteOnlyBackups().contains(snapshot.path());
-this.onHost = context.snapshots().findOnHost(snapshot.path()).filter(file -> context.stepHosts().contains(file.host()));
-}
+        this.onHost = context.snapshots()
+                .findOnHost(snapshot.path())
+                .filter(file -> context.stepHosts().contains(file.host()));
+    }
 
     StepPlan plan() {
         var member = context.facts().member();
@@ -124,10 +126,9 @@ this.onHost = context.snapshots().findOnHost(snapshot.path()).filter(file -> con
         }
         var spec = buildMemberSpec(member.get(), cluster, bump);
         checkExaminationSuffices(spec);
-if (context.isFirstHost()) {
- onHost.ifPresent(file -> notes.add("restores the data of " + file.origin() + ", from a snapshot that is already on " + file.host()));
-}
-if (remoteOnly && context.isFirstHost()) {
+        onHost.ifPresent(file ->
+                notes.add("the snapshot has the data of " + file.origin() + ", and is already on " + file.host()));
+        if (remoteOnly && context.isFirstHost()) {
             reportNoDownloadLimitations();
         }
         return problems.isEmpty()
@@ -152,25 +153,35 @@ if (remoteOnly && context.isFirstHost()) {
     }
 
     /** Refuses a snapshot that is only on a host if a check of this plan needs more than its examination has found. */
-private void checkExaminationSuffices(RestoredMemberSpec spec) {
- var file = context.snapshots().findOnHost(snapshot.path()).filter(found -> found.contents().isPresent());
- if (file.isEmpty()) {
-   return;
- }
- var cluster = context.cluster();
- if (cluster.memberStatuses().anyMatch(status -> status.leaderId().isPresent())) {
-   problems.add(LostQuorumGuard.createRegainedQuorumProblem());
- } else if (onHost.isEmpty()
-     || spec.hash().isEmpty()
-     || cluster.memberStatuses().anyMatch(status -> status.revision() > spec.revision() - spec.bump().orElse(0))
-     || cluster.hosts().values().stream().anyMatch(host -> host.encryption().isPresent())) {
-   problems.add(Problem.onCommandLine("not-downloaded",
-      "the salvaged snapshot is only on " + file.get().host() + ", but this restore needs it on the controller",
-      "run " + SuggestedCommand.apply("salvage").withInventory().withInputs("to=salvaged.db").inBackticks() + ", and repeat this command with -e snapshot=salvaged.db"));
- }
-}
+    private void checkExaminationSuffices(RestoredMemberSpec spec) {
+        var file = context.snapshots()
+                .findOnHost(snapshot.path())
+                .filter(found -> found.contents().isPresent());
+        if (file.isEmpty()) {
+            return;
+        }
+        var cluster = context.cluster();
+        if (cluster.memberStatuses().anyMatch(status -> status.leaderId().isPresent())) {
+            problems.add(LostQuorumGuard.createRegainedQuorumProblem());
+        } else if (onHost.isEmpty()
+                || spec.hash().isEmpty()
+                || cluster.memberStatuses()
+                        .anyMatch(status -> status.revision()
+                                > spec.revision() - spec.bump().orElse(0))
+                || cluster.hosts().values().stream()
+                        .anyMatch(host -> host.encryption().isPresent())) {
+            problems.add(Problem.onCommandLine(
+                    "not-downloaded",
+                    "the salvaged snapshot is only on " + file.get().host()
+                            + ", but this restore needs it on the controller",
+                    "run "
+                            + SuggestedCommand.apply("salvage")
+                                    .withInputs("to=salvaged.db")
+                                    .inBackticks() + ", and repeat this command with -e snapshot=salvaged.db"));
+        }
+    }
 
-/** Reports the limitations of restoring a backup with --no-download. They are the same for all hosts. */
+    /** Reports the limitations of restoring a backup with --no-download. They are the same for all hosts. */
     private void reportNoDownloadLimitations() {
         if (!parameters.share()) {
             addProblem(
@@ -260,21 +271,26 @@ private void checkExaminationSuffices(RestoredMemberSpec spec) {
             actions.ensureDirectory(layout.workDirectory(), layout.workDirectoryAttributes());
         }
         var inPlace = onHost.filter(file -> file.host().equals(context.host())).map(SnapshotOnHost::path);
-if (inPlace.isEmpty()) {
-  actions.add(planTransfer(member, layout.uploadedSnapshotPath()));
-}
+        if (inPlace.isEmpty()) {
+            actions.add(planTransfer(member, layout.uploadedSnapshotPath()));
+        }
         actions.add(new RestoreSnapshot(
-                tool.tool(), inPlace.orElse(layout.uploadedSnapshotPath()),
+                tool.tool(),
+                inPlace.orElse(layout.uploadedSnapshotPath()),
                 layout.newDataDirectory(),
                 layout.newWalDirectory(),
                 spec,
                 member.data().attributes(),
                 // The controller has verified the checksum in the snapshot, and the upload verifies the SHA-256 of the
-                // copy. The check of the restore tool would hash the same bytes a third time. A file in place has no upload.
+                // copy. The check of the restore tool would hash the same bytes a third time. A file in place has no
+                // upload.
                 parameters.skipHashCheck() || (!remoteOnly && inPlace.isEmpty()),
                 context.timeoutOrDefault(Duration.ofMinutes(10), snapshot.size()),
                 layout.findCurrentData(),
-                snapshot.path().equals(parameters.snapshot()) && inPlace.isEmpty() ? Optional.empty() : Optional.of(parameters.snapshot().toString()), inPlace.map(_ -> snapshot.size())));
+                snapshot.path().equals(parameters.snapshot()) && inPlace.isEmpty()
+                        ? Optional.empty()
+                        : Optional.of(parameters.snapshot().toString()),
+                inPlace.map(_ -> snapshot.size())));
         layout.copyDataDirectoryAttributes(actions);
         if (target.isPresent()) {
             layout.installNewData(actions, target.get(), Optional.empty());
@@ -315,17 +331,29 @@ if (inPlace.isEmpty()) {
     }
 
     private TransferAction.SendFile planTransfer(MemberFacts member, String path) {
- // A relay crosses the controller's connections twice, and an upload only once.
- var heldBy = onHost.filter(file -> file.contents().isPresent() || shouldHostsFetchSnapshot())
-    .map(file -> new TransferAction.SendFile.FileOnHost(file.host(), file.path(), context.cluster().of(file.host()).member().flatMap(this::findAddressForServingSnapshotToPeers)));
- return new TransferAction.SendFile(
-    snapshot.path(), path, snapshot.size(), snapshot.sha256(), PathAttributes.PRIVATE_FILE,
-    shouldHostsFetchSnapshot() || remoteOnly ? context.snapshots().findStoredFile(snapshot.path()) : Optional.empty(),
-    heldBy.isPresent() ? Optional.empty() : findAddressForServingSnapshotToPeers(member),
-    heldBy);
-}
+        // A relay crosses the controller's connections twice, and an upload only once.
+        var heldBy = onHost.filter(file -> file.contents().isPresent() || shouldHostsFetchSnapshot())
+                .map(file -> new TransferAction.SendFile.FileOnHost(
+                        file.host(),
+                        file.path(),
+                        context.cluster()
+                                .of(file.host())
+                                .member()
+                                .flatMap(this::findAddressForServingSnapshotToPeers)));
+        return new TransferAction.SendFile(
+                snapshot.path(),
+                path,
+                snapshot.size(),
+                snapshot.sha256(),
+                PathAttributes.PRIVATE_FILE,
+                shouldHostsFetchSnapshot() || remoteOnly
+                        ? context.snapshots().findStoredFile(snapshot.path())
+                        : Optional.empty(),
+                heldBy.isPresent() ? Optional.empty() : findAddressForServingSnapshotToPeers(member),
+                heldBy);
+    }
 
-private boolean shouldHostsFetchSnapshot() {
+    private boolean shouldHostsFetchSnapshot() {
         return parameters.share() && snapshot.size() >= MIN_SHARED_SIZE;
     }
 

@@ -57,7 +57,9 @@ public record RestoreSnapshot(
         boolean skipHashCheck,
         Duration deadline,
         Optional<MemberDataLocation> replaces,
-        Optional<String> origin, Optional<Long> sizeInPlace) implements ControlPlaneAction, TimedAction, MemberDataRestore, AttemptForTrial.Preparation {
+        Optional<String> origin,
+        Optional<Long> sizeInPlace)
+        implements ControlPlaneAction, TimedAction, MemberDataRestore, AttemptForTrial.Preparation {
     /** The suffix of the file next to the data directory that records a completed restore. */
     static final String RESTORE_MARKER_SUFFIX = ".restored";
 
@@ -71,7 +73,18 @@ public record RestoreSnapshot(
             boolean skipHashCheck,
             Duration deadline,
             Optional<MemberDataLocation> replaces) {
-        this(tool, snapshot, dataDir, walDir, member, attributes, skipHashCheck, deadline, replaces, Optional.empty(), Optional.empty());
+        this(
+                tool,
+                snapshot,
+                dataDir,
+                walDir,
+                member,
+                attributes,
+                skipHashCheck,
+                deadline,
+                replaces,
+                Optional.empty(),
+                Optional.empty());
     }
 
     @Override

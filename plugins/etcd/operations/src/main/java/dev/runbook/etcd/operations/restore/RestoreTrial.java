@@ -81,7 +81,14 @@ final class RestoreTrial {
         var source = stagedData.isPresent() && !snapshot.leftovers().authEnabled()
                 ? stagedData.get() + "/member/snap/db"
                 : upload(actions, context, snapshot, scratch);
-        for (var action : startMember(context, scratch, source, snapshot.size(), snapshot.revision(), OptionalLong.empty(), Optional.empty())) {
+        for (var action : startMember(
+                context,
+                scratch,
+                source,
+                snapshot.size(),
+                snapshot.revision(),
+                OptionalLong.empty(),
+                Optional.empty())) {
             actions.add(new AttemptForTrial(scratch, action));
         }
         actions.addAll(trial.startAndVerifyApiServer());
@@ -133,8 +140,15 @@ final class RestoreTrial {
     }
 
     /** Returns the actions that restore a snapshot of the given size and revision into a temporary member, and start it. */
-static List<AttemptForTrial.Preparation> startMember(ControlPlaneContext context, RemoteTemporaryDirectory scratch, String source, long size, long revision, OptionalLong bump, Optional<EtcdTool.EtcdBinary> etcdctl) {
-long memory = size + TemporaryMemberResources.MEMORY;
+    static List<AttemptForTrial.Preparation> startMember(
+            ControlPlaneContext context,
+            RemoteTemporaryDirectory scratch,
+            String source,
+            long size,
+            long revision,
+            OptionalLong bump,
+            Optional<EtcdTool.EtcdBinary> etcdctl) {
+        long memory = size + TemporaryMemberResources.MEMORY;
         var etcd = EtcdServerBinary.find(context.facts()).orElseThrow();
         var restoreTool = TrialPlanner.findRestoreTool(context.facts()).orElseThrow();
         var time = context.timeoutOrDefault(Duration.ofMinutes(2), size);
@@ -146,8 +160,11 @@ long memory = size + TemporaryMemberResources.MEMORY;
                 MEMBER,
                 List.of(peerUrl),
                 cluster.toString(),
-                context.run().token(), bump, ids.getMemberId(MEMBER).toString(),
-                ids.clusterId().toString(), revision + bump.orElse(0),
+                context.run().token(),
+                bump,
+                ids.getMemberId(MEMBER).toString(),
+                ids.clusterId().toString(),
+                revision + bump.orElse(0),
                 OptionalLong.empty(),
                 Optional.empty());
         return List.of(
@@ -163,7 +180,9 @@ long memory = size + TemporaryMemberResources.MEMORY;
                         Optional.empty()),
                 new StartTemporaryMember(
                         scratch,
-                        new EtcdTool.ResourceLimitedBinary(etcd.tool(), memory), etcdctl, MEMBER,
+                        new EtcdTool.ResourceLimitedBinary(etcd.tool(), memory),
+                        etcdctl,
+                        MEMBER,
                         port,
                         port + 1,
                         TemporaryMemberResources.NO_QUOTA,

@@ -1,11 +1,11 @@
 package dev.runbook.etcd.operations.restore;
 
-import dev.runbook.api.action.FileAction;
-import dev.runbook.api.action.RollbackStrategy;
 import static dev.runbook.engine.transport.shell.script.ScriptArguments.formatSeconds;
 import static dev.runbook.engine.transport.shell.script.ScriptArguments.normalizePath;
 
 import dev.runbook.api.action.ActionId;
+import dev.runbook.api.action.FileAction;
+import dev.runbook.api.action.RollbackStrategy;
 import dev.runbook.api.action.ShellCall;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.PathAttributes;
@@ -52,11 +52,13 @@ public record SaveTemporaryMemberData(
     }
 
     @Override
-public RollbackStrategy rollbackStrategy() {
- return path.startsWith(directory() + "/") ? RollbackStrategy.NONE : RollbackStrategy.ofActions(new FileAction.RemoveUploadedFile(path));
-}
+    public RollbackStrategy rollbackStrategy() {
+        return path.startsWith(directory() + "/")
+                ? RollbackStrategy.NONE
+                : RollbackStrategy.ofActions(new FileAction.RemoveUploadedFile(path));
+    }
 
-@Override
+    @Override
     public PredictedHostState applyToPredictedState(PredictedHostState before) {
         return before.withPath(path, new PathState.FileWithUnknownContent(PathAttributes.PRIVATE_FILE));
     }

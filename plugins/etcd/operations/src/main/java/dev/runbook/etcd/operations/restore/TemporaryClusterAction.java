@@ -25,7 +25,9 @@ public sealed interface TemporaryClusterAction extends ControlPlaneAction
                 AwaitTemporaryMembers,
                 SaveTemporaryMemberData,
                 AttemptForTrial,
-                CheckTrialHost, CheckExamination, RecordSnapshotOnHost,
+                CheckTrialHost,
+                CheckExamination,
+                RecordSnapshotOnHost,
                 StartTrialApiServer,
                 VerifyTrialApiServer,
                 RemoveTemporaryDirectory {

@@ -25,7 +25,6 @@ import java.util.stream.Stream;
 
 /** Determines how recent an unreachable member's data is from its consistent index and the end of its WAL. */
 public final class MemberDataFactCollector {
-    
 
     /** Matches a WAL segment name: the sequence number and first index (etcd: server/storage/wal/util.go). */
     public static final Pattern SEGMENT = Pattern.compile("[0-9a-f]{16}-([0-9a-f]{16})\\.wal");
@@ -144,17 +143,15 @@ public final class MemberDataFactCollector {
     /** Finds the end of the WAL. If the newest segment has no entries yet, the previous segment is read too. */
     private WalTailReader readWalTail(List<String> segments) throws NodeUnreachableException, IncompleteDataException {
         var log = new RemoteWalTail(host.node());
-var tail = log.read(walDirectory, List.of(segments.getLast()));
-if (tail.getLogEnd().index() == 0 && segments.size() > 1) {
- tail = log.read(walDirectory, segments.subList(segments.size() - 2, segments.size()));
-}
-if (tail.getLogEnd().index() == 0) {
+        var tail = log.read(walDirectory, List.of(segments.getLast()));
+        if (tail.getLogEnd().index() == 0 && segments.size() > 1) {
+            tail = log.read(walDirectory, segments.subList(segments.size() - 2, segments.size()));
+        }
+        if (tail.getLogEnd().index() == 0) {
             throw new IncompleteDataException("the write-ahead log in " + walDirectory + " contains no complete entry");
         }
         return tail;
     }
-
-    
 
     private byte[] readBlocks(String path, long first, int count) throws NodeUnreachableException {
         return host.queryUncached(new HostQuery.FileBlocksQuery(path, first, count))

@@ -1,15 +1,15 @@
 package dev.runbook.etcd.cluster.facts.gather;
 
+import dev.runbook.api.action.HostConnection;
 import dev.runbook.api.action.HostQuery;
-import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.action.PluginQuery;
 import dev.runbook.api.action.ShellCall;
 import dev.runbook.api.action.ShellScript;
 import dev.runbook.api.action.SimulatedHost;
-import dev.runbook.api.action.HostConnection;
-import dev.runbook.etcd.core.wal.WalTailReader;
+import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.Sha256;
+import dev.runbook.etcd.core.wal.WalTailReader;
 import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.Arrays;
@@ -63,7 +63,9 @@ public record RemoteWalTail(HostConnection host) {
     private WalTailReader readFirst(String path) throws NodeUnreachableException {
         var key = host.name() + ":" + path;
         var known = CHECKPOINTS.get(key);
-        var start = known != null && isUnchanged(path, known) ? copy(known, known.bytes()) : new Checkpoint(0, Sha256.newDigest(), new WalTailReader());
+        var start = known != null && isUnchanged(path, known)
+                ? copy(known, known.bytes())
+                : new Checkpoint(0, Sha256.newDigest(), new WalTailReader());
         CHECKPOINTS.put(key, readFrom(path, start));
         return start.log();
     }
@@ -71,14 +73,17 @@ public record RemoteWalTail(HostConnection host) {
     private boolean isUnchanged(String path, Checkpoint known) throws NodeUnreachableException {
         return known.bytes() > 0
                 && query(new PrefixChecksumQuery(path, known.bytes())) instanceof HostQueryResult.TextResult(var text)
-                && text.startsWith(HexFormat.of().formatHex(copy(known, 0).digest().digest()));
+                && text.startsWith(
+                        HexFormat.of().formatHex(copy(known, 0).digest().digest()));
     }
 
     /** Advances the digest and the reader of {@code state} to the end of the log, and returns the last checkpoint. */
     private Checkpoint readFrom(String path, Checkpoint state) throws NodeUnreachableException {
         var last = copy(state, state.bytes());
         long position = state.bytes();
-        while (query(new HostQuery.FileBlocksQuery(path, position / HostQuery.FileBlocksQuery.BLOCK_BYTES, BLOCKS_PER_QUERY)) instanceof HostQueryResult.BinaryContent content) {
+        while (query(new HostQuery.FileBlocksQuery(
+                        path, position / HostQuery.FileBlocksQuery.BLOCK_BYTES, BLOCKS_PER_QUERY))
+                instanceof HostQueryResult.BinaryContent content) {
             byte[] chunk = content.toByteArray();
             for (int from = 0; from < chunk.length; from += SLICE) {
                 byte[] slice = Arrays.copyOfRange(chunk, from, Math.min(chunk.length, from + SLICE));
@@ -102,7 +107,8 @@ public record RemoteWalTail(HostConnection host) {
 
     private static Checkpoint copy(Checkpoint state, long bytes) {
         try {
-            return new Checkpoint(bytes, (MessageDigest) state.digest().clone(), state.log().copy());
+            return new Checkpoint(
+                    bytes, (MessageDigest) state.digest().clone(), state.log().copy());
         } catch (CloneNotSupportedException e) {
             throw new IllegalStateException("the SHA-256 of this JDK cannot be copied", e);
         }
