@@ -177,12 +177,16 @@ class RecoveryOnHostTest {
                 findPoint(points, point -> point.step() == 3 && point.kind().equals("step-ended")));
         program.run(members.argumentsForRun("rollback", rolledBack)).expect(ExitCode.DONE);
 
-        var resumed = crashAfter(staging);
+        // After the boot, the survivor runs without a quorum.
+        var interrupted = crashAfter(staging);
         survivor.kill();
         survivor.start();
-        // The boot has started a member that the plan found stopped.
-        run(survivor, KILL);
-        program.run(members.argumentsForRun("resume", resumed)).expect(ExitCode.DONE);
+        program.run(members.argumentsForRun("rollback", interrupted)).expect(ExitCode.DONE);
+        assertThat(program.run(recovery()).expect(ExitCode.DONE).stdout()).contains("exists only on");
+        assertRecovered();
+
+        loseQuorum();
+        program.run(members.argumentsForRun("resume", crashAfter(staging))).expect(ExitCode.DONE);
         assertRecovered();
 
         loseQuorum();

@@ -70,6 +70,7 @@ import dev.runbook.etcd.operations.restore.CopyDatabase;
 import dev.runbook.etcd.operations.restore.CopyMemberData;
 import dev.runbook.etcd.operations.restore.CreateTemporaryDirectory;
 import dev.runbook.etcd.operations.restore.DisableAuthentication;
+import dev.runbook.etcd.operations.restore.RecordSnapshotOnHost;
 import dev.runbook.etcd.operations.restore.RemoteTemporaryDirectory;
 import dev.runbook.etcd.operations.restore.RemoveRestoredData;
 import dev.runbook.etcd.operations.restore.RemoveTemporaryDirectory;
@@ -218,6 +219,13 @@ public final class ScriptExamples {
                         new SaveTemporaryMemberData.Fallback(List.of("cp2"), List.of("Salvage the database."))),
                 new RemoveTemporaryDirectory(SCRATCH),
                 new ReplaceLog(SCRATCH, "replay", SCRATCH.path() + "/replay.wal"),
+                new RecordSnapshotOnHost(
+                        SCRATCH,
+                        "/var/lib/runbook-r1/snapshot.db",
+                        Path.of("/tmp/s.db"),
+                        "cp1",
+                        Optional.empty(),
+                        MINUTE),
                 new VerifyReplayAction(Path.of("/tmp/point.db"), 42, 7, MINUTE, Optional.empty()),
                 new VerifyLogUnchangedAction("/var/lib/etcd/member/wal", "0.wal", 2, 42),
                 new DisableAuthentication(SCRATCH, SCRATCH.path() + "/snapshot.db", 4242),

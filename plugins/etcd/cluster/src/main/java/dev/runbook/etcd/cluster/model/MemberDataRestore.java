@@ -1,6 +1,6 @@
 package dev.runbook.etcd.cluster.model;
 
-import java.util.Optional;
+import java.util.OptionalLong;
 
 /** An action that creates a member's data directory from a snapshot. */
 public interface MemberDataRestore {
@@ -8,5 +8,5 @@ public interface MemberDataRestore {
     String dataDir();
 
     /** Returns the size of the snapshot in bytes, if it was on the host before the run. */
-    Optional<Long> sizeInPlace();
+    OptionalLong sizeInPlace();
 }

@@ -290,7 +290,7 @@ final class RestorePlanner {
                 snapshot.path().equals(parameters.snapshot()) && inPlace.isEmpty()
                         ? Optional.empty()
                         : Optional.of(parameters.snapshot().toString()),
-                inPlace.map(_ -> snapshot.size())));
+                inPlace.isPresent() ? OptionalLong.of(snapshot.size()) : OptionalLong.empty()));
         layout.copyDataDirectoryAttributes(actions);
         if (target.isPresent()) {
             layout.installNewData(actions, target.get(), Optional.empty());

@@ -37,6 +37,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * Creates the data directory of a new member from a snapshot. The directory must not exist, but its parent must.
@@ -58,7 +59,7 @@ public record RestoreSnapshot(
         Duration deadline,
         Optional<MemberDataLocation> replaces,
         Optional<String> origin,
-        Optional<Long> sizeInPlace)
+        OptionalLong sizeInPlace)
         implements ControlPlaneAction, TimedAction, MemberDataRestore, AttemptForTrial.Preparation {
     /** The suffix of the file next to the data directory that records a completed restore. */
     static final String RESTORE_MARKER_SUFFIX = ".restored";
@@ -84,7 +85,7 @@ public record RestoreSnapshot(
                 deadline,
                 replaces,
                 Optional.empty(),
-                Optional.empty());
+                OptionalLong.empty());
     }
 
     @Override

@@ -4,7 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.LocalBinaries;
 import dev.runbook.api.action.Action;
+import dev.runbook.api.action.HostConnection;
+import dev.runbook.api.action.HostQuery;
+import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.action.TransferAction;
+import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.engine.formats.ssh.HostConnectionConfig;
 import dev.runbook.engine.runtime.facts.CachingHostQueryClient;
 import dev.runbook.engine.transport.ActionBatch;
@@ -16,6 +20,7 @@ import dev.runbook.engine.transport.ssh.SshSettings;
 import dev.runbook.etcd.cluster.client.JetcdMemberDialer;
 import dev.runbook.etcd.cluster.facts.MemberDataOnDisk;
 import dev.runbook.etcd.cluster.facts.gather.MemberDataFactCollector;
+import dev.runbook.etcd.cluster.facts.gather.RemoteWalTail;
 import dev.runbook.etcd.cluster.model.EtcdTool;
 import dev.runbook.etcd.cluster.snapshot.SnapshotClusterComparator;
 import dev.runbook.etcd.cluster.wal.VerifyLogUnchangedAction;
@@ -23,11 +28,13 @@ import dev.runbook.etcd.core.bbolt.BboltFile;
 import dev.runbook.etcd.core.bbolt.SnapshotChecksumResult;
 import dev.runbook.etcd.core.client.LocalEtcd;
 import dev.runbook.etcd.core.snapshot.SnapshotFile;
+import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -178,6 +185,61 @@ class SurvivorFactCollectorTest {
                 .isInstanceOfSatisfying(
                         MemberDataOnDisk.UnrecoverableData.class,
                         unusable -> assertThat(unusable.reason()).contains("db is missing, empty or unreadable"));
+    }
+
+    @Test
+    void skipsKnownPartOfLogOnlyWhileThatPartIsUnchanged() throws Exception {
+        try (var etcd = LocalEtcd.start(
+                        directory,
+                        "lost",
+                        LocalEtcd.newPeerUrl(),
+                        "t",
+                        "--heartbeat-interval=10",
+                        "--election-timeout=50")
+                .awaitReady()) {
+            for (int index = 0; index < 3; index++) {
+                etcd.etcdctl("put", "large", "x".repeat(100_000));
+            }
+        }
+        var firstBlocks = new ArrayList<Long>();
+        var log = new RemoteWalTail(new HostConnection() {
+            @Override
+            public String name() {
+                return node.name();
+            }
+
+            @Override
+            public List<HostQueryResult> query(List<HostQuery> queries, Duration deadline)
+                    throws NodeUnreachableException {
+                if (queries.getFirst() instanceof HostQuery.FileBlocksQuery blocks) {
+                    firstBlocks.add(blocks.first());
+                }
+                return node.query(queries, deadline);
+            }
+
+            @Override
+            public <T> T service(Class<T> type) {
+                return node.service(type);
+            }
+        });
+        var files = data.files();
+        var end = log.read(files.walDirectory(), List.of(files.segment())).getLogEnd();
+
+        assertThat(log.read(files.walDirectory(), List.of(files.segment())).getLogEnd())
+                .isEqualTo(end);
+        assertThat(firstBlocks.getLast() * HostQuery.FileBlocksQuery.BLOCK_BYTES)
+                .isGreaterThan(200_000);
+
+        try (var segment = new RandomAccessFile(files.walDirectory() + "/" + files.segment(), "rw")) {
+            segment.seek(50_000);
+            segment.write('y');
+        }
+        assertThat(log.read(files.walDirectory(), List.of(files.segment()))
+                        .getLogEnd()
+                        .index())
+                .isLessThan(end.index());
+        Files.delete(Path.of(files.walDirectory(), files.segment()));
+        assertThat(execute(new VerifyLogUnchangedAction(data))).contains("missing or unreadable");
     }
 
     @Test
