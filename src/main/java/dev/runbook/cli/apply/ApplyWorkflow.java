@@ -38,6 +38,7 @@ import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.runtime.execute.RunOutcome;
 import dev.runbook.engine.runtime.journal.JournalFile;
 import dev.runbook.engine.runtime.journal.RunPlan;
+import dev.runbook.engine.runtime.plan.HostPlan;
 import dev.runbook.engine.runtime.plan.Planner;
 import dev.runbook.engine.runtime.plan.UnreachableHostPolicy;
 import dev.runbook.engine.runtime.planfile.SavedPlan;
@@ -54,6 +55,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Implements the {@code apply} workflow: prepares a plan, shows it, asks for confirmation, and executes it. */
 public final class ApplyWorkflow {
@@ -173,13 +175,19 @@ public final class ApplyWorkflow {
                             .print(planned.plan(), planned.call(), new DowntimeEstimate(Optional.empty()), List::of);
                 } else {
                     planned.plan().steps().stream()
-                            .flatMap(step -> step.hosts().values().stream())
-                            .flatMap(host -> host.listAllNotes().stream())
+                            .flatMap(step -> step.hosts().entrySet().stream())
+                            .flatMap(host -> listNotes(host.getKey(), host.getValue()))
                             .distinct()
                             .forEach(note -> terminal.println("  " + note));
                 }
                 return execute(engine, planned, DowntimeEstimate.of(planned.plan(), store), settings, true);
             });
+        }
+
+        /** The note of a host that does nothing says why, so it needs the name of that host. */
+        private static Stream<String> listNotes(String host, HostPlan plan) {
+            return plan.listAllNotes().stream()
+                    .map(note -> plan.actions().isEmpty() && plan.notes().contains(note) ? host + ": " + note : note);
         }
 
         @Override

@@ -209,7 +209,13 @@ class SimulatedNodesTest {
         assertThat(applied.exitCode()).as(applied.stderr()).isZero();
         assertThat(applied.stdout())
                 .contains("salvage.yml first to create it", "KV hash")
-                .containsSubsequence("Data loss:", "The data on cp2, cp3 cannot be read", "Downtime: This run");
+                .containsOnlyOnce("Plan for run")
+                .containsSubsequence(
+                        "0, selected",
+                        "cp2: the data in",
+                        "Data loss:",
+                        "The data on cp2, cp3 cannot be read",
+                        "Downtime: The Kubernetes API");
 
         var invalid = Files.writeString(
                 CliRunner.copyShippedRunbooks(directory).resolve("invalid.yml"),

@@ -3,7 +3,6 @@ package dev.runbook.engine.runtime.execute;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.Effect;
 import dev.runbook.api.action.PluginAction;
-import dev.runbook.api.action.TransferAction;
 import dev.runbook.api.model.BackupStoreFile;
 import dev.runbook.engine.language.bind.ParameterSchemaFactory;
 import java.nio.file.Path;
@@ -30,14 +29,18 @@ public record ControllerAccessFinder(Path runDirectory, Predicate<Effect.ReadsCo
         return switch (value) {
             case BackupStoreFile _ -> true;
             case Action action when action.hasEffect(Effect.UsesControllerCredentials.class) -> true;
-            // The path on the controller is only the name of a file that another host has.
-            case TransferAction.SendFile send when send.heldBy().isPresent() -> false;
+
             // Only the engine's own upload is known to verify the checksum and to do nothing else with the file.
             case Action action
             when action.hasEffect(Effect.ReadsControllerFile.class) ->
                 action instanceof PluginAction
                         || !action.streamEffects(Effect.ReadsControllerFile.class)
                                 .allMatch(isHarmlessUpload);
+            // The engine reads nothing on the controller for a file that comes from another host.
+            case Action action
+            when !(action instanceof PluginAction)
+                    && action.streamEffects(Effect.ReceivesFile.class)
+                            .anyMatch(file -> file.sourceHost().isPresent()) -> false;
             // The run's directory also holds its journal, which a download must not replace.
             case Path path ->
                 !(runDirectory.equals(path.getParent()) && path.toString().endsWith(".db"));

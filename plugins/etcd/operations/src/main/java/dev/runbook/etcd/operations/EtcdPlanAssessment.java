@@ -1,5 +1,6 @@
 package dev.runbook.etcd.operations;
 
+import dev.runbook.api.action.Action;
 import dev.runbook.api.action.Effect;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.engine.controller.reports.PlanConsequences;
@@ -13,8 +14,10 @@ import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.MemberDataOnDisk;
 import dev.runbook.etcd.cluster.model.ControlPlaneRoles;
 import dev.runbook.etcd.cluster.model.DowntimeCodes;
+import dev.runbook.etcd.cluster.wal.VerifyLogUnchangedAction;
 import dev.runbook.etcd.operations.restore.ReplacedDataFinder;
 import dev.runbook.etcd.operations.restore.RestoreReversal;
+import dev.runbook.etcd.operations.restore.RestoreSnapshot;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -61,6 +64,11 @@ final class EtcdPlanAssessment {
         }
         var loss = new ArrayList<>(describeDataLoss());
         if (steps.stream()
+                .flatMap(PlannedStep::streamForwardActions)
+                .anyMatch(EtcdPlanAssessment::usesDataOfSurvivor)) {
+            describeUnreadData().ifPresent(loss::add);
+        }
+        if (steps.stream()
                 .filter(step -> !EtcdStepCondenser.isEtcdStep(step.type()))
                 .flatMap(PlannedStep::streamForwardActions)
                 .anyMatch(action -> action.hasEffect(Effect.DiscardsContent.class))) {
@@ -74,10 +82,7 @@ final class EtcdPlanAssessment {
         var downtime = new ArrayList<>(List.of("This run stops no service."));
         if (hasType("salvage")) {
             loss.add("A restore of the result loses only writes that the selected data lacks.");
-            var unread = listMembersWithoutReadableData();
-            if (!unread.isEmpty()) {
-                loss.add("The data on " + String.join(", ", unread) + " cannot be read, and may have newer writes.");
-            }
+            describeUnreadData().ifPresent(loss::add);
         }
         if (!hasType("drill")) {
             downtime.add("A restore of the result stops etcd and the API servers, and has its own plan.");
@@ -87,6 +92,20 @@ final class EtcdPlanAssessment {
                 downtime,
                 List.of("After the run, there is nothing to undo, because the members are unchanged."),
                 false);
+    }
+
+    private static boolean usesDataOfSurvivor(Action action) {
+        return action instanceof VerifyLogUnchangedAction
+                || (action instanceof RestoreSnapshot restore
+                        && restore.sizeInPlace().isPresent());
+    }
+
+    private Optional<String> describeUnreadData() {
+        var unread = listMembersWithoutReadableData();
+        return unread.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        "The data on " + String.join(", ", unread) + " cannot be read, and may have newer writes.");
     }
 
     /** Returns the hosts whose data cannot be compared with the selected data, apart from members that have a leader. */

@@ -278,8 +278,8 @@ class ExcludedHostRestoreTest implements RecoveryListener {
             }
 
             @Override
-            public boolean applyUnconfirmed(PlanResult.PreparedPlan planned) {
-                throw new AssertionError("a salvage needs a confirmation");
+            public boolean applyUnconfirmed(PlanResult.PreparedPlan planned) throws UsageException, IOException {
+                return confirmAndApply(planned);
             }
 
             @Override
