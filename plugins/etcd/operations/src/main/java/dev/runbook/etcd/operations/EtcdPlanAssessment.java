@@ -1,6 +1,5 @@
 package dev.runbook.etcd.operations;
 
-import dev.runbook.api.action.Action;
 import dev.runbook.api.action.Effect;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.engine.controller.reports.PlanConsequences;
@@ -14,10 +13,8 @@ import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.MemberDataOnDisk;
 import dev.runbook.etcd.cluster.model.ControlPlaneRoles;
 import dev.runbook.etcd.cluster.model.DowntimeCodes;
-import dev.runbook.etcd.cluster.wal.VerifyLogUnchangedAction;
 import dev.runbook.etcd.operations.restore.ReplacedDataFinder;
 import dev.runbook.etcd.operations.restore.RestoreReversal;
-import dev.runbook.etcd.operations.restore.RestoreSnapshot;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -63,9 +60,7 @@ final class EtcdPlanAssessment {
             return assessWorkOnCopy();
         }
         var loss = new ArrayList<>(describeDataLoss());
-        if (steps.stream()
-                .flatMap(PlannedStep::streamForwardActions)
-                .anyMatch(EtcdPlanAssessment::usesDataOfSurvivor)) {
+        if (restoresWithSurvivor()) {
             describeUnreadData().ifPresent(loss::add);
         }
         if (steps.stream()
@@ -94,10 +89,12 @@ final class EtcdPlanAssessment {
                 false);
     }
 
-    private static boolean usesDataOfSurvivor(Action action) {
-        return action instanceof VerifyLogUnchangedAction
-                || (action instanceof RestoreSnapshot restore
-                        && restore.sizeInPlace().isPresent());
+    /** Returns whether the plan restores a cluster that has no leader, but whose data remains on some host. */
+    private boolean restoresWithSurvivor() {
+        var cluster = ClusterFacts.from(plan.facts());
+        return hasType("restore")
+                && cluster.memberStatuses().allMatch(status -> status.leaderId().isEmpty())
+                && !listMembersWithoutReadableData().containsAll(cluster.hostsInGroup("etcd"));
     }
 
     private Optional<String> describeUnreadData() {
