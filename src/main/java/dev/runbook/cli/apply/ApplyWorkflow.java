@@ -119,21 +119,47 @@ public final class ApplyWorkflow {
         void check(PreparedPlan plan) throws UsageException;
     }
 
-    /** Applies the runbook that reverts a run, if its plan passes the given check. The inputs must be complete. */
+    /** Applies a runbook that creates the input for {@link #applyRevert}. Asks for no confirmation if it changes no service. */
+    public ExitCode applyPrerequisite(RunbookLoadRequest request, ConnectionOptions connections, ApplySettings settings)
+            throws UsageException, IOException {
+        var engine = new Engine(store, connectors.apply(connections), clock);
+        var operator = new TerminalOperator(engine, settings);
+        new RunSequence(engine, settings.strict(), planning, operator)
+                .applyPrerequisite(new CliHostConnector(connections).attachCredentials(request));
+        return operator.lastExitCode;
+    }
+
+    /**
+     * Applies the runbook that reverts a run, if its plan passes the given check. The inputs must be complete.
+     *
+     * @param input the file that {@link #applyPrerequisite} has created, which may be only on a host
+     */
     public ExitCode applyRevert(
             String run,
             RunbookLoadRequest request,
+            Optional<Path> input,
             ConnectionOptions connections,
             ApplySettings settings,
             PlanCheck check)
             throws UsageException, IOException {
         var engine = new Engine(store, connectors.apply(connections), clock);
         setRevertedRun(run);
-        var planned = engine.plan(new CliHostConnector(connections).attachCredentials(request), planning);
-        return usePlan(planned, ready -> {
-            check.check(ready);
-            return confirmAndExecute(engine, ready, settings);
-        });
+        var complete = new CliHostConnector(connections).attachCredentials(request);
+        var runs = new RunSequence(engine, settings.strict(), planning, new TerminalOperator(engine, settings));
+        RunSequence.Planner planner = () -> engine.plan(complete, planning);
+        var code = ExitCode.BAD_INPUT;
+        try {
+            code = usePlan(
+                    input.isPresent() ? runs.planWithInput(complete, input.get(), planner) : planner.plan(), ready -> {
+                        check.check(ready);
+                        return confirmAndExecute(engine, ready, settings);
+                    });
+            return code;
+        } finally {
+            if (input.isPresent()) {
+                runs.releaseInput(complete, input.get(), code == ExitCode.DONE);
+            }
+        }
     }
 
     /** Declares that the runbook which this workflow applies takes back the given run. */
@@ -186,8 +212,9 @@ public final class ApplyWorkflow {
 
         /** The note of a host that does nothing says why, so it needs the name of that host. */
         private static Stream<String> listNotes(String host, HostPlan plan) {
-            return plan.listAllNotes().stream()
-                    .map(note -> plan.actions().isEmpty() && plan.notes().contains(note) ? host + ": " + note : note);
+            return plan.actions().isEmpty()
+                    ? plan.notes().stream().map(note -> host + ": " + note)
+                    : plan.listAllNotes().stream();
         }
 
         @Override

@@ -1,6 +1,7 @@
 package dev.runbook.cli.apply;
 
 import dev.runbook.api.action.Action;
+import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.action.TransferAction;
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.cli.snapshot.SnapshotDiffPrinter;
@@ -15,6 +16,8 @@ import dev.runbook.etcd.cluster.model.ControlPlaneRoles;
 import dev.runbook.etcd.cluster.snapshot.CachingSnapshotReader;
 import dev.runbook.etcd.cluster.snapshot.SnapshotClusterComparator;
 import dev.runbook.etcd.cluster.snapshot.SnapshotOnHost;
+import dev.runbook.etcd.cluster.snapshot.SnapshotValueReader;
+import dev.runbook.etcd.core.bbolt.CorruptPageException;
 import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.core.snapshot.KeyspaceView;
 import dev.runbook.etcd.operations.restore.RestoreDiffCounter;
@@ -47,6 +50,9 @@ final class RestoreImpactPreview {
     private static final List<String> NOT_COUNTED = List.of(
             "The objects that this restore deletes or reverts are not counted, because the snapshot is large and --yes"
                     + " was specified.");
+
+    private static final String UNREACHABLE =
+            "No etcd member is reachable, so the effect of a restore on current objects is unknown.";
 
     private static final String UNKNOWN_PODS =
             "Pods that are newer than the snapshot will be terminated, and on control plane hosts without their grace period. A StatefulSet pod that was recreated can run twice. Before you confirm the restore, stop the workloads that cannot tolerate this, and save their data.";
@@ -140,21 +146,28 @@ final class RestoreImpactPreview {
                 .findFirst();
     }
 
-    private static boolean isLargeWithDefaultPrefix(KeyspaceView snapshot) throws InvalidSnapshotException {
-        return snapshot.restoredKeyspaceSummary().liveKeys() > MAX_KEYS_IN_CONFIRMED_RUN
-                && snapshot.findRecentlyCreatedKeys().stream()
+    private static boolean hasDefaultPrefix(KeyspaceView snapshot, Optional<SnapshotOnHost.Contents> examined)
+            throws InvalidSnapshotException {
+        return examined.isPresent()
+                ? examined.get().outline().orElseThrow().hasDefaultPrefix()
+                : snapshot.findRecentlyCreatedKeys().stream()
                         .anyMatch(key -> key.keyAsString().startsWith("/registry/"));
     }
 
     /** Names the fields of kubeadm-config that the run leaves outdated, and omits the advice if there are none. */
     private Map<RestoreSideEffect, List<String>> narrowKubeadmAdvice(
-            Map<RestoreSideEffect, List<String>> effects, KeyspaceView snapshot, String host)
+            Map<RestoreSideEffect, List<String>> effects,
+            KeyspaceView snapshot,
+            SnapshotValueReader values,
+            String host)
             throws InvalidSnapshotException {
         if (!effects.containsKey(RestoreSideEffect.KUBEADM_CONFIG)) {
             return effects;
         }
-        var restored = snapshot.findKey(KubeadmConfigComparison.KEY.getBytes(StandardCharsets.UTF_8))
-                .flatMap(key -> KubeadmConfigComparison.readConfiguration(key.valueBytes()));
+        var key = snapshot.findKey(KubeadmConfigComparison.KEY.getBytes(StandardCharsets.UTF_8));
+        var restored = values.read(key.stream().toList()).stream()
+                .findFirst()
+                .flatMap(KubeadmConfigComparison::readConfiguration);
         var current = SnapshotClusterComparator.tryReadValue(
                         ready.fleet(), cluster().of(host), KubeadmConfigComparison.KEY)
                 .flatMap(KubeadmConfigComparison::readConfiguration);
@@ -171,24 +184,13 @@ final class RestoreImpactPreview {
         return narrowed;
     }
 
-    /** A salvage downloads its snapshot if a running member may have a write that the snapshot lacks. */
-    private List<String> describeExaminedSnapshot(SnapshotOnHost file, Instant now) {
-        var contents = file.contents().orElseThrow();
-        var age = "The data of " + file.origin() + ": revision "
-                + contents.facts().revision() + ", "
+    private static String describeAge(SnapshotOnHost.Contents contents, String host, Instant now) {
+        return "The snapshot on " + host + ": revision " + contents.facts().revision() + ", "
                 + CountFormatter.format(contents.facts().keys(), "key")
-                + contents.lastRenewal()
+                + contents.lastWrite()
                         .map(time -> ", last written at "
                                 + SnapshotDiffPrinter.describeTime(time.truncatedTo(ChronoUnit.SECONDS), now))
                         .orElse("");
-        return List.of(
-                age,
-                ClusterFacts.from(ready.plan().facts())
-                                .memberStatuses()
-                                .findAny()
-                                .isPresent()
-                        ? "No running member has a write that this data lacks."
-                        : "No etcd member is reachable, so the effect of a restore on current objects is unknown.");
     }
 
     private List<String> compareWithCluster(Instant now) {
@@ -196,25 +198,37 @@ final class RestoreImpactPreview {
             return List.of();
         }
         var snapshot = findRestoredSnapshot().orElseThrow();
-        var examined = CachingSnapshotReader.of(ready.files())
-                .findOnHost(snapshot)
-                .filter(file -> file.contents().isPresent());
-        if (examined.isPresent()) {
-            return describeExaminedSnapshot(examined.get(), now);
+        var reader = CachingSnapshotReader.of(ready.files());
+        var onHost = Files.exists(snapshot) ? Optional.<SnapshotOnHost>empty() : reader.findOnHost(snapshot);
+        var examined = onHost.flatMap(SnapshotOnHost::contents);
+        // A salvage lists the keys if a running member may have a write that the snapshot lacks.
+        if (examined.isPresent() && examined.get().outline().isEmpty()) {
+            return List.of(
+                    describeAge(examined.get(), onHost.orElseThrow().host(), now),
+                    cluster().memberStatuses().findAny().isPresent()
+                            ? "No running member has a write that this data lacks."
+                            : UNREACHABLE);
         }
-        if (!Files.exists(snapshot)) {
+        if (!Files.exists(snapshot) && examined.isEmpty()) {
             return List.of(
                     "The snapshot is not on this machine, so the effect of a restore on current objects is unknown.");
         }
         var counts = new RestoreDiffCounter();
         var lines = new ArrayList<String>();
         try {
-            var reader = CachingSnapshotReader.of(ready.files());
-            var view = reader.keys(snapshot);
+            var view = reader.readKeyNames(snapshot);
             var origin = reader.describeOrigin(snapshot);
-            lines.add(SnapshotDiffPrinter.describeAge(view, origin, now));
-            var finder = new RestoreSideEffectFinder(view);
-            boolean sideEffectsOnly = confirmed && isLargeWithDefaultPrefix(view);
+            var values = SnapshotValueReader.LOCAL;
+            if (onHost.isPresent()) {
+                lines.add(describeAge(examined.orElseThrow(), onHost.get().host(), now));
+                values = onHost.get().openValues(ready.fleet().node(onHost.get().host()));
+            } else {
+                lines.add(SnapshotDiffPrinter.describeAge(view, origin, now));
+            }
+            var finder = new RestoreSideEffectFinder(view, values);
+            boolean sideEffectsOnly = confirmed
+                    && view.restoredKeyspaceSummary().liveKeys() > MAX_KEYS_IN_CONFIRMED_RUN
+                    && hasDefaultPrefix(view, examined);
             var prefixes = sideEffectsOnly ? RestoreSideEffectFinder.KEY_PREFIXES : SnapshotClusterComparator.ALL_KEYS;
             switch (SnapshotClusterComparator.compareKeysWithoutSorting(
                     ready.fleet(), cluster(), view, prefixes, readProgress, change -> {
@@ -226,8 +240,8 @@ final class RestoreImpactPreview {
                         var revision,
                         var mirrorPods) -> {
                     var pods = RestoreSideEffectFinder.listPodsOnControlPlane(cluster());
-                    consequences =
-                            narrowKubeadmAdvice(finder.collectSideEffects(mirrorPods::contains, pods), view, host);
+                    consequences = narrowKubeadmAdvice(
+                            finder.collectSideEffects(mirrorPods::contains, pods), view, values, host);
                     var others = new ArrayList<>(SnapshotClusterComparator.describeOtherChanges(
                             ready.fleet(), cluster().of(host), view));
                     overview = Optional.of(Stream.of(
@@ -246,14 +260,15 @@ final class RestoreImpactPreview {
                     lines.addAll(others);
                     lines.addAll(SnapshotDiffPrinter.renderSideEffects(consequences));
                     lines.add("The snapshot was compared with the member on " + host + " at revision " + revision
-                            + ". To list the objects, run "
-                            + SuggestedCommand.of("snapshot", "diff", origin, "--live")
-                                    .withInventory()
-                                    .inBackticks()
+                            + (onHost.isPresent()
+                                    ? ""
+                                    : ". To list the objects, run "
+                                            + SuggestedCommand.of("snapshot", "diff", origin, "--live")
+                                                    .withInventory()
+                                                    .inBackticks())
                             + ".");
                 }
-                case SnapshotClusterComparator.ComparisonResult.ClusterUnreachableResult none ->
-                    lines.add("No etcd member is reachable, so the effect of a restore on current objects is unknown.");
+                case SnapshotClusterComparator.ComparisonResult.ClusterUnreachableResult none -> lines.add(UNREACHABLE);
                 case SnapshotClusterComparator.ComparisonResult.ConnectionLostResult _
                 when ready.fleet().isSimulated() ->
                     lines.add("The effect of a restore on current objects is unknown on simulated hosts.");
@@ -261,7 +276,7 @@ final class RestoreImpactPreview {
                     lines.add("The effect of a restore on current objects is unknown because the connection to " + host
                             + " was lost: " + reason);
             }
-        } catch (InvalidSnapshotException bad) {
+        } catch (InvalidSnapshotException | NodeUnreachableException | CorruptPageException bad) {
             lines.add("The effect of a restore on current objects is unknown: " + bad.getMessage());
         }
         return lines;

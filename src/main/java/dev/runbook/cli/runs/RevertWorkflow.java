@@ -12,6 +12,7 @@ import dev.runbook.engine.controller.runs.PreviousRun;
 import dev.runbook.engine.controller.store.RunIdentityGenerator;
 import dev.runbook.engine.formats.io.DurableFile;
 import dev.runbook.engine.language.RunbookLoadRequest;
+import dev.runbook.etcd.cluster.snapshot.SnapshotOnHost;
 import dev.runbook.etcd.operations.restore.EtcdRevertMethod;
 import dev.runbook.etcd.operations.restore.RestoreReversal;
 import java.io.IOException;
@@ -23,7 +24,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Explains the revert that the engine has planned, and applies its runs, each with its own plan and confirmation.
+ * Explains the revert that the engine has planned, and applies its runs after one confirmation.
  *
  * @param values additional inputs for the new run, which override the recorded inputs
  * @param unreachable a pattern that matches the hosts that are down
@@ -111,7 +112,7 @@ record RevertWorkflow(
             terminal.println("  All writes since that snapshot will be lost, and all Kubernetes clients will have to"
                     + " list their objects again.");
         }
-        return applyRestore(restore.reversal(), restore.request(), earlier);
+        return applyRestore(restore.reversal(), restore.request(), Optional.empty(), earlier);
     }
 
     private ExitCode restoreRetainedData(RestoreReversal reversal, PreviousRun earlier)
@@ -130,16 +131,21 @@ record RevertWorkflow(
         Files.deleteIfExists(salvaged);
         var salvage = reversal.buildSalvageRequest(
                 new ShippedFileLocator(session.terminal().environment()).resolveRunbook("salvage"), salvaged);
-        var code = createApplyWorkflow().apply(salvage, session.connections(), createSettings());
+        var code = createApplyWorkflow().applyPrerequisite(salvage, session.connections(), createSettings());
         if (code != ExitCode.DONE) {
             suggestOtherSources(code, reversal, earlier);
             return code;
         }
-        DurableFile.replace(salvaged, snapshot);
+        if (Files.exists(salvaged)) {
+            DurableFile.replace(salvaged, snapshot);
+        } else {
+            Files.deleteIfExists(snapshot);
+        }
+        SnapshotOnHost.moveRecord(salvaged, snapshot);
         terminal.println("");
-        code = applyRestore(reversal, reversal.buildRestoreRequest(snapshot), earlier);
+        code = applyRestore(reversal, reversal.buildRestoreRequest(snapshot), Optional.of(snapshot), earlier);
         if (code == ExitCode.DONE) {
-            Files.delete(snapshot);
+            Files.deleteIfExists(snapshot);
         }
         return code;
     }
@@ -165,11 +171,12 @@ record RevertWorkflow(
         }
     }
 
-    private ExitCode applyRestore(RestoreReversal reversal, RunbookLoadRequest request, PreviousRun earlier)
+    private ExitCode applyRestore(
+            RestoreReversal reversal, RunbookLoadRequest request, Optional<Path> salvaged, PreviousRun earlier)
             throws UsageException, IOException {
         var runs = new ArrayList<String>();
         var code = createApplyWorkflow()
-                .applyRevert(earlier.runId(), request, session.connections(), createSettings(), prepared -> {
+                .applyRevert(earlier.runId(), request, salvaged, session.connections(), createSettings(), prepared -> {
                     reversal.requireRestoresSnapshot(prepared);
                     runs.add(prepared.plan().run().id());
                 });

@@ -10,7 +10,6 @@ import dev.runbook.engine.controller.planning.PlanResult.PreparedPlan;
 import dev.runbook.engine.controller.store.RunIdentityGenerator;
 import dev.runbook.engine.language.PrerequisiteRunbook;
 import dev.runbook.engine.language.RunbookLoadRequest;
-import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.plan.UnreachableHostPolicy;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -93,16 +92,26 @@ public record RunSequence(Engine engine, boolean strict, PlanListener listener, 
                         .orElse("Input \"" + input.name() + "\" was not specified. Applying " + first.runbook()
                                 + " first to create it")
                 + ", then " + request.runbook() + ".");
-        var withExcludedHosts = engine.planToApply(first, run, strict, listener);
-        var source = startEarlyIfAllowed(withExcludedHosts);
-        if (!applyWithRetries(source, first, true)) {
+        var withExcludedHosts = planPrerequisite(first, run);
+        if (!applyWithRetries(startEarlyIfAllowed(withExcludedHosts), first, true)) {
             listener.onNotice(
                     request.runbook() + " was not started because it needs the output of " + first.runbook() + ".");
             return;
         }
         operator.announce("Applying " + request.runbook() + " with "
                 + (Files.exists(file) ? input.name() + "=" + file : "the result"));
-        var planned = plan(prerequisite.completeRequest(request, file));
+        var next = prerequisite.completeRequest(request, file);
+        boolean isUsed = false;
+        try {
+            isUsed = applyWithInput(planWithInput(next, file, () -> plan(next)), withExcludedHosts, file);
+        } finally {
+            releaseInput(next, file, isUsed);
+        }
+    }
+
+    private boolean applyWithInput(PlanResult next, PlanResult withExcludedHosts, Path file)
+            throws UsageException, IOException {
+        var planned = next;
         // A host may have responded during the first run, and be unreachable again.
         var responding = findRespondingHosts(withExcludedHosts);
         if (!responding.isEmpty() && planned instanceof PreparedPlan ready) {
@@ -110,12 +119,11 @@ public record RunSequence(Engine engine, boolean strict, PlanListener listener, 
             listener.onProblems(responding);
             planned = new PlanResult.PreflightFailure(responding);
         }
-        if (source instanceof PreparedPlan before && planned instanceof PreparedPlan ready) {
+        if (withExcludedHosts instanceof PreparedPlan before && planned instanceof PreparedPlan ready) {
             for (var strategy : listStrategies()) {
                 var stale = strategy.findStaleInput(before.plan(), ready.plan());
                 if (stale.isPresent()) {
                     ready.close();
-                    releaseInput(request, file, false);
                     throw new UsageException(stale.get());
                 }
             }
@@ -125,23 +133,46 @@ public record RunSequence(Engine engine, boolean strict, PlanListener listener, 
             engine.store().deleteArtifact(file);
             listener.onNotice("Deleted " + file + ", because it was created without a host that is responding.");
         }
-        if (hasSucceeded || !canBeResumed(planned)) {
-            releaseInput(request, file, hasSucceeded);
-        }
+        return hasSucceeded;
     }
 
-    private boolean canBeResumed(PlanResult failed) throws UsageException {
-        if (!(failed instanceof PreparedPlan ready)) {
-            return false;
+    private PlanResult planPrerequisite(RunbookLoadRequest request, RunIdentity run)
+            throws UsageException, IOException {
+        for (var strategy : listStrategies()) {
+            strategy.releaseAbandonedInputs(this, request);
         }
-        var events = engine.store().readEvents(ready.plan().run().id()).orElse(List.of());
-        return !events.isEmpty()
-                && events.stream()
-                        .noneMatch(event -> event instanceof RunEvent.RunEnded ended
-                                && ended.ending() == RunEvent.ExitState.ROLLED_BACK);
+        return engine.planToApply(request, run, strict, listener);
     }
 
-    private void releaseInput(RunbookLoadRequest request, Path file, boolean isUsed) {
+    /**
+     * Applies a runbook that creates an input file for a run which the caller plans with {@link #planWithInput}. The
+     * caller must call {@link #releaseInput} after that run.
+     */
+    public void applyPrerequisite(RunbookLoadRequest request) throws UsageException, IOException {
+        applyWithRetries(planPrerequisite(request, createRunIdentity()), request, true);
+    }
+
+    /** Plans a run each time that it is called. */
+    public interface Planner {
+        PlanResult plan() throws UsageException;
+    }
+
+    /** Plans a run whose input file may be only on a host. If the run needs the file here, fetches it and plans again. */
+    public PlanResult planWithInput(RunbookLoadRequest request, Path file, Planner planner) throws UsageException {
+        var planned = planner.plan();
+        if (planned instanceof PreparedPlan ready) {
+            for (var strategy : listStrategies()) {
+                if (strategy.fetchInput(this, request, file, ready.plan())) {
+                    ready.close();
+                    return planner.plan();
+                }
+            }
+        }
+        return planned;
+    }
+
+    /** Removes what a prerequisite has left on the hosts. {@code isUsed} is whether the next run has succeeded. */
+    public void releaseInput(RunbookLoadRequest request, Path file, boolean isUsed) {
         listStrategies().forEach(strategy -> strategy.releaseInput(this, request, file, isUsed));
     }
 

@@ -60,8 +60,14 @@ public interface SequenceStrategy {
     /** Returns an error if the file that a prerequisite has created is already too old for the next plan. */
     Optional<Problem> findStaleInput(Plan prerequisite, Plan next);
 
+    /** Removes what the prerequisites of interrupted commands have left on the hosts. Reports a failure as a notice. */
+    void releaseAbandonedInputs(RunSequence runs, RunbookLoadRequest request) throws UsageException, IOException;
+
+    /** Fetches the file of a prerequisite from its host, if the plan needs it on the controller. Returns whether it has. */
+    boolean fetchInput(RunSequence runs, RunbookLoadRequest request, Path file, Plan plan) throws UsageException;
+
     /**
-     * Removes what a prerequisite has left on the hosts for the next run, which has ended or has not started. Reports a
+     * Removes what a prerequisite has left on the hosts for the next run, unless that run can be resumed. Reports a
      * failure as a notice.
      *
      * @param file the file that the prerequisite has created

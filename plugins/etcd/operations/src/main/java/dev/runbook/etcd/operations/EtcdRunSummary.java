@@ -15,13 +15,13 @@ import dev.runbook.etcd.backup.actions.BackUpSnapshot;
 import dev.runbook.etcd.backup.actions.SnapshotAction;
 import dev.runbook.etcd.backup.actions.StreamSnapshot;
 import dev.runbook.etcd.cluster.model.ControlPlaneRoles;
-import dev.runbook.etcd.cluster.snapshot.SnapshotOnHost;
 import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.core.snapshot.SnapshotFile;
 import dev.runbook.etcd.operations.restore.ReplacedDataFinder;
 import dev.runbook.etcd.operations.restore.RestoreReversal;
 import dev.runbook.etcd.operations.restore.RestoreSnapshot;
 import dev.runbook.etcd.operations.restore.VerifyReplayAction;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -113,7 +113,7 @@ public final class EtcdRunSummary {
                         isOnlyOnHosts |= restore.sizeInPlace().isPresent()
                                 && restore.origin()
                                         .map(Path::of)
-                                        .filter(SnapshotOnHost::isDownloaded)
+                                        .filter(Files::exists)
                                         .isEmpty();
                     }
                 }

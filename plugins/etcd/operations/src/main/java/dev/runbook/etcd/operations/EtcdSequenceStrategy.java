@@ -17,9 +17,10 @@ import dev.runbook.etcd.operations.restore.CopyDatabase;
 import dev.runbook.etcd.operations.restore.CopyMemberData;
 import dev.runbook.etcd.operations.restore.FailedLogReplay;
 import dev.runbook.etcd.operations.restore.LostQuorumGuard;
-import dev.runbook.etcd.operations.restore.SalvagedSnapshotCleaner;
+import dev.runbook.etcd.operations.restore.SnapshotOnHostManager;
 import dev.runbook.etcd.operations.restore.TemporaryClusterAction;
 import dev.runbook.etcd.operations.restore.VerifyReplayAction;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -59,7 +60,19 @@ public final class EtcdSequenceStrategy implements SequenceStrategy {
 
     @Override
     public void releaseInput(RunSequence runs, RunbookLoadRequest request, Path file, boolean isUsed) {
-        SalvagedSnapshotCleaner.remove(runs, request, file, isUsed);
+        new SnapshotOnHostManager(runs, request).remove(file, isUsed);
+    }
+
+    @Override
+    public void releaseAbandonedInputs(RunSequence runs, RunbookLoadRequest request)
+            throws UsageException, IOException {
+        new SnapshotOnHostManager(runs, request).removeAbandoned();
+    }
+
+    @Override
+    public boolean fetchInput(RunSequence runs, RunbookLoadRequest request, Path file, Plan plan)
+            throws UsageException {
+        return new SnapshotOnHostManager(runs, request).downloadIfNeeded(file, plan);
     }
 
     @Override

@@ -64,12 +64,12 @@ import dev.runbook.etcd.operations.members.RemoveAddedMember;
 import dev.runbook.etcd.operations.members.RemoveMember;
 import dev.runbook.etcd.operations.restore.AttemptForTrial;
 import dev.runbook.etcd.operations.restore.AwaitTemporaryMembers;
-import dev.runbook.etcd.operations.restore.CheckExamination;
 import dev.runbook.etcd.operations.restore.CheckTrialHost;
 import dev.runbook.etcd.operations.restore.CopyDatabase;
 import dev.runbook.etcd.operations.restore.CopyMemberData;
 import dev.runbook.etcd.operations.restore.CreateTemporaryDirectory;
 import dev.runbook.etcd.operations.restore.DisableAuthentication;
+import dev.runbook.etcd.operations.restore.ExamineTemporaryMember;
 import dev.runbook.etcd.operations.restore.RecordSnapshotOnHost;
 import dev.runbook.etcd.operations.restore.RemoteTemporaryDirectory;
 import dev.runbook.etcd.operations.restore.RemoveRestoredData;
@@ -201,7 +201,15 @@ public final class ScriptExamples {
                         false),
                 new AwaitTemporaryMembers(SCRATCH, List.of("drill1", "drill2"), MINUTE),
                 new AttemptForTrial(SCRATCH, new AwaitTemporaryMembers(SCRATCH, List.of("trial"), MINUTE)),
-                new CheckExamination(SCRATCH, "/var/lib/runbook-r1/snapshot.db", 1L << 30, MINUTE),
+                new ExamineTemporaryMember(
+                        SCRATCH,
+                        "salvage",
+                        20000,
+                        Path.of("/tmp/examination.json"),
+                        Optional.empty(),
+                        true,
+                        true,
+                        MINUTE),
                 new CheckTrialHost(SCRATCH, 1L << 30, 1L << 30, List.of("https://10.0.0.1:6443"), Optional.empty()),
                 new StartTrialApiServer(
                         SCRATCH,

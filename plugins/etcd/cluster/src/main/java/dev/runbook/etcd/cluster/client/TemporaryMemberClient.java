@@ -1,11 +1,17 @@
 package dev.runbook.etcd.cluster.client;
 
+import dev.runbook.api.action.HostQuery;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.action.ShellScript;
+import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.engine.transport.shell.RemoteShellNode;
+import dev.runbook.engine.transport.shell.wire.ScriptResult;
 import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
 import dev.runbook.etcd.cluster.shell.EtcdToolScript;
+import dev.runbook.etcd.core.bbolt.MappedMemoryReader;
 import dev.runbook.etcd.core.client.KeyEntry;
+import dev.runbook.etcd.core.store.ProtobufView;
+import java.lang.foreign.MemorySegment;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -22,7 +28,7 @@ import tools.jackson.databind.json.JsonMapper;
  * Queries a temporary member by running etcdctl on its host. A tunnel cannot be used, because the member has no network
  * and only the owner of its directory can reach its socket. Supports the queries that verify a restore.
  */
-record TemporaryMemberClient(RemoteShellNode node, EtcdConnectionConfig access) implements EtcdMemberClient {
+public record TemporaryMemberClient(RemoteShellNode node, EtcdConnectionConfig access) implements EtcdMemberClient {
     private static final ShellScript SCRIPT =
             ShellScript.of(TemporaryMemberClient.class, "temporary-member.sh").requiring(EtcdToolScript.SCRIPT);
     private static final JsonMapper JSON = new JsonMapper();
@@ -32,6 +38,12 @@ record TemporaryMemberClient(RemoteShellNode node, EtcdConnectionConfig access) 
 
     /** The names of the values of AlarmType (etcd: api/etcdserverpb/rpc.proto). */
     private static final List<String> ALARMS = List.of("NONE", "NOSPACE", "CORRUPT");
+
+    /** Each page costs a process and a count of the remaining keys. The member holds its values in memory. */
+    private static final int KEYS_PER_PAGE = 25_000;
+
+    /** The limit for one page of keys, which is 32 MiB. */
+    private static final int MAX_PAGE_BLOCKS = 8192;
 
     @Override
     public MemberStatusReport readStatus() throws MemberUnreachableException {
@@ -109,6 +121,55 @@ record TemporaryMemberClient(RemoteShellNode node, EtcdConnectionConfig access) 
                                 Base64.getDecoder().decode(entry.path("value").asString(""))));
     }
 
+    /** Drops the history up to a revision. Does nothing if the member has already dropped it. */
+    public void compact(long revision) throws MemberUnreachableException {
+        var result = call("rb_query_temporary_member", "simple", List.of("compaction", Long.toString(revision)));
+        if (result.status() != 0 && !result.errors().contains("required revision has been compacted")) {
+            throw new MemberUnreachableException(access.url() + ": " + result.describeFailure());
+        }
+    }
+
+    /**
+     * Returns the next keys in byte order, as KeyValue messages without values, or an empty list after the last key.
+     *
+     * @param after the last element of the previous page
+     */
+    public List<ProtobufView> readKeyPage(long revision, Optional<ProtobufView> after)
+            throws MemberUnreachableException {
+        var from =
+                after.map(key -> MappedMemoryReader.decodeUtf8(key.getBytes(1))).orElse("");
+        if (from.contains("\0") || from.contains("\uFFFD")) {
+            throw new MemberUnreachableException(access.url() + ": etcdctl cannot continue a list after a binary key");
+        }
+        var result = call(
+                "rb_save_answer_of_temporary_member",
+                "protobuf",
+                List.of(
+                        "get",
+                        "--consistency=s",
+                        "--rev=" + revision,
+                        "--from-key",
+                        "--keys-only",
+                        "--limit=" + KEYS_PER_PAGE,
+                        "--",
+                        from));
+        if (result.status() != 0) {
+            throw new MemberUnreachableException(access.url() + ": " + result.describeFailure());
+        }
+        try {
+            // Unlike the output of a call, this transfer is compressed.
+            var query = new HostQuery.FileBlocksQuery(access.host() + "/answer", 0, MAX_PAGE_BLOCKS);
+            if (!(node.query(List.of(query), TIMEOUT).getFirst() instanceof HostQueryResult.BinaryContent content)) {
+                throw new MemberUnreachableException(access.url() + ": cannot read the list of keys");
+            }
+            // The first key is the one that the previous page has ended with.
+            var keys = new ProtobufView(MemorySegment.ofArray(content.toByteArray())).getMessages(2);
+            return after.isPresent() ? keys.subList(1, keys.size()) : keys;
+        } catch (NodeUnreachableException e) {
+            throw new MemberUnreachableException(access.url() + ": " + e.getMessage());
+        }
+    }
+
     @Override
     public void probeWrite() throws MemberUnreachableException {
         throw createUnsupportedException("test a write");
@@ -149,22 +210,29 @@ record TemporaryMemberClient(RemoteShellNode node, EtcdConnectionConfig access) 
         // Each query is a process of its own, so nothing stays open.
     }
 
-    private <T> T query(List<String> arguments, Function<JsonNode, T> parser) throws MemberUnreachableException {
+    private ScriptResult call(String function, String format, List<String> arguments)
+            throws MemberUnreachableException {
         var call = new ArrayList<>(List.of(
                 access.host(),
                 "--endpoints=" + access.url(),
                 "--dial-timeout=10s",
                 "--command-timeout=60s",
-                "--write-out=json"));
+                "--write-out=" + format));
         call.addAll(arguments);
         try {
-            var result = node.pollWithShellCall(SCRIPT.call("rb_query_temporary_member", call), TIMEOUT);
-            if (result.status() != 0) {
-                throw new MemberUnreachableException(access.url() + ": " + result.describeFailure());
-            }
-            return parser.apply(JSON.readTree(result.decodeOutput()));
+            return node.pollWithShellCall(SCRIPT.call(function, call), TIMEOUT);
         } catch (NodeUnreachableException e) {
             throw new MemberUnreachableException(access.url() + ": " + e.getMessage());
+        }
+    }
+
+    private <T> T query(List<String> arguments, Function<JsonNode, T> parser) throws MemberUnreachableException {
+        var result = call("rb_query_temporary_member", "json", arguments);
+        if (result.status() != 0) {
+            throw new MemberUnreachableException(access.url() + ": " + result.describeFailure());
+        }
+        try {
+            return parser.apply(JSON.readTree(result.decodeOutput()));
         } catch (JacksonException | IllegalArgumentException e) {
             // The exception is not quoted, because its message may contain a value from etcd.
             throw new MemberUnreachableException(

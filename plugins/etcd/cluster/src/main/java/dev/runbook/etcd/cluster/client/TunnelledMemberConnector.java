@@ -29,7 +29,7 @@ public final class TunnelledMemberConnector implements MemberConnector, HostServ
     private final RemoteShellNode node;
     private final MemberDialer dialer;
     private final MemberConnectionCache connectionCache = new MemberConnectionCache();
-    private final PeerTimeoutCache peerTimeouts = new PeerTimeoutCache(System::nanoTime);
+    private final PeerTimeoutCache peerTimeouts = new PeerTimeoutCache(System::nanoTime, Thread::startVirtualThread);
 
     TunnelledMemberConnector(RemoteShellNode node, MemberDialer dialer) {
         this.node = node;
@@ -71,7 +71,6 @@ public final class TunnelledMemberConnector implements MemberConnector, HostServ
     @Override
     public void onLocking() {
         connectionCache.disableCaching();
-        peerTimeouts.clear();
     }
 
     @Override

@@ -7,7 +7,7 @@ package dev.runbook.etcd.cluster.model;
  * @param walDirectory the directory of the write-ahead log (WAL)
  * @param segment the name of the last WAL segment
  * @param end the offset in that segment at which the log ends
- * @param commitAll a hex-encoded WAL record that marks all log entries as committed, to be appended to the copied log
+ * @param commitAll the hex-encoded WAL records to append to the copied log, which mark all of its entries as committed
  * @param metaBytes the length of the database's two meta pages
  */
 public record MemberDataFiles(

@@ -39,9 +39,9 @@ public record ExcludedMembersDownProbe(List<String> peerUrls) implements SshTunn
         var lost = new ConcurrentLinkedQueue<NodeUnreachableException>();
         var responses = NodeSet.runInParallel(peerUrls, url -> {
             try {
-                return connector
-                        .peerTimeouts()
-                        .isResponding(url, () -> createProbe(url).evaluate(connector, timeout));
+                var probe = createProbe(url);
+                var tunnel = connector.node().getOrOpenTunnel(probe.host(), probe.port());
+                return connector.peerTimeouts().isResponding(url, () -> probe.evaluateThrough(tunnel, timeout));
             } catch (NodeUnreachableException e) {
                 lost.add(e);
                 return false;

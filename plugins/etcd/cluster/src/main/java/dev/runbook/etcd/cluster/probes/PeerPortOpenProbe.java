@@ -4,6 +4,7 @@ import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.action.ProbeResult;
 import dev.runbook.api.model.StoredName;
 import dev.runbook.api.model.UrlHostFormatter;
+import dev.runbook.engine.transport.shell.wire.PortForwardTunnel;
 import dev.runbook.engine.transport.shell.wire.TunnelFailure;
 import dev.runbook.etcd.cluster.action.SshTunnelProbe;
 import dev.runbook.etcd.cluster.client.TunnelledMemberConnector;
@@ -56,7 +57,10 @@ public record PeerPortOpenProbe(String host, int port, boolean tls) implements S
      */
     @Override
     public ProbeResult evaluate(TunnelledMemberConnector connector, Duration timeout) throws NodeUnreachableException {
-        var tunnel = connector.node().getOrOpenTunnel(host, port);
+        return evaluateThrough(connector.node().getOrOpenTunnel(host, port), timeout);
+    }
+
+    ProbeResult evaluateThrough(PortForwardTunnel tunnel, Duration timeout) {
         var limit = (int) Math.max(1, Math.min(timeout.toMillis(), RESPONSE_TIMEOUT_MILLIS));
         try (var plain = new Socket()) {
             plain.connect(new InetSocketAddress(tunnel.host(), tunnel.port()), limit);

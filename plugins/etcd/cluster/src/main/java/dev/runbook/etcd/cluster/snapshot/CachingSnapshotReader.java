@@ -23,10 +23,12 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,7 +45,8 @@ public final class CachingSnapshotReader implements SnapshotReader {
         record RemoteSnapshot(SnapshotFacts facts) implements CacheEntry {}
 
         /** A snapshot that is only on a host, where an isolated etcd has examined it. */
-        record ExaminedSnapshot(String host, SnapshotOnHost.Contents contents) implements CacheEntry {}
+        record ExaminedSnapshot(String host, SnapshotFacts facts, SnapshotOnHost.Contents contents)
+                implements CacheEntry {}
 
         record InvalidSnapshot(Problem problem) implements CacheEntry {}
     }
@@ -54,6 +57,7 @@ public final class CachingSnapshotReader implements SnapshotReader {
     private final Map<Path, Optional<Problem>> missing = new ConcurrentHashMap<>();
     private final Map<Path, SpaceUsageSummary> spaceUsages = new ConcurrentHashMap<>();
     private final Map<Path, EncryptedObjects> encryptedObjects = new ConcurrentHashMap<>();
+    private final Map<Path, KeyspaceView> outlines = new HashMap<>();
     private final RemoteFileResolver remote;
     private final BackupResolver backups;
 
@@ -93,8 +97,7 @@ public final class CachingSnapshotReader implements SnapshotReader {
         return switch (getOrLoadEntry(path)) {
             case CacheEntry.LoadedSnapshot good -> new SnapshotReadResult.ValidSnapshot(good.facts());
             case CacheEntry.RemoteSnapshot described -> new SnapshotReadResult.ValidSnapshot(described.facts());
-            case CacheEntry.ExaminedSnapshot examined ->
-                new SnapshotReadResult.ValidSnapshot(examined.contents().facts());
+            case CacheEntry.ExaminedSnapshot examined -> new SnapshotReadResult.ValidSnapshot(examined.facts());
             case CacheEntry.InvalidSnapshot bad -> new SnapshotReadResult.UnusableSnapshot(bad.problem());
         };
     }
@@ -106,8 +109,7 @@ public final class CachingSnapshotReader implements SnapshotReader {
             switch (entry) {
                 case CacheEntry.LoadedSnapshot loaded -> snapshots.add(loaded.facts());
                 case CacheEntry.RemoteSnapshot described -> snapshots.add(described.facts());
-                case CacheEntry.ExaminedSnapshot examined ->
-                    snapshots.add(examined.contents().facts());
+                case CacheEntry.ExaminedSnapshot examined -> snapshots.add(examined.facts());
                 case CacheEntry.InvalidSnapshot _ -> {}
             }
         }
@@ -146,7 +148,27 @@ public final class CachingSnapshotReader implements SnapshotReader {
         if (!(read(path) instanceof SnapshotReadResult.ValidSnapshot(var facts))) {
             return Optional.empty();
         }
-        return SnapshotOnHost.find(path).filter(file -> file.sha256().equals(facts.sha256()));
+        // A download appends the checksum.
+        return SnapshotOnHost.find(path)
+                .filter(file -> Files.exists(path)
+                        ? file.contents().isEmpty() && facts.size() == file.size() + 32
+                        : file.contents().isPresent());
+    }
+
+    /** Like {@link #keys}, but the values are empty if the snapshot is only on a host. */
+    public KeyspaceView readKeyNames(Path path) throws InvalidSnapshotException {
+        var outline = findOnHost(path).flatMap(SnapshotOnHost::findOutline);
+        if (outline.isEmpty()) {
+            return keys(path);
+        }
+        synchronized (outlines) {
+            var keys = outlines.get(path);
+            if (keys == null) {
+                keys = KeyspaceView.openAtLatestRevision(SnapshotFile.open(outline.get()));
+                outlines.put(path, keys);
+            }
+            return keys;
+        }
     }
 
     @Override
@@ -262,13 +284,11 @@ public final class CachingSnapshotReader implements SnapshotReader {
         if (described.isPresent()) {
             return new CacheEntry.RemoteSnapshot(described.get());
         }
-        // The facts name the snapshot by its path, so a record that was moved is not used.
-        var examined = SnapshotOnHost.find(path)
-                .flatMap(file -> file.contents()
-                        .filter(contents -> contents.facts().path().equals(path))
-                        .map(contents -> new CacheEntry.ExaminedSnapshot(file.host(), contents)));
-        if (examined.isPresent() && !SnapshotOnHost.isDownloaded(path)) {
-            return examined.get();
+        var onHost = SnapshotOnHost.find(path).filter(file -> file.contents().isPresent() && !Files.exists(path));
+        if (onHost.isPresent()) {
+            var examined = onHost.get().contents().orElseThrow();
+            return new CacheEntry.ExaminedSnapshot(
+                    onHost.get().host(), examined.facts().withPath(path), examined);
         }
         try {
             var contents = SnapshotFile.open(path).read();
@@ -294,12 +314,13 @@ public final class CachingSnapshotReader implements SnapshotReader {
         }
     }
 
-    public static SnapshotFacts toSnapshotFacts(Path path, SnapshotSummary summary, boolean hasTrailer) {
+    /** Converts a summary. {@code isComplete} is whether a checksum shows that the file is complete. */
+    public static SnapshotFacts toSnapshotFacts(Path path, SnapshotSummary summary, boolean isComplete) {
         return new SnapshotFacts(
                 path,
                 summary.storage().fileSize(),
                 summary.storage().sha256().orElseThrow(),
-                hasTrailer,
+                isComplete,
                 summary.revisions().latest(),
                 summary.clusterVersion(),
                 summary.members().stream()

@@ -38,6 +38,22 @@ public record SnapshotFacts(
         alarms = List.copyOf(alarms);
     }
 
+    SnapshotFacts withPath(Path other) {
+        return new SnapshotFacts(
+                other,
+                size,
+                sha256,
+                trailer,
+                revision,
+                clusterVersion,
+                peerUrls,
+                alarms,
+                usedBytes,
+                storageVersion,
+                keys,
+                leftovers);
+    }
+
     /**
      * The downgrade, authentication and membership state that a restored cluster inherits from a snapshot.
      *

@@ -1,17 +1,36 @@
 package dev.runbook.etcd.cluster.snapshot;
 
 import dev.runbook.api.action.NodeUnreachableException;
+import dev.runbook.api.model.Sha256;
+import dev.runbook.engine.crypto.DecodingStreams;
+import dev.runbook.engine.formats.io.DurableFile;
+import dev.runbook.engine.transport.Node;
 import dev.runbook.engine.transport.shell.DownloadedFileWriter;
-import dev.runbook.etcd.cluster.snapshot.SnapshotReader.ExpectedRevisionAndHash;
+import dev.runbook.engine.transport.shell.NodeFileReader;
+import dev.runbook.engine.transport.shell.RemoteShellNode;
+import dev.runbook.engine.transport.shell.wire.ProgressOutputStream;
+import dev.runbook.engine.transport.shell.wire.ShellDisconnectedException;
+import dev.runbook.etcd.cluster.facts.gather.RemoteDatabase;
+import dev.runbook.etcd.core.bbolt.CorruptPageException;
+import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
+import dev.runbook.etcd.core.bbolt.MappedMemoryReader;
+import dev.runbook.etcd.core.bbolt.RemoteBboltFile;
 import dev.runbook.etcd.core.copies.SampledWrite;
 import dev.runbook.etcd.core.snapshot.RestoredKeyspaceSummary;
+import dev.runbook.etcd.core.store.KeyRevision;
+import dev.runbook.etcd.core.store.MvccKeyValue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.DigestOutputStream;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.LongConsumer;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -20,44 +39,47 @@ import tools.jackson.databind.json.JsonMapper;
  * the path that the snapshot would have there.
  *
  * @param run the run that has created the snapshot
- * @param path the file on the host
- * @param origin the data that the snapshot was made from
+ * @param path the database on the host. It has no checksum at its end.
+ * @param size the size of that file in bytes
+ * @param sha256 the SHA-256 of that file, which a download appends
+ * @param origin says where the data comes from
  * @param contents what a plan needs to know about the snapshot, or empty if the snapshot was also downloaded
  */
 public record SnapshotOnHost(
-        String run, String host, String path, String sha256, String origin, Optional<Contents> contents) {
+        String run, String host, String path, long size, String sha256, String origin, Optional<Contents> contents) {
+    public static final String RECORD_SUFFIX = ".on-host.json";
+
     /**
-     * The contents of a snapshot in which no value is encrypted.
+     * What an isolated etcd and the last pages of the file have shown.
      *
-     * @param bump the revision bump with which the isolated etcd was restored
-     * @param hashed the revision and the HashKV of that etcd
-     * @param lastRenewal when the control plane last renewed its Lease, which dates the data
+     * @param isCompacted whether the hash covers only the live keys. Otherwise, it is unknown for a restore with a bump.
+     * @param lastWrite the time in the Kubernetes objects that were written last
+     * @param outline the keys, if they were listed
      */
     public record Contents(
             SnapshotFacts facts,
-            OptionalLong bump,
-            ExpectedRevisionAndHash hashed,
+            RestoredKeyspaceSummary keyspace,
+            boolean isCompacted,
             Optional<List<SampledWrite>> writes,
-            Optional<Instant> lastRenewal) {
-        /** Predicts the result of a restore. The hash is unknown if only one of the two restores has a bump. */
-        public ExpectedRevisionAndHash predict(OptionalLong otherBump) {
-            if (otherBump.equals(bump)) {
-                return hashed;
-            }
-            long revision = facts.revision() + otherBump.orElse(0);
-            if (bump.isEmpty() || otherBump.isEmpty()) {
-                return new ExpectedRevisionAndHash(revision, OptionalLong.empty());
-            }
-            return new ExpectedRevisionAndHash(
-                    revision,
-                    OptionalLong.of(RestoredKeyspaceSummary.convertBumpedHash(
-                            hashed.hash().orElseThrow(), hashed.revision(), revision)));
+            Optional<Instant> lastWrite,
+            Optional<Outline> outline) {
+        SnapshotReader.ExpectedRevisionAndHash predict(OptionalLong bump) {
+            var prediction = keyspace.predictHashKv(bump);
+            return new SnapshotReader.ExpectedRevisionAndHash(
+                    prediction.revision(),
+                    isCompacted || bump.isEmpty() ? OptionalLong.of(prediction.hash()) : OptionalLong.empty());
         }
     }
 
-    /** Returns the file that has the record for a snapshot's path on the controller. */
-    public static Path resolveRecord(Path snapshot) {
-        return Path.of(snapshot + ".on-host.json");
+    /**
+     * A database on the controller that has the keys without their values.
+     *
+     * @param hasDefaultPrefix whether a key is under {@code /registry/}
+     */
+    public record Outline(Path file, boolean hasDefaultPrefix) {}
+
+    private static Path resolveRecord(Path snapshot) {
+        return Path.of(snapshot + RECORD_SUFFIX);
     }
 
     /** Returns the record for a path on the controller, or empty if there is no readable record. */
@@ -70,13 +92,85 @@ public record SnapshotOnHost(
         }
     }
 
-    /** Returns whether the controller has the snapshot itself. */
-    public static boolean isDownloaded(Path snapshot) {
-        return Files.exists(snapshot);
-    }
-
     public void save(Path snapshot) throws IOException, NodeUnreachableException {
         DownloadedFileWriter.replaceAtomically(
                 resolveRecord(snapshot), file -> file.write(JsonMapper.shared().writeValueAsBytes(this)));
+    }
+
+    /** Gives the record of a snapshot the path of another one. Does nothing if there is no record. */
+    public static void moveRecord(Path from, Path to) throws IOException {
+        if (Files.exists(resolveRecord(from))) {
+            DurableFile.replace(resolveRecord(from), resolveRecord(to));
+        }
+    }
+
+    /** Deletes the record and the outline, but not a downloaded snapshot. */
+    public void deleteRecord(Path snapshot) throws IOException {
+        Files.deleteIfExists(resolveRecord(snapshot));
+        if (findOutline().isPresent()) {
+            Files.deleteIfExists(findOutline().get());
+        }
+    }
+
+    public Optional<Path> findOutline() {
+        return contents.flatMap(Contents::outline).map(Outline::file);
+    }
+
+    /** Downloads the snapshot, and saves its record. The copy on the host stays, so that no upload is needed. */
+    public void download(RemoteShellNode node, Path target, LongConsumer onProgress)
+            throws IOException, NodeUnreachableException {
+        DownloadedFileWriter.replaceAtomically(target, file -> {
+            var digest = Sha256.newDigest();
+            try (var bytes = DecodingStreams.limitSize(
+                    NodeFileReader.open(node, path), size, () -> new IOException("the file has grown"))) {
+                bytes.transferTo(new ProgressOutputStream(new DigestOutputStream(file, digest), onProgress));
+            } catch (ShellDisconnectedException e) {
+                throw new IOException(e.getMessage(), e);
+            }
+            byte[] checksum = digest.digest();
+            if (!HexFormat.of().formatHex(checksum).equals(sha256)) {
+                throw new IOException("the file has changed since it was created");
+            }
+            file.write(checksum);
+        });
+        deleteRecord(target);
+        new SnapshotOnHost(run, host, path, size, sha256, origin, Optional.empty()).save(target);
+    }
+
+    /** Returns a reader of the values that the outline lacks. */
+    public SnapshotValueReader openValues(Node node) throws NodeUnreachableException {
+        var database = new RemoteDatabase(node, path).open();
+        return keys -> {
+            try {
+                return readValues(database, keys);
+            } catch (NodeUnreachableException | CorruptPageException e) {
+                throw new InvalidSnapshotException(
+                        Path.of(path),
+                        new InvalidSnapshotException.UnreadableFileReason("on " + host + ": " + e.getMessage()));
+            }
+        };
+    }
+
+    private static List<byte[]> readValues(RemoteBboltFile<NodeUnreachableException> database, List<MvccKeyValue> keys)
+            throws NodeUnreachableException {
+        var revisions = keys.stream()
+                .map(key -> new KeyRevision(key.modRevision(), 0, false).toBytes())
+                .toList();
+        database.prefetch("key", revisions);
+        var values = new ArrayList<>(Collections.nCopies(keys.size(), new byte[0]));
+        for (int index = 0; index < keys.size(); index++) {
+            int position = index;
+            var wanted = keys.get(index);
+            // One transaction can write several keys. A key whose lease has expired since the listing stays empty.
+            database.visitEntries("key", revisions.get(index), (revision, entry) -> {
+                var found = MvccKeyValue.parseProtobuf(entry, reason -> new CorruptPageException(0, 0, reason));
+                if (found.modRevision() == wanted.modRevision() && found.name().mismatch(wanted.name()) < 0) {
+                    values.set(position, found.valueBytes());
+                    return false;
+                }
+                return MappedMemoryReader.readBigEndian64(revision, 0) == wanted.modRevision();
+            });
+        }
+        return values;
     }
 }

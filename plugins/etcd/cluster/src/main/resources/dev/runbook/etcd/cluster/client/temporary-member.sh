@@ -11,3 +11,7 @@ rb_query_temporary_member() { # directory argument...
     [ "$rb_code" -lt 124 ] || rb_remove_container "$rb_container"
     return "$rb_code"
 }
+
+rb_save_answer_of_temporary_member() { # directory argument...
+    rb_query_temporary_member "$@" >"$1/answer"
+}

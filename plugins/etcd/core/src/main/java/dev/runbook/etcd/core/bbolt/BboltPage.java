@@ -14,8 +14,8 @@ import java.lang.foreign.MemorySegment;
 public record BboltPage(MemorySegment bytes, long number, long offset, boolean branch, int count) {
     static final int BRANCH = 1;
     static final int LEAF = 2;
-    private static final int ELEMENT = 16;
-    private static final int BUCKET = 1;
+    static final int ELEMENT = 16;
+    static final int BUCKET = 1;
 
     static BboltPage read(MemorySegment bytes, long number, long offset) {
         int flags = MappedMemoryReader.readUnsigned16(bytes, 8);

@@ -15,7 +15,7 @@ import java.util.Optional;
 public record MetaPage(int pageSize, long rootPage, long freelist, long highWater, long transaction) {
     public static final int HEADER = 16;
     private static final int LENGTH = 64;
-    private static final long MAGIC = 0xED0CDAEDL;
+    static final long MAGIC = 0xED0CDAEDL;
     private static final int CHECKSUM_OFFSET = 56;
 
     sealed interface ReadResult {
@@ -89,7 +89,7 @@ public record MetaPage(int pageSize, long rootPage, long freelist, long highWate
     }
 
     /** Computes the 64-bit FNV-1a checksum of a meta page. */
-    private static long computeChecksum(MemorySegment file, long start) {
+    static long computeChecksum(MemorySegment file, long start) {
         long hash = 0xcbf29ce484222325L;
         for (long offset = start; offset < start + CHECKSUM_OFFSET; offset++) {
             hash = (hash ^ Byte.toUnsignedLong(MappedMemoryReader.byteAt(file, offset))) * 0x100000001b3L;

@@ -4,9 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.lang.foreign.MemorySegment;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.function.BiPredicate;
@@ -24,11 +28,26 @@ public final class RemoteBboltFile<E extends Exception> {
     /** The depth limit for B+tree traversals, which guards against cycles. No valid etcd database is this deep. */
     private static final int MAX_DEPTH = 32;
 
+    /** The number of cached pages above which {@link #prefetch} starts with an empty cache. */
+    private static final int MAX_CACHED_PAGES = 2048;
+
     /** Fetches a byte range. The result is shorter than requested if the file ends within the range. */
     @FunctionalInterface
     public interface RangeReader<E extends Exception> {
         byte[] fetch(long offset, int length) throws E;
+
+        /** Fetches several ranges, with one round trip if the transport can. */
+        default List<byte[]> fetchAll(List<Range> ranges) throws E {
+            var contents = new ArrayList<byte[]>();
+            for (var each : ranges) {
+                contents.add(fetch(each.offset(), each.length()));
+            }
+            return contents;
+        }
     }
+
+    /** A part of a file, in bytes. */
+    public record Range(long offset, int length) {}
 
     private final RangeReader<E> range;
     private final MetaPage meta;
@@ -78,6 +97,39 @@ public final class RemoteBboltFile<E extends Exception> {
             page = fetchPage(page.getChildPageNumber(page.count() - 1));
         }
         throw newTreeTooDeepException(top.get());
+    }
+
+    /** Fetches the pages that lead to the given keys of a bucket, with two requests for each level of its tree. */
+    public void prefetch(String bucket, List<byte[]> keys) throws E {
+        if (pages.size() > MAX_CACHED_PAGES) {
+            pages.clear();
+        }
+        var top = findBucket(bucket);
+        if (top.isEmpty() || keys.isEmpty()) {
+            return;
+        }
+        var reached = new ArrayList<>(Collections.nCopies(keys.size(), top.get()));
+        for (int depth = 0; depth < MAX_DEPTH && reached.stream().allMatch(BboltPage::branch); depth++) {
+            var children = new ArrayList<Long>();
+            for (int index = 0; index < keys.size(); index++) {
+                var page = reached.get(index);
+                children.add(page.getChildPageNumber(
+                        Math.max(0, findElement(page, MemorySegment.ofArray(keys.get(index))))));
+            }
+            fetchPages(children);
+            for (int index = 0; index < keys.size(); index++) {
+                reached.set(index, fetchPage(children.get(index)));
+            }
+        }
+    }
+
+    /** Returns the index of the last element whose key is not greater than the given key, or -1. */
+    private static int findElement(BboltPage page, MemorySegment key) {
+        int last = -1;
+        while (last + 1 < page.count() && MappedMemoryReader.compare(page.key(last + 1), key) <= 0) {
+            last++;
+        }
+        return last;
     }
 
     /** Returns all entries of a small bucket, in key order. Names have one ISO 8859-1 character for each byte. */
@@ -138,10 +190,7 @@ public final class RemoteBboltFile<E extends Exception> {
         var wanted = MemorySegment.ofArray(name.getBytes(UTF_8));
         var page = top;
         for (int depth = 0; depth < MAX_DEPTH; depth++) {
-            int last = -1;
-            while (last + 1 < page.count() && MappedMemoryReader.compare(page.key(last + 1), wanted) <= 0) {
-                last++;
-            }
+            int last = findElement(page, wanted);
             if (last < 0) {
                 return Optional.empty();
             }
@@ -160,25 +209,47 @@ public final class RemoteBboltFile<E extends Exception> {
     }
 
     private BboltPage fetchPage(long number) throws E {
-        var known = pages.get(number);
-        if (known != null) {
-            return known;
-        }
-        long offset = number * meta.pageSize();
-        var bytes = MemorySegment.ofArray(range.fetch(offset, meta.pageSize()));
-        if (bytes.byteSize() < meta.pageSize() || MappedMemoryReader.readLittleEndian64(bytes, 0) != number) {
+        fetchPages(List.of(number));
+        return Objects.requireNonNull(pages.get(number));
+    }
+
+    private void fetchPages(List<Long> numbers) throws E {
+        int pageSize = meta.pageSize();
+        var firstParts = numbers.stream()
+                .distinct()
+                .filter(number -> !pages.containsKey(number))
+                .map(number -> new Range(number * pageSize, pageSize))
+                .toList();
+        var largePages = fetchCompletePages(firstParts);
+        if (!fetchCompletePages(largePages).isEmpty()) {
             throw new CorruptPageException(
-                    number, offset, "the bbolt page has the wrong page number or lies past the end of the file");
+                    0, largePages.getFirst().offset(), "a bbolt page lies past the end of the file");
         }
-        long overflowPages = MappedMemoryReader.readUnsigned32(bytes, 12);
-        if (overflowPages > meta.highWater() - number) {
-            throw new CorruptPageException(number, offset, "the bbolt page extends past the last page of the file");
+    }
+
+    /** Caches the pages that fit into their ranges, and returns the complete ranges of the others. */
+    private List<Range> fetchCompletePages(List<Range> ranges) throws E {
+        var larger = new ArrayList<Range>();
+        var contents = ranges.isEmpty() ? List.<byte[]>of() : range.fetchAll(ranges);
+        for (int index = 0; index < ranges.size(); index++) {
+            long offset = ranges.get(index).offset();
+            long number = offset / meta.pageSize();
+            var bytes = MemorySegment.ofArray(contents.get(index));
+            if (bytes.byteSize() < meta.pageSize() || MappedMemoryReader.readLittleEndian64(bytes, 0) != number) {
+                throw new CorruptPageException(
+                        number, offset, "the bbolt page has the wrong page number or lies past the end of the file");
+            }
+            long overflowPages = MappedMemoryReader.readUnsigned32(bytes, 12);
+            if (overflowPages > meta.highWater() - number) {
+                throw new CorruptPageException(number, offset, "the bbolt page extends past the last page of the file");
+            }
+            int length = Math.toIntExact((overflowPages + 1) * meta.pageSize());
+            if (length > ranges.get(index).length()) {
+                larger.add(new Range(offset, length));
+            } else {
+                pages.put(number, BboltPage.read(bytes, number, offset));
+            }
         }
-        var allBytes = overflowPages == 0
-                ? bytes
-                : MemorySegment.ofArray(range.fetch(offset, Math.toIntExact((overflowPages + 1) * meta.pageSize())));
-        var page = BboltPage.read(allBytes, number, offset);
-        pages.put(number, page);
-        return page;
+        return larger;
     }
 }

@@ -32,6 +32,13 @@ public final class DatabaseSampler {
             positions.add(position);
         }
         try {
+            var wanted = new ArrayList<byte[]>();
+            for (long position : positions) {
+                for (int offset = 0; offset <= REVISIONS_PER_POSITION; offset++) {
+                    wanted.add(new KeyRevision(position + offset, 0, false).toBytes());
+                }
+            }
+            database.prefetch("key", wanted);
             for (long position : positions) {
                 var puts = new TreeMap<Long, List<MvccKeyValue>>();
                 if (!database.visitEntries("key", new KeyRevision(position, 0, false).toBytes(), (key, value) -> {

@@ -2,6 +2,7 @@ package dev.runbook.etcd.core.objects;
 
 import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.core.snapshot.KeyspaceView;
+import dev.runbook.etcd.core.store.MvccKeyValue;
 import java.io.IOException;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -18,13 +19,14 @@ public final class SnapshotAgeEstimator {
     /** Returns the creation time of the newest Kubernetes object in the snapshot, or empty if there is none. */
     public static Optional<Instant> findNewestCreationTime(KeyspaceView store) throws InvalidSnapshotException {
         return store.findRecentlyCreatedKeys().stream()
-                .flatMap(key -> readCreationTime(StoredObject.of(key.valueBytes())).stream())
+                .flatMap(key -> readCreationTime(key).stream())
                 .max(Comparator.naturalOrder());
     }
 
-    private static Optional<Instant> readCreationTime(StoredObject object) {
+    /** Returns the creation time of a Kubernetes object, or empty for any other value. */
+    public static Optional<Instant> readCreationTime(MvccKeyValue key) {
         try {
-            var text = switch (object) {
+            var text = switch (StoredObject.of(key.valueBytes())) {
                 case StoredObject.JsonValue(var tree) ->
                     tree.at("/metadata/creationTimestamp").asString("");
                 case StoredObject.ProtobufValue protobuf ->

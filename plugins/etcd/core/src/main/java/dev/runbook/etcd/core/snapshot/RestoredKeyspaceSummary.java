@@ -35,19 +35,6 @@ public record RestoredKeyspaceSummary(
     }
 
     /**
-     * Converts the HashKV of a snapshot that was restored with one bump to the HashKV with another bump. The hashed bytes
-     * differ only in the revision at their end, and a CRC is linear.
-     *
-     * @param from the revision of the bump record in the data that has the given hash
-     * @param to the revision of the other bump record
-     */
-    public static long convertBumpedHash(long hash, long from, long to) {
-        return hash
-                ^ Crc32c.extendChecksum(0, new KeyRevision(from, 0, false).toBytes())
-                ^ Crc32c.extendChecksum(0, new KeyRevision(to, 0, false).toBytes());
-    }
-
-    /**
      * Predicts the HashKV of the restored cluster.
      *
      * <p>With a bump, the hash depends only on the live keys, regardless of compaction progress. Without a bump,

@@ -14,16 +14,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Performs an action that prepares a trial API server, or the examination of a snapshot. A failure says nothing about
- * the snapshot, and must not block a recovery. It therefore only skips the later attempts, and
- * {@link VerifyTrialApiServer} or {@link RecordSnapshotOnHost} reports the reason.
+ * Performs an action that prepares a trial API server. A failure says nothing about the snapshot, and must not block a
+ * recovery. It therefore only skips the later attempts, and {@link VerifyTrialApiServer} reports the reason.
  */
 @StoredName("temporary.attempt-for-trial")
 public record AttemptForTrial(RemoteTemporaryDirectory scratch, Preparation action) implements TemporaryClusterAction {
     /** An action that calls a shell function, and can be confined to the temporary directory. */
     public sealed interface Preparation extends PluginAction
             permits CheckTrialHost,
-                    CheckExamination,
                     DisableAuthentication,
                     RestoreSnapshot,
                     StartTemporaryMember,
@@ -44,7 +42,7 @@ public record AttemptForTrial(RemoteTemporaryDirectory scratch, Preparation acti
 
     @Override
     public String describeProgress() {
-        return "preparing an isolated test of the data";
+        return "preparing the trial API server";
     }
 
     @Override

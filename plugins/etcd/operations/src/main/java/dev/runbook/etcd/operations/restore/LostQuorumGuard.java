@@ -45,16 +45,12 @@ public final class LostQuorumGuard {
         return streamOwnData(before).anyMatch(directory -> hasRegainedQuorum(directory, before, now))
                         && restore.steps().stream()
                                 .anyMatch(step -> step.roles().contains(ControlPlaneRoles.RESTORES_DATA))
-                ? Optional.of(createRegainedQuorumProblem())
+                ? Optional.of(Problem.onCommandLine(
+                        ReplayFacts.SERVING_CODE,
+                        "the cluster regained quorum after its data was read, so the new snapshot may lack acknowledged writes",
+                        "run " + SuggestedCommand.of("doctor").withInventory().inBackticks()
+                                + ". If a recovery is still needed, stop etcd on every member and repeat the command"))
                 : Optional.empty();
-    }
-
-    static Problem createRegainedQuorumProblem() {
-        return Problem.onCommandLine(
-                ReplayFacts.SERVING_CODE,
-                "the cluster regained quorum after its data was read, so the new snapshot may lack acknowledged writes",
-                "run " + SuggestedCommand.of("doctor").withInventory().inBackticks()
-                        + ". If a recovery is still needed, stop etcd on every member and repeat the command");
     }
 
     private static boolean hasRegainedQuorum(RecoverySource.Directory old, ClusterFacts before, ClusterFacts now) {

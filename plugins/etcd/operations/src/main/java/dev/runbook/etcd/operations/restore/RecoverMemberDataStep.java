@@ -17,7 +17,6 @@ import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.api.step.StepOutputDeclaration;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.api.step.ValueType;
-import dev.runbook.engine.controller.store.RunIdentityGenerator;
 import dev.runbook.engine.formats.text.CountFormatter;
 import dev.runbook.etcd.cluster.binaries.EtcdServerBinary;
 import dev.runbook.etcd.cluster.binaries.EtcdctlLocator;
@@ -25,12 +24,12 @@ import dev.runbook.etcd.cluster.binaries.SnapshotRestoreBinary;
 import dev.runbook.etcd.cluster.datadir.DataConflict;
 import dev.runbook.etcd.cluster.datadir.DataDiskChecks;
 import dev.runbook.etcd.cluster.datadir.RecoverySource;
-import dev.runbook.etcd.cluster.facts.ApiServerFacts;
 import dev.runbook.etcd.cluster.facts.ClusterFactRequest;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberDataOnDisk;
 import dev.runbook.etcd.cluster.lineage.CurrentCluster;
 import dev.runbook.etcd.cluster.model.EtcdTool;
+import dev.runbook.etcd.cluster.model.MemberDataFiles;
 import dev.runbook.etcd.cluster.model.MemberDataLocation;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
 import dev.runbook.etcd.cluster.planning.ControlPlaneStep;
@@ -39,15 +38,16 @@ import dev.runbook.etcd.cluster.planning.SuggestedCommands;
 import dev.runbook.etcd.cluster.snapshot.SnapshotFileChecks;
 import dev.runbook.etcd.cluster.snapshot.SnapshotReader;
 import dev.runbook.etcd.cluster.wal.VerifyLogUnchangedAction;
+import dev.runbook.etcd.core.wal.BumpRecordRemoval;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.StringJoiner;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -259,7 +259,7 @@ public final class RecoverMemberDataStep extends ControlPlaneStep<RecoverMemberD
                         + " shows whether a backup is newer");
             }
             if (staysOnHost()) {
-                findReasonToDownload().ifPresent(reason -> notes.add("the snapshot is also downloaded, " + reason));
+                findReasonToDownload().ifPresent(reason -> notes.add(RecordSnapshotOnHost.DOWNLOAD_NOTE + reason));
             }
             return notes;
         }
@@ -281,14 +281,18 @@ public final class RecoverMemberDataStep extends ControlPlaneStep<RecoverMemberD
 
         private List<Action> planWalReplay(SnapshotRestoreBinary server) {
             long memory = best.data().databaseBytes() + TemporaryMemberResources.MEMORY;
-            // The member that examines the result uses the first two numbers.
-            int port = TemporaryMemberResources.FIRST_PORT + 2;
+            int port = TemporaryMemberResources.FIRST_PORT;
+            boolean isExamined = staysOnHost() && findReasonToDownload().isEmpty();
+            boolean compacts = isExamined
+                    && TrialPlanner.findRestoreTool(context.facts())
+                            .filter(tool -> tool.version().canBumpRevision())
+                            .isPresent();
             var directory = staysOnHost() ? context.run().resolveRunDirectoryIn(parameters.workDir()) : scratch.path();
             var snapshot = directory + "/snapshot.db";
             var member = new StartTemporaryMember(
                     scratch,
                     new EtcdTool.ResourceLimitedBinary(server.tool(), memory),
-                    Optional.empty(),
+                    isExamined ? EtcdctlLocator.find(context.facts()) : Optional.empty(),
                     MEMBER_NAME,
                     port,
                     port + 1,
@@ -299,99 +303,112 @@ public final class RecoverMemberDataStep extends ControlPlaneStep<RecoverMemberD
                     true);
             var actions = new ArrayList<>(List.<Action>of(
                     createTemporaryDirectoryAction(best.data().logBytes() + TemporaryMemberResources.WAL, memory),
-                    new CopyMemberData(scratch, MEMBER_NAME, best.data().files(), timeout),
+                    new CopyMemberData(
+                            scratch,
+                            MEMBER_NAME,
+                            compacts
+                                    ? addBumpRecordRemoval(best.data())
+                                    : best.data().files(),
+                            timeout),
                     new VerifyLogUnchangedAction(best.data()),
                     member,
                     new AwaitTemporaryMembers(scratch, List.of(MEMBER_NAME), timeout)));
+            var report = context.run().artifacts().resolve("examination.json");
             if (staysOnHost()) {
                 actions.add(new FileAction.CreateDirectory(directory, PathAttributes.PRIVATE_DIRECTORY));
             }
+            if (isExamined) {
+                var outline = Optional.of(report.resolveSibling("outline.db")).filter(_ -> differsFromRunningMembers());
+                actions.add(new ExamineTemporaryMember(
+                        scratch,
+                        MEMBER_NAME,
+                        port,
+                        report,
+                        outline,
+                        compacts,
+                        context.cluster().hasApiServers(),
+                        timeout));
+            }
             actions.add(new SaveTemporaryMemberData(scratch, MEMBER_NAME, snapshot, timeout, planFallback()));
-            actions.addAll(
+            actions.add(
                     staysOnHost()
-                            ? planExamination(snapshot)
-                            : List.of(new TransferAction.FetchFile(snapshot, target, timeout)));
+                            ? new RecordSnapshotOnHost(
+                                    scratch,
+                                    snapshot,
+                                    target,
+                                    describeOrigin(),
+                                    Optional.of(report).filter(_ -> isExamined),
+                                    timeout)
+                            : new TransferAction.FetchFile(snapshot, target, timeout));
             actions.add(new RemoveTemporaryDirectory(scratch));
             return actions;
         }
 
-        /** Returns whether the snapshot is only the input of a restore, which can then use it in place. */
-        private boolean staysOnHost() {
-            return parameters.to().isPresent()
-                    && target.startsWith(context.run().artifacts().resolveSibling(""))
-                    && !parameters.copiesOnly()
-                    && best.etcd().isPresent()
-                    && context.facts().member().isPresent()
-                    && context.facts().identity().uid() == 0
-                    && !RunIdentityGenerator.isSimulatedRunId(context.run().id());
+        private static MemberDataFiles addBumpRecordRemoval(MemberDataOnDisk.RecoverableData data) {
+            var files = data.files();
+            var hex = HexFormat.of();
+            var records = files.commitAll()
+                    + hex.formatHex(BumpRecordRemoval.encodeAfter(hex.parseHex(files.commitAll()), data.term()));
+            return new MemberDataFiles(
+                    files.dataDirectory(),
+                    files.walDirectory(),
+                    files.segment(),
+                    files.end(),
+                    records,
+                    files.metaBytes());
         }
 
-        /** Returns why the plan of the restore needs the complete snapshot on the controller. */
-        private Optional<String> findReasonToDownload() {
+        private String describeOrigin() {
+            var others = survivors.ranked().stream()
+                    .filter(other -> !other.equals(best))
+                    .map(CandidateDataDirectory::host)
+                    .toList();
+            var lost = formatLostEntries(best);
+            return (best.ownData()
+                            ? "the data of " + best.host()
+                            : "the data in " + best.data().folder())
+                    + (others.isEmpty()
+                            ? ", which is the only readable data"
+                            : lost.equals("0")
+                                    ? ", which has every log entry of " + String.join(", ", others)
+                                    : ", which lacks " + lost + " of the log entries of "
+                                            + survivors.ranked().getFirst().host());
+        }
+
+        private boolean staysOnHost() {
+            return parameters.to().isPresent()
+                    && best.etcd().isPresent()
+                    && RecordSnapshotOnHost.canStayOnHost(context, target);
+        }
+
+        /** Returns whether a running member may have a write that the data lacks, which the preview of the restore shows. */
+        private boolean differsFromRunningMembers() {
             var sources = survivors.ranked().stream()
                     .filter(CandidateDataDirectory::ownData)
                     .map(CandidateDataDirectory::host)
                     .toList();
-            boolean hasEveryWrite = best.ownData()
+            boolean hasEveryWrite = survivors.leader().isEmpty()
+                    && best.ownData()
                     && best.equals(survivors.ranked().getFirst())
-                    && survivors.ranked().stream().allMatch(best::hasHistoryOf)
-                    && context.cluster().hosts().values().stream()
-                            .allMatch(host -> host.memberStatus().isEmpty() || sources.contains(host.host()));
-            if (survivors.leader().isPresent()
-                    || (!hasEveryWrite
-                            && context.cluster().memberStatuses().findAny().isPresent())) {
-                return Optional.of("to compare it with the running members");
-            }
-            if (context.cluster().hosts().values().stream()
-                    .anyMatch(host -> host.encryption().isPresent())) {
-                return Optional.of("to check its encryption keys");
-            }
-            if (TrialPlanner.findRestoreTool(context.facts()).isEmpty()
-                    || EtcdctlLocator.find(context.facts()).isEmpty()) {
-                return Optional.of("because " + best.host() + " lacks the etcd tools to examine it");
-            }
-            return Optional.empty();
+                    && survivors.ranked().stream().allMatch(best::hasHistoryOf);
+            return context.cluster().hosts().values().stream()
+                    .anyMatch(host ->
+                            host.memberStatus().isPresent() && !(hasEveryWrite && sources.contains(host.host())));
         }
 
-        /**
-         * Plans how the controller learns what is in the snapshot. The member that has replayed the log cannot tell, because
-         * a restore with a bump changes the KV hash, and because its leases expire while it runs.
-         */
-        private List<Action> planExamination(String snapshot) {
-            var actions = new ArrayList<Action>();
-            Optional<RecordSnapshotOnHost.Examination> examination = Optional.empty();
-            if (findReasonToDownload().isEmpty()) {
-                // The replay can add at most the log to the database.
-                long size = best.data().databaseBytes() + best.data().logBytes();
-                var bump = TrialPlanner.findRestoreTool(context.facts())
-                                .orElseThrow()
-                                .version()
-                                .canBumpRevision()
-                        ? OptionalLong.of(RevisionBump.MARGIN_FOR_UNKNOWN_REVISION)
-                        : OptionalLong.empty();
-                long disk = size + TemporaryMemberResources.WAL + TemporaryMemberResources.DISK_MARGIN;
-                actions.add(new AttemptForTrial(scratch, new CheckExamination(scratch, snapshot, disk, timeout)));
-                for (var action : RestoreTrial.startMember(
-                        context,
-                        scratch,
-                        snapshot,
-                        size,
-                        best.data().revision().orElse(1L),
-                        bump,
-                        EtcdctlLocator.find(context.facts()))) {
-                    actions.add(new AttemptForTrial(scratch, action));
-                }
-                var prefix = context.facts()
-                        .apiServer()
-                        .map(ApiServerFacts::keyPrefix)
-                        .orElse("/registry/");
-                examination = Optional.of(new RecordSnapshotOnHost.Examination(
-                        TemporaryMemberResources.FIRST_PORT,
-                        bump,
-                        prefix + "leases/kube-system/kube-controller-manager"));
+        /** Returns why the plan of the restore needs the complete snapshot on the controller. */
+        private Optional<String> findReasonToDownload() {
+            if (context.cluster().hosts().values().stream()
+                    .anyMatch(host -> host.encryption().isPresent())) {
+                return Optional.of("the API servers encrypt objects");
             }
-            actions.add(new RecordSnapshotOnHost(scratch, snapshot, target, best.name(), examination, timeout));
-            return actions;
+            // The member would skip an entry that is appended to such a log.
+            if (best.data().damaged() || best.data().applied() > best.data().index()) {
+                return Optional.of("the write-ahead log is incomplete");
+            }
+            return EtcdctlLocator.find(context.facts()).isEmpty()
+                    ? Optional.of(best.host() + " has no etcdctl")
+                    : Optional.empty();
         }
 
         /**

@@ -1,6 +1,7 @@
 package dev.runbook.etcd.operations.restore;
 
 import dev.runbook.api.action.Action;
+import dev.runbook.api.action.FileAction;
 import dev.runbook.api.action.TransferAction;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.api.model.Problem;
@@ -217,15 +218,18 @@ public final class ReplayStep extends ControlPlaneStep<ReplayStep.Parameters> {
             var timeout = context.timeoutOrDefault(Duration.ofMinutes(10), snapshot.size() + log.size());
             var base = scratch.path() + "/base.db";
             var entries = scratch.path() + "/replay.wal";
-            var result = scratch.path() + "/snapshot.db";
+            var target = context.files().resolvePath(parameters.to()).toAbsolutePath();
+            boolean staysOnHost = RecordSnapshotOnHost.canStayOnHost(context, target);
+            var directory = staysOnHost ? context.run().resolveRunDirectoryIn(parameters.workDir()) : scratch.path();
+            var result = directory + "/snapshot.db";
             int port = TemporaryMemberResources.FIRST_PORT;
             var verification = new VerifyReplayAction(
-                    context.files().resolvePath(parameters.to()).toAbsolutePath(),
+                    target,
                     replay.revision(),
                     replay.digest(),
                     timeout,
                     Optional.of(isAccepted(ReplayFacts.DIFFERS_CODE)));
-            return List.of(
+            var actions = new ArrayList<>(List.<Action>of(
                     new CreateTemporaryDirectory(scratch, disk, memory, Optional.empty()),
                     new TransferAction.SendFile(
                             snapshot.path(), base, snapshot.size(), snapshot.sha256(), PathAttributes.PRIVATE_FILE),
@@ -256,16 +260,22 @@ public final class ReplayStep extends ControlPlaneStep<ReplayStep.Parameters> {
                             memory,
                             timeout.multipliedBy(2),
                             false),
-                    new AwaitTemporaryMembers(scratch, List.of(MEMBER_NAME), timeout),
-                    new SaveTemporaryMemberData(
-                            scratch,
-                            MEMBER_NAME,
-                            result,
-                            timeout,
-                            new SaveTemporaryMemberData.Fallback(List.of(), List.of())),
-                    new TransferAction.FetchFile(result, verification.unverifiedPath(), timeout),
-                    verification,
-                    new RemoveTemporaryDirectory(scratch));
+                    new AwaitTemporaryMembers(scratch, List.of(MEMBER_NAME), timeout)));
+            if (staysOnHost) {
+                actions.add(new FileAction.CreateDirectory(directory, PathAttributes.PRIVATE_DIRECTORY));
+            }
+            actions.add(new SaveTemporaryMemberData(
+                    scratch, MEMBER_NAME, result, timeout, new SaveTemporaryMemberData.Fallback(List.of(), List.of())));
+            // The verification reads every value. The copy on the host saves the upload.
+            var origin = "the replayed data at revision " + replay.revision();
+            actions.add(
+                    staysOnHost
+                            ? new RecordSnapshotOnHost(
+                                    scratch, result, verification.unverifiedPath(), origin, Optional.empty(), timeout)
+                            : new TransferAction.FetchFile(result, verification.unverifiedPath(), timeout));
+            actions.add(verification);
+            actions.add(new RemoveTemporaryDirectory(scratch));
+            return actions;
         }
 
         private RestoredMemberSpec describeMember() {

@@ -53,9 +53,6 @@ final class RestorePlanner {
     private final SnapshotFacts snapshot;
     private final boolean remoteOnly;
 
-    /** The copy of the snapshot on one of the restored hosts. */
-    private final Optional<SnapshotOnHost> onHost;
-
     private final ExcludedMemberGuard excludedMembers;
     private final List<Problem> problems = new ArrayList<>();
     private final List<Problem> warnings = new ArrayList<>();
@@ -67,9 +64,6 @@ final class RestorePlanner {
         this.snapshot = snapshot;
         this.excludedMembers = new ExcludedMemberGuard(context, snapshot);
         this.remoteOnly = context.snapshots().remoteOnlyBackups().contains(snapshot.path());
-        this.onHost = context.snapshots()
-                .findOnHost(snapshot.path())
-                .filter(file -> context.stepHosts().contains(file.host()));
     }
 
     StepPlan plan() {
@@ -125,9 +119,9 @@ final class RestorePlanner {
                     .ifPresent(warnings::add);
         }
         var spec = buildMemberSpec(member.get(), cluster, bump);
-        checkExaminationSuffices(spec);
-        onHost.ifPresent(file ->
-                notes.add("the snapshot has the data of " + file.origin() + ", and is already on " + file.host()));
+        context.snapshots()
+                .findOnHost(snapshot.path())
+                .ifPresent(file -> notes.add("the snapshot is on " + file.host() + ", and has " + file.origin()));
         if (remoteOnly && context.isFirstHost()) {
             reportNoDownloadLimitations();
         }
@@ -152,33 +146,26 @@ final class RestorePlanner {
         return Optional.of(target.get().directory());
     }
 
-    /** Refuses a snapshot that is only on a host if a check of this plan needs more than its examination has found. */
-    private void checkExaminationSuffices(RestoredMemberSpec spec) {
+    /**
+     * Returns the copy of the snapshot on one of the restored hosts. Returns empty if a check needs more than its
+     * examination has found. The plan then has an upload, for which the snapshot is downloaded and the plan is made again.
+     */
+    private Optional<SnapshotOnHost> findUsableCopyOnHost(RestoredMemberSpec spec) {
         var file = context.snapshots()
                 .findOnHost(snapshot.path())
-                .filter(found -> found.contents().isPresent());
-        if (file.isEmpty()) {
-            return;
+                .filter(found -> context.stepHosts().contains(found.host()));
+        if (file.isEmpty() || file.get().contents().isEmpty()) {
+            return file;
         }
         var cluster = context.cluster();
-        if (cluster.memberStatuses().anyMatch(status -> status.leaderId().isPresent())) {
-            problems.add(LostQuorumGuard.createRegainedQuorumProblem());
-        } else if (onHost.isEmpty()
-                || spec.hash().isEmpty()
-                || cluster.memberStatuses()
-                        .anyMatch(status -> status.revision()
-                                > spec.revision() - spec.bump().orElse(0))
+        long revision = spec.revision() - spec.bump().orElse(0);
+        boolean needsKeys = cluster.memberStatuses()
+                .anyMatch(status -> status.leaderId().isPresent() || status.revision() > revision);
+        boolean needsValues = spec.hash().isEmpty()
                 || cluster.hosts().values().stream()
-                        .anyMatch(host -> host.encryption().isPresent())) {
-            problems.add(Problem.onCommandLine(
-                    "not-downloaded",
-                    "the salvaged snapshot is only on " + file.get().host()
-                            + ", but this restore needs it on the controller",
-                    "run "
-                            + SuggestedCommand.apply("salvage")
-                                    .withInputs("to=salvaged.db")
-                                    .inBackticks() + ", and repeat this command with -e snapshot=salvaged.db"));
-        }
+                        .anyMatch(host -> host.encryption().isPresent());
+        return file.filter(
+                found -> !needsValues && (!needsKeys || found.findOutline().isPresent()));
     }
 
     /** Reports the limitations of restoring a backup with --no-download. They are the same for all hosts. */
@@ -270,9 +257,10 @@ final class RestorePlanner {
             layout = layout.relocateTo(target.get(), context.run());
             actions.ensureDirectory(layout.workDirectory(), layout.workDirectoryAttributes());
         }
+        var onHost = findUsableCopyOnHost(spec);
         var inPlace = onHost.filter(file -> file.host().equals(context.host())).map(SnapshotOnHost::path);
         if (inPlace.isEmpty()) {
-            actions.add(planTransfer(member, layout.uploadedSnapshotPath()));
+            actions.add(planTransfer(member, layout.uploadedSnapshotPath(), onHost));
         }
         actions.add(new RestoreSnapshot(
                 tool.tool(),
@@ -282,9 +270,9 @@ final class RestorePlanner {
                 spec,
                 member.data().attributes(),
                 // The controller has verified the checksum in the snapshot, and the upload verifies the SHA-256 of the
-                // copy. The check of the restore tool would hash the same bytes a third time. A file in place has no
-                // upload.
-                parameters.skipHashCheck() || (!remoteOnly && inPlace.isEmpty()),
+                // copy. The check of the restore tool would hash the same bytes a third time. A database that a host
+                // has made has no checksum.
+                parameters.skipHashCheck() || !remoteOnly,
                 context.timeoutOrDefault(Duration.ofMinutes(10), snapshot.size()),
                 layout.findCurrentData(),
                 snapshot.path().equals(parameters.snapshot()) && inPlace.isEmpty()
@@ -330,16 +318,22 @@ final class RestorePlanner {
                 .build();
     }
 
-    private TransferAction.SendFile planTransfer(MemberFacts member, String path) {
-        // A relay crosses the controller's connections twice, and an upload only once.
-        var heldBy = onHost.filter(file -> file.contents().isPresent() || shouldHostsFetchSnapshot())
-                .map(file -> new TransferAction.SendFile.FileOnHost(
-                        file.host(),
-                        file.path(),
-                        context.cluster()
-                                .of(file.host())
-                                .member()
-                                .flatMap(this::findAddressForServingSnapshotToPeers)));
+    private TransferAction.SendFile planTransfer(MemberFacts member, String path, Optional<SnapshotOnHost> onHost) {
+        // A relay crosses the controller's connections twice, and the upload of a downloaded snapshot only once.
+        if (onHost.isPresent() && (onHost.get().contents().isPresent() || shouldHostsFetchSnapshot())) {
+            var file = onHost.get();
+            var address =
+                    context.cluster().of(file.host()).member().flatMap(this::findAddressForServingSnapshotToPeers);
+            return new TransferAction.SendFile(
+                    snapshot.path(),
+                    path,
+                    file.size(),
+                    file.sha256(),
+                    PathAttributes.PRIVATE_FILE,
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.of(new TransferAction.SendFile.FileOnHost(file.host(), file.path(), address)));
+        }
         return new TransferAction.SendFile(
                 snapshot.path(),
                 path,
@@ -349,8 +343,7 @@ final class RestorePlanner {
                 shouldHostsFetchSnapshot() || remoteOnly
                         ? context.snapshots().findStoredFile(snapshot.path())
                         : Optional.empty(),
-                heldBy.isPresent() ? Optional.empty() : findAddressForServingSnapshotToPeers(member),
-                heldBy);
+                findAddressForServingSnapshotToPeers(member));
     }
 
     private boolean shouldHostsFetchSnapshot() {

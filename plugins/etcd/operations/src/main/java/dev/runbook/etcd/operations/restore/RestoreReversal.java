@@ -17,6 +17,7 @@ import dev.runbook.engine.language.catalog.Catalog;
 import dev.runbook.engine.runtime.execute.PlanJournalConverter;
 import dev.runbook.engine.runtime.journal.RunPlan;
 import dev.runbook.etcd.cluster.model.ControlPlaneRoles;
+import dev.runbook.etcd.cluster.snapshot.SnapshotOnHost;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -165,11 +166,13 @@ public final class RestoreReversal {
         }
     }
 
-    /** Returns the path for the snapshot of the retained data. Skips files that an unfinished revert still needs. */
+    /** Returns the path for the snapshot of the retained data. Skips those that an unfinished revert may still need. */
     public Path chooseSnapshotPath() throws IOException {
         var needed = store.findRunsThatNeed(store.listArtifacts(earlier.runId()));
         var path = store.runDirectory(earlier.runId()).resolve("retained.db");
-        for (int number = 2; needed.containsKey(path); number++) {
+        for (int number = 2;
+                needed.containsKey(path) || SnapshotOnHost.find(path).isPresent();
+                number++) {
             path = path.resolveSibling("retained-" + number + ".db");
         }
         return path;

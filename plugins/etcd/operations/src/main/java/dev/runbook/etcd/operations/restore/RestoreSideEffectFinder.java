@@ -4,6 +4,7 @@ import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.ControlPlaneComponent;
 import dev.runbook.etcd.cluster.facts.ControlPlaneService;
+import dev.runbook.etcd.cluster.snapshot.SnapshotValueReader;
 import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.core.objects.KeyChange;
 import dev.runbook.etcd.core.objects.KeyChange.ChangeType;
@@ -17,9 +18,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -50,7 +52,11 @@ public final class RestoreSideEffectFinder implements Consumer<KeyChange> {
             .map(prefix -> "/registry/" + prefix)
             .toList();
 
+    /** The number of values that are read and held at once. */
+    private static final int VALUES_PER_READ = 200;
+
     private final KeyspaceView snapshot;
+    private final SnapshotValueReader values;
     private final Map<RestoreSideEffect, List<String>> found = new EnumMap<>(RestoreSideEffect.class);
     private final BlockingWebhookFinder webhooks = new BlockingWebhookFinder();
     private final List<String> deletedPods = new ArrayList<>();
@@ -58,8 +64,16 @@ public final class RestoreSideEffectFinder implements Consumer<KeyChange> {
     private final List<String> scheduledPods = new ArrayList<>();
     private final List<String> restoredPods = new ArrayList<>();
 
+    /** The changes whose side effect depends on the value in the snapshot. */
+    private final Map<String, KeyChange> undecided = new LinkedHashMap<>();
+
     public RestoreSideEffectFinder(KeyspaceView snapshot) throws InvalidSnapshotException {
+        this(snapshot, SnapshotValueReader.LOCAL);
+    }
+
+    public RestoreSideEffectFinder(KeyspaceView snapshot, SnapshotValueReader values) throws InvalidSnapshotException {
         this.snapshot = snapshot;
+        this.values = values;
         visitSnapshotObjects(BlockingWebhookFinder::isWebhookConfiguration, webhooks::addWebhookConfiguration);
     }
 
@@ -74,20 +88,34 @@ public final class RestoreSideEffectFinder implements Consumer<KeyChange> {
         }
         switch (change.effect()) {
             case DELETED -> onKeyDeleted(change.key(), object);
-            case RESTORED -> onKeyRestored(change.key(), object);
+            case RESTORED -> onKeyRestored(change, object);
             case REVERTED -> {
-                if (object.resource().equals("jobs")) {
-                    recordSideEffectIfMatching(
-                            RestoreSideEffect.REPEATED_JOBS, change.key(), RestoreSideEffectFinder::isUnfinishedJob);
-                } else if (object.resource().equals("pods")) {
-                    onPodReverted(change);
+                if (object.resource().equals("jobs") || object.resource().equals("pods")) {
+                    undecided.put(change.key(), change);
                 }
             }
         }
     }
 
-    private void onPodReverted(KeyChange change) {
-        var value = findValue(change.key()).orElse(new byte[0]);
+    private void decide(KeyChange change, byte[] value) {
+        var object = change.toRegistryKey();
+        if (object.resource().equals("pods")) {
+            onPodReverted(change, value);
+            return;
+        }
+        var fields = UnstructuredObject.tryDecodeFields(value);
+        if (object.resource().equals("jobs")
+                && fields.filter(RestoreSideEffectFinder::isUnfinishedJob).isPresent()) {
+            recordAffectedObject(RestoreSideEffect.REPEATED_JOBS, object);
+        } else if (fields.filter(hasSpecField("persistentVolumeReclaimPolicy", "Delete"))
+                .isPresent()) {
+            recordAffectedObject(RestoreSideEffect.RESTORED_VOLUMES, object);
+        } else if (fields.filter(hasSpecField("type", "LoadBalancer")).isPresent()) {
+            recordAffectedObject(RestoreSideEffect.RESTORED_LOAD_BALANCERS, object);
+        }
+    }
+
+    private void onPodReverted(KeyChange change, byte[] value) {
         if (MirrorPods.isMirrorPod(value)) {
             return;
         }
@@ -124,24 +152,14 @@ public final class RestoreSideEffectFinder implements Consumer<KeyChange> {
         }
     }
 
-    private void onKeyRestored(String key, RegistryKey object) {
+    private void onKeyRestored(KeyChange change, RegistryKey object) {
         switch (object.resource()) {
             case "nodes" -> recordAffectedObject(RestoreSideEffect.RESTORED_NODES, object);
             case "pods" -> {
                 webhooks.recordMissingPod(object);
-                restoredPods.add(key);
+                restoredPods.add(change.key());
             }
-            case "jobs" ->
-                recordSideEffectIfMatching(
-                        RestoreSideEffect.REPEATED_JOBS, key, RestoreSideEffectFinder::isUnfinishedJob);
-            case "persistentvolumes" ->
-                recordSideEffectIfMatching(
-                        RestoreSideEffect.RESTORED_VOLUMES,
-                        key,
-                        hasSpecField("persistentVolumeReclaimPolicy", "Delete"));
-            case "services" ->
-                recordSideEffectIfMatching(
-                        RestoreSideEffect.RESTORED_LOAD_BALANCERS, key, hasSpecField("type", "LoadBalancer"));
+            case "jobs", "persistentvolumes", "services" -> undecided.put(change.key(), change);
             default -> {}
         }
     }
@@ -156,6 +174,9 @@ public final class RestoreSideEffectFinder implements Consumer<KeyChange> {
      */
     public Map<RestoreSideEffect, List<String>> collectSideEffects(
             Predicate<String> isMirror, Set<String> podsOnControlPlane) throws InvalidSnapshotException {
+        forEachValue(
+                List.copyOf(undecided.keySet()),
+                (key, value) -> decide(Objects.requireNonNull(undecided.remove(key)), value));
         deletedPods.removeIf(isMirror);
         recordPods(RestoreSideEffect.TERMINATED_PODS, List.of(recreatedPods, deletedPods), _ -> true);
         recordPods(
@@ -179,22 +200,21 @@ public final class RestoreSideEffectFinder implements Consumer<KeyChange> {
     }
 
     /** Returns the newer pods of workloads, such as Deployments, whose restored pods have other names and a volume claim. */
-    private List<String> listSuccessorsOfPodsWithVolumes() {
+    private List<String> listSuccessorsOfPodsWithVolumes() throws InvalidSnapshotException {
         var newerWorkloads = deletedPods.stream()
                 .map(RestoreSideEffectFinder::removeGeneratedSuffix)
                 .collect(Collectors.toSet());
         var withVolumes = new HashSet<String>();
-        for (var key : restoredPods) {
-            var workload = removeGeneratedSuffix(key);
-            if (newerWorkloads.contains(workload)
-                    && !withVolumes.contains(workload)
-                    && findValue(key)
-                            .flatMap(UnstructuredObject::tryDecodeFields)
-                            .filter(RestoreSideEffectFinder::hasVolumeClaim)
-                            .isPresent()) {
-                withVolumes.add(workload);
+        var predecessors = restoredPods.stream()
+                .filter(key -> newerWorkloads.contains(removeGeneratedSuffix(key)))
+                .toList();
+        forEachValue(predecessors, (key, value) -> {
+            if (UnstructuredObject.tryDecodeFields(value)
+                    .filter(RestoreSideEffectFinder::hasVolumeClaim)
+                    .isPresent()) {
+                withVolumes.add(removeGeneratedSuffix(key));
             }
-        }
+        });
         return deletedPods.stream()
                 .filter(key -> withVolumes.contains(removeGeneratedSuffix(key)))
                 .toList();
@@ -220,10 +240,13 @@ public final class RestoreSideEffectFinder implements Consumer<KeyChange> {
     /** Visits the objects that pass a filter, which may test the resource and the namespace, but not the name. */
     private void visitSnapshotObjects(Predicate<RegistryKey> filter, BiConsumer<RegistryKey, JsonNode> visitor)
             throws InvalidSnapshotException {
+        var keys = new ArrayList<String>();
         snapshot.forEachKeyIn(
-                directory -> filter.test(RegistryKey.of(directory + "name")),
-                key -> UnstructuredObject.tryDecodeFields(key.valueBytes())
-                        .ifPresent(fields -> visitor.accept(RegistryKey.of(key.keyAsString()), fields)));
+                directory -> filter.test(RegistryKey.of(directory + "name")), key -> keys.add(key.keyAsString()));
+        forEachValue(
+                keys,
+                (key, value) -> UnstructuredObject.tryDecodeFields(value)
+                        .ifPresent(fields -> visitor.accept(RegistryKey.of(key), fields)));
     }
 
     private void recordAffectedObject(RestoreSideEffect effect, RegistryKey object) {
@@ -231,21 +254,17 @@ public final class RestoreSideEffectFinder implements Consumer<KeyChange> {
                 .add((object.namespace().isEmpty() ? "" : object.namespace() + "/") + object.name());
     }
 
-    private void recordSideEffectIfMatching(RestoreSideEffect effect, String key, Predicate<JsonNode> filter) {
-        if (findValue(key)
-                .flatMap(UnstructuredObject::tryDecodeFields)
-                .filter(filter)
-                .isPresent()) {
-            recordAffectedObject(effect, RegistryKey.of(key));
-        }
-    }
-
-    private Optional<byte[]> findValue(String key) {
-        try {
-            return snapshot.findKey(key.getBytes(StandardCharsets.UTF_8)).map(MvccKeyValue::valueBytes);
-        } catch (InvalidSnapshotException damaged) {
-            // Ignore the error here, because the snapshot comparison reads the same pages and reports the corruption.
-            return Optional.empty();
+    /** Visits those of the given keys that the snapshot has. */
+    private void forEachValue(List<String> names, BiConsumer<String, byte[]> visitor) throws InvalidSnapshotException {
+        for (int from = 0; from < names.size(); from += VALUES_PER_READ) {
+            var keys = new ArrayList<MvccKeyValue>();
+            for (var name : names.subList(from, Math.min(names.size(), from + VALUES_PER_READ))) {
+                snapshot.findKey(name.getBytes(StandardCharsets.UTF_8)).ifPresent(keys::add);
+            }
+            var read = values.read(keys);
+            for (int index = 0; index < keys.size(); index++) {
+                visitor.accept(keys.get(index).keyAsString(), read.get(index));
+            }
         }
     }
 

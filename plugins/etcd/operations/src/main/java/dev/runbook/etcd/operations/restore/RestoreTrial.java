@@ -81,14 +81,7 @@ final class RestoreTrial {
         var source = stagedData.isPresent() && !snapshot.leftovers().authEnabled()
                 ? stagedData.get() + "/member/snap/db"
                 : upload(actions, context, snapshot, scratch);
-        for (var action : startMember(
-                context,
-                scratch,
-                source,
-                snapshot.size(),
-                snapshot.revision(),
-                OptionalLong.empty(),
-                Optional.empty())) {
+        for (var action : startMember(context, snapshot, scratch, source, memory)) {
             actions.add(new AttemptForTrial(scratch, action));
         }
         actions.addAll(trial.startAndVerifyApiServer());
@@ -139,19 +132,15 @@ final class RestoreTrial {
         return path;
     }
 
-    /** Returns the actions that restore a snapshot of the given size and revision into a temporary member, and start it. */
-    static List<AttemptForTrial.Preparation> startMember(
+    private static List<AttemptForTrial.Preparation> startMember(
             ControlPlaneContext context,
+            SnapshotFacts snapshot,
             RemoteTemporaryDirectory scratch,
             String source,
-            long size,
-            long revision,
-            OptionalLong bump,
-            Optional<EtcdTool.EtcdBinary> etcdctl) {
-        long memory = size + TemporaryMemberResources.MEMORY;
+            long memory) {
         var etcd = EtcdServerBinary.find(context.facts()).orElseThrow();
         var restoreTool = TrialPlanner.findRestoreTool(context.facts()).orElseThrow();
-        var time = context.timeoutOrDefault(Duration.ofMinutes(2), size);
+        var time = context.timeoutOrDefault(Duration.ofMinutes(2), snapshot.size());
         int port = TemporaryMemberResources.FIRST_PORT;
         var peerUrl = EtcdConnectionConfig.formatRelativeSocketUrl(port + 1);
         var cluster = InitialCluster.of(Map.of(MEMBER, peerUrl));
@@ -161,10 +150,10 @@ final class RestoreTrial {
                 List.of(peerUrl),
                 cluster.toString(),
                 context.run().token(),
-                bump,
+                OptionalLong.empty(),
                 ids.getMemberId(MEMBER).toString(),
                 ids.clusterId().toString(),
-                revision + bump.orElse(0),
+                snapshot.revision(),
                 OptionalLong.empty(),
                 Optional.empty());
         return List.of(
@@ -181,7 +170,7 @@ final class RestoreTrial {
                 new StartTemporaryMember(
                         scratch,
                         new EtcdTool.ResourceLimitedBinary(etcd.tool(), memory),
-                        etcdctl,
+                        Optional.empty(),
                         MEMBER,
                         port,
                         port + 1,

@@ -21,7 +21,8 @@ import java.util.List;
  * Shuts down a temporary member that has replayed its log, and turns its database into a snapshot file. No client
  * connects to the member, so this also works if etcd authentication is enabled.
  *
- * @param path the snapshot file, in the temporary directory or in a directory of the run next to it
+ * @param path the snapshot file in the temporary directory. In any other directory, the file stays on the host. It is
+ *     then only the database, and {@code PATH.sha256} has its SHA-256 and its size.
  * @param fallback the remaining options if the member fails on this data
  */
 @StoredName("temporary.save-member-data")
@@ -55,7 +56,8 @@ public record SaveTemporaryMemberData(
     public RollbackStrategy rollbackStrategy() {
         return path.startsWith(directory() + "/")
                 ? RollbackStrategy.NONE
-                : RollbackStrategy.ofActions(new FileAction.RemoveUploadedFile(path));
+                : RollbackStrategy.ofActions(
+                        new FileAction.RemoveUploadedFile(path), new FileAction.RemoveUploadedFile(path + ".sha256"));
     }
 
     @Override

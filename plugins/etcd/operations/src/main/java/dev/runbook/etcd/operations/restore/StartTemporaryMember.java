@@ -93,6 +93,10 @@ public record StartTemporaryMember(
         if (forceNewCluster) {
             arguments.add("--force-new-cluster");
         }
+        if (forceNewCluster && etcdctl.isPresent()) {
+            // The only member would otherwise wait up to a second before it elects itself.
+            arguments.addAll(List.of("--heartbeat-interval=20", "--election-timeout=100"));
+        }
         if (!synced) {
             arguments.add("--unsafe-no-fsync");
         }

@@ -25,7 +25,8 @@ record StoredResources(KeyspaceView view, String prefix, Map<String, Keys> byRes
         /** The keys whose objects have another name or namespace. Lists work in the trial, which has no watch cache. */
         final List<String> misnamed = new ArrayList<>();
 
-        long largestBytes = 1;
+        /** The size of the largest value, or 0 if the values are only on a host. */
+        long largestBytes;
     }
 
     /** Returns each {@code --etcd-prefix} under which a snapshot has namespaces or roles, with a final slash. */
@@ -55,7 +56,7 @@ record StoredResources(KeyspaceView view, String prefix, Map<String, Keys> byRes
                 if (isMisnamed(key.valueBytes(), object)) {
                     keys.misnamed.add(name);
                 }
-                keys.largestBytes = Math.max(keys.largestBytes, key.size());
+                keys.largestBytes = Math.max(keys.largestBytes, key.value().byteSize());
             }
         });
         found.keySet().removeAll(INTERNAL);

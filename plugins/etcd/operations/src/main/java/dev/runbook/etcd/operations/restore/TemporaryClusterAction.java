@@ -26,7 +26,7 @@ public sealed interface TemporaryClusterAction extends ControlPlaneAction
                 SaveTemporaryMemberData,
                 AttemptForTrial,
                 CheckTrialHost,
-                CheckExamination,
+                ExamineTemporaryMember,
                 RecordSnapshotOnHost,
                 StartTrialApiServer,
                 VerifyTrialApiServer,

@@ -8,6 +8,7 @@ import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.engine.formats.text.CountFormatter;
 import dev.runbook.engine.transport.shell.wire.Deadline;
 import dev.runbook.etcd.cluster.client.TunnelledMemberConnector;
+import dev.runbook.etcd.cluster.snapshot.SnapshotOnHost;
 import dev.runbook.etcd.core.bbolt.BboltFile;
 import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.core.snapshot.SnapshotFile;
@@ -109,8 +110,12 @@ final class TrialExaminer {
         } catch (InconclusiveException e) {
             return new Inconclusive(String.valueOf(e.getMessage()));
         }
-        try (var database = BboltFile.open(Path.of(trial.snapshot()))) {
-            if (!database.computeHash().sha256().equals(Optional.of(trial.sha256()))) {
+        var snapshot = Path.of(trial.snapshot());
+        var outline = SnapshotOnHost.find(snapshot)
+                .filter(file -> file.sha256().equals(trial.sha256()))
+                .flatMap(SnapshotOnHost::findOutline);
+        try (var database = BboltFile.open(outline.orElse(snapshot))) {
+            if (outline.isEmpty() && !database.computeHash().sha256().equals(Optional.of(trial.sha256()))) {
                 return withoutKeys.examine();
             }
             var file = SnapshotFile.of(database);
@@ -364,8 +369,9 @@ final class TrialExaminer {
 
     /** Lists all pages of a resource, and returns the first error. */
     private Optional<Response> list(Resource resource) throws NodeUnreachableException, InconclusiveException {
-        long largest =
-                stored.map(keys -> keys.find(resource.directory()).largestBytes).orElse(PAGE_BYTES / 100);
+        long largest = stored.map(keys -> keys.find(resource.directory()).largestBytes)
+                .filter(bytes -> bytes > 0)
+                .orElse(PAGE_BYTES / 100);
         var url = StartTrialApiServer.URL + resource.base() + "/" + resource.plural() + "?limit="
                 + Math.clamp(PAGE_BYTES / largest, 10, 2000);
         var page = url;

@@ -94,7 +94,7 @@ final class TrialPlanner {
     private Set<String> findPrefixes() {
         try {
             return StoredResources.findPrefixes(
-                    CachingSnapshotReader.of(context.files()).keys(snapshot.path()));
+                    CachingSnapshotReader.of(context.files()).readKeyNames(snapshot.path()));
         } catch (InvalidSnapshotException notDownloaded) {
             var configured = new TreeSet<String>();
             context.streamTargetHostFacts()

@@ -13,6 +13,7 @@ import dev.runbook.etcd.cluster.action.ControlPlaneAction;
 import dev.runbook.etcd.cluster.simulation.ControlPlaneLatencies;
 import dev.runbook.etcd.cluster.simulation.SimulatedControlPlane;
 import dev.runbook.etcd.cluster.simulation.TimedAction;
+import dev.runbook.etcd.cluster.snapshot.SnapshotOnHost;
 import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.core.history.KeyspaceDigest;
 import dev.runbook.etcd.core.snapshot.KeyspaceView;
@@ -84,6 +85,7 @@ public record VerifyReplayAction(
                                         : "To accept etcd's result, pass -e allow=replay-differs"),
                         watch);
             }
+            SnapshotOnHost.moveRecord(unverifiedPath(), target);
             if (!path.equals(target)) {
                 DurableFile.publish(path, target);
             }

@@ -105,24 +105,30 @@ rb_complete_snapshot() { # path
         printf "\\$(printf %03o "0x${rb_remaining%"$rb_rest"}")" >>"$1.part"
         rb_remaining=$rb_rest
     done
-    sync "$1.part"
+    mv -- "$1.part" "$1"
+}
+
+# Renames the database in PATH.part to PATH for a later run, and writes its SHA-256 and size to PATH.sha256.
+# shellcheck disable=SC3043 # local is in dash, bash and busybox
+rb_keep_database() { # path
+    local flush
+    command sync "$1.part" &
+    flush=$!
+    rb_compute_large_sha256 "$1.part"
+    printf '%s %s\n' "$rb_sum" "$(stat -c %s -- "$1.part")" >"$1.sha256"
+    wait "$flush" || rb_fail "cannot write $1.part to the disk"
+    sync "$1.sha256"
     mv -- "$1.part" "$1"
     sync "${1%/*}"
 }
 
 # grep also finds the values in old revisions and free pages, so a miss is certain. With -z, no line is longer than a value.
-rb_check_examination() { # directory snapshot disk-bytes
-    rb_require_free_resources "$1" "$3" 0 ''
-    rb_found=0
-    LC_ALL=C grep -qzF k8s:enc: -- "$2" || rb_found=$?
-    [ "$rb_found" != 0 ] || rb_refuse "the data has encrypted values"
-    [ "$rb_found" = 1 ] || rb_refuse "grep cannot search $2"
-}
-
-rb_print_snapshot_state() { # directory snapshot
-    rb_compute_large_sha256 "$2"
-    printf '%s %s ' "$rb_sum" "$(stat -c %s -- "$2")"
-    cat -- "$1/skipped" 2>/dev/null || printf -- -
+# shellcheck disable=SC3043 # local is in dash, bash and busybox
+rb_require_unencrypted_data() { # directory name
+    local status=0
+    LC_ALL=C grep -rqzF k8s:enc: -- "$1/$2/member" || status=$?
+    [ "$status" != 0 ] || rb_refuse "the data has encrypted values"
+    [ "$status" = 1 ] || rb_refuse "grep cannot search $1/$2"
 }
 
 # Replaces the only WAL segment of a restored member. A hard link needs no space, and can be made again after a crash.
@@ -214,7 +220,10 @@ rb_await_temporary_members() { # directory seconds name...
         rb_remaining=
         rb_exited=
         for rb_name; do
-            if rb_is_temporary_member_ready "$rb_name"; then continue; fi
+            if rb_is_temporary_member_ready "$rb_name"; then
+                touch -- "$rb_temporary_directory/$rb_name.ready" 2>/dev/null || :
+                continue
+            fi
             rb_remaining="$rb_remaining $rb_name"
             rb_find_temporary_processes "$rb_temporary_directory/$rb_name"
             # With its low CPU weight, the process of a unit can take seconds to get its arguments on a busy host.
@@ -249,7 +258,7 @@ rb_save_temporary_member() { # directory name path seconds
         rb_fail "temporary member $2 did not finish replaying its log in time. Log: $rb_log_line"
     fi
     # etcd installs its signal handler just after it has reported that it is ready.
-    sleep 1
+    [ -n "$(find "$1/$2.ready" ! -newermt '1 second ago' 2>/dev/null)" ] || sleep 1
     rb_find_temporary_processes "$1/$2"
     for rb_pid in $rb_pids; do
         # Signal only etcd. A wrapper such as timeout would kill etcd if the shutdown is slow.
@@ -270,7 +279,10 @@ rb_save_temporary_member() { # directory name path seconds
         rb_fail "temporary member $2 exited before it had saved its database. Log: $rb_log_line"
     fi
     rb_exists "$3.part" || mv -- "$1/$2/member/snap/db" "$3.part"
-    rb_complete_snapshot "$3"
+    case $3 in
+        "$1"/*) rb_complete_snapshot "$3" ;;
+        *) rb_keep_database "$3" ;;
+    esac
 }
 
 rb_remove_temporary_directory() { # directory

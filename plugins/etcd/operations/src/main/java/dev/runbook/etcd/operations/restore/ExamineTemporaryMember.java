@@ -1,0 +1,179 @@
+package dev.runbook.etcd.operations.restore;
+
+import static dev.runbook.engine.runtime.simulator.SimulatedActionResults.createSuccessResult;
+
+import dev.runbook.api.action.ActionId;
+import dev.runbook.api.action.Execution;
+import dev.runbook.api.action.NodeUnreachableException;
+import dev.runbook.api.model.ActionResult;
+import dev.runbook.api.model.StoredName;
+import dev.runbook.engine.formats.io.OwnerOnly;
+import dev.runbook.engine.transport.shell.DownloadedFileWriter;
+import dev.runbook.engine.transport.shell.RemoteShellNode;
+import dev.runbook.engine.transport.shell.wire.Stopwatch;
+import dev.runbook.etcd.cluster.client.MemberUnreachableException;
+import dev.runbook.etcd.cluster.client.TemporaryMemberClient;
+import dev.runbook.etcd.cluster.client.TunnelledMemberConnector;
+import dev.runbook.etcd.cluster.facts.gather.RemoteDatabase;
+import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
+import dev.runbook.etcd.cluster.simulation.SimulatedControlPlane;
+import dev.runbook.etcd.cluster.snapshot.SnapshotOnHost;
+import dev.runbook.etcd.core.bbolt.BboltWriter;
+import dev.runbook.etcd.core.bbolt.CorruptPageException;
+import dev.runbook.etcd.core.bbolt.MappedMemoryReader;
+import dev.runbook.etcd.core.store.KeyRevision;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * Asks the member that has replayed a log for what the plan of a restore would otherwise read from all pages of a
+ * snapshot. A failure only leaves no report, so that {@link RecordSnapshotOnHost} downloads the snapshot.
+ *
+ * @param report the file on the controller for the {@link Report}
+ * @param outline the file on the controller for the keys without their values, or empty if no plan needs them
+ * @param compacts whether to drop the history of the keys, as a restore with a bump does. Only then is the member's
+ *     HashKV that of such a restore.
+ * @param rejectsEncryption whether encrypted values need the download, for the check of their keys
+ */
+@StoredName("temporary.examine-member")
+public record ExamineTemporaryMember(
+        RemoteTemporaryDirectory scratch,
+        String name,
+        int clientPort,
+        Path report,
+        Optional<Path> outline,
+        boolean compacts,
+        boolean rejectsEncryption,
+        Duration deadline)
+        implements TemporaryClusterAction {
+    /** The buckets that the preview of a restore compares, and the one that every snapshot has. */
+    private static final List<String> OUTLINE_BUCKETS = List.of("auth", "authRoles", "authUsers", "lease", "meta");
+
+    /** Each API server has a lease that expires 15 s after the member has started. */
+    private static final int HASH_ATTEMPTS = 3;
+
+    /** The HashKV and the number of keys at a revision. */
+    record Report(long revision, long hash, long keys, boolean isCompacted, Optional<SnapshotOnHost.Outline> outline) {}
+
+    @Override
+    public String describe() {
+        return "read the revision" + (outline.isPresent() ? ", the names of the keys" : "")
+                + " and the KV hash from temporary member " + name;
+    }
+
+    @Override
+    public String describeProgress() {
+        return "examining the data";
+    }
+
+    @Override
+    public boolean changesHostState() {
+        return false;
+    }
+
+    @Override
+    public boolean requiresFreeDiskSpace() {
+        return false;
+    }
+
+    @Override
+    public Execution.ControllerTask execution(ActionId id) {
+        return context -> {
+            var watch = Stopwatch.createStarted();
+            try {
+                Files.deleteIfExists(report);
+                var result = examine(TunnelledMemberConnector.of(context.host()).node());
+                DownloadedFileWriter.replaceAtomically(
+                        report, file -> file.write(JsonMapper.shared().writeValueAsBytes(result)));
+                return new ActionResult.SuccessResult(watch.elapsed());
+            } catch (IOException | MemberUnreachableException | CorruptPageException e) {
+                return new ActionResult.SuccessResult(
+                        watch.elapsed(), Optional.of(RecordSnapshotOnHost.DOWNLOAD_NOTE + e.getMessage()));
+            }
+        };
+    }
+
+    private Report examine(RemoteShellNode node)
+            throws IOException, MemberUnreachableException, NodeUnreachableException {
+        var database = new RemoteDatabase(node, directory() + "/" + name + "/member/snap/db");
+        var member =
+                new TemporaryMemberClient(node, new EtcdConnectionConfig(directory(), clientPort, Optional.empty()));
+        if (rejectsEncryption) {
+            var search =
+                    node.pollWithShellCall(SCRIPT.call("rb_require_unencrypted_data", directory(), name), deadline);
+            if (search.status() != 0) {
+                throw new IOException(search.describeFailure());
+            }
+        }
+        long revision = member.readStatus().revision();
+        var written = outline.isPresent()
+                ? Optional.of(writeOutline(outline.get(), member, revision, database))
+                : Optional.<SnapshotOnHost.Outline>empty();
+        for (int attempt = 0; attempt < HASH_ATTEMPTS; attempt++) {
+            long keys = member.countKeys(revision);
+            if (keys == 0) {
+                // The hash of such a store depends on the progress of its compaction.
+                throw new IOException("the data has no keys");
+            }
+            if (compacts) {
+                member.compact(revision);
+            }
+            var hash = member.computeHashAt(0);
+            long current = member.readStatus().revision();
+            if (current == revision && (!compacts || hash.compactRevision() == revision)) {
+                return new Report(revision, hash.hash(), keys, compacts, written);
+            }
+            revision = current;
+        }
+        throw new IOException("leases kept expiring while the KV hash was computed");
+    }
+
+    /** The keys get the order of their names instead of their revisions, as if one transaction had written them all. */
+    private static SnapshotOnHost.Outline writeOutline(
+            Path path, TemporaryMemberClient member, long revision, RemoteDatabase source)
+            throws IOException, MemberUnreachableException, NodeUnreachableException {
+        Files.deleteIfExists(path);
+        var options = Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+        try (var file = FileChannel.open(path, options, OwnerOnly.FILE)) {
+            var writer = new BboltWriter(file);
+            long count = 0;
+            boolean hasDefaultPrefix = false;
+            for (var page = member.readKeyPage(revision, Optional.empty());
+                    !page.isEmpty();
+                    page = member.readKeyPage(revision, Optional.of(page.getLast()))) {
+                for (var key : page) {
+                    hasDefaultPrefix = hasDefaultPrefix
+                            || MappedMemoryReader.decodeUtf8(key.getBytes(1)).startsWith("/registry/");
+                    writer.put(
+                            new KeyRevision(revision, count++, false).toBytes(),
+                            MappedMemoryReader.copyToByteArray(key.bytes()));
+                }
+            }
+            writer.endBucket("key");
+            var database = source.open();
+            for (var bucket : OUTLINE_BUCKETS) {
+                for (var entry : database.readBucketEntries(bucket).entrySet()) {
+                    writer.put(entry.getKey().getBytes(StandardCharsets.ISO_8859_1), entry.getValue());
+                }
+                writer.endBucket(bucket);
+            }
+            writer.finish();
+            file.force(true);
+            return new SnapshotOnHost.Outline(path, hasDefaultPrefix);
+        }
+    }
+
+    @Override
+    public ActionResult simulateInDirectory(SimulatedControlPlane host) {
+        return createSuccessResult();
+    }
+}
