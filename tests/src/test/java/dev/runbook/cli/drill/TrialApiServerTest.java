@@ -249,15 +249,19 @@ class TrialApiServerTest {
         var process = host.cli()
                 .start(host.addConnectionArguments(List.of("apply", "restore", "-y", "-e", "snapshot=" + snapshot)));
         var limits = host.run("""
-            until pid=$(pgrep -f '^/usr/local/bin/kube-apiserver.*[-]-cert-dir') && [ "$(cat /proc/$pid/oom_score_adj)" = 1000 ]; do sleep 0.1; done
+            for _ in $(seq 1200); do
+              pid=$(pgrep -f '^/usr/local/bin/kube-apiserver.*[-]-cert-dir') && [ "$(cat /proc/$pid/oom_score_adj)" = 1000 ] && break
+              pid=; sleep 0.1
+            done
+            [ -n "$pid" ] || exit 0
             nsenter -t $pid -n ip -o link show up | cut -d' ' -f2
             tr '\\0' '\\n' </proc/$pid/cmdline | grep etcd-servers
             """);
-        var run = process.signal("KILL").awaitResult(CliRunner.TIMEOUT).runId();
+        var killed = process.signal("KILL").awaitResult(CliRunner.TIMEOUT);
+        assertThat(limits.lines()).as("%s", killed).containsExactly("lo:", "--etcd-servers=unix://member:20000");
 
-        host.runCli(List.of("rollback", run, "-y")).expect(ExitCode.DONE);
+        host.runCli(List.of("rollback", killed.runId(), "-y")).expect(ExitCode.DONE);
 
-        assertThat(limits.lines()).containsExactly("lo:", "--etcd-servers=unix://member:20000");
         host.assertNoLeftovers();
     }
 

@@ -74,7 +74,7 @@ rb_find_trial_process() { # directory
 
 # shellcheck disable=SC3043 # local is in dash, bash and busybox
 rb_start_trial_api_server() { # directory memory-bytes seconds isolation command...
-    local directory="$1" memory="$2" lifetime="$3" isolation="$4" token deadline pid
+    local directory="$1" memory="$2" lifetime="$3" isolation="$4" token deadline server pid
     shift 4
     if rb_find_trial_process "$directory"; then rb_exit_already_done; fi
     mkdir -p -- "$directory/apiserver"
@@ -100,9 +100,11 @@ rb_start_trial_api_server() { # directory memory-bytes seconds isolation command
         [ "$rb_uptime" -lt "$deadline" ] || rb_fail "the API server did not start within 60 s"
         rb_backoff
     done
-    # If the host runs out of memory, the kernel kills these processes first.
+    # If the host runs out of memory, the kernel kills these processes first. A second search alone could miss the
+    # server, whose arguments are unreadable during each exec of its wrappers.
+    server=$rb_pids
     rb_find_temporary_processes "$directory/"
-    for pid in $rb_pids; do echo 1000 >"/proc/$pid/oom_score_adj" || [ ! -d "/proc/$pid" ]; done
+    for pid in $server $rb_pids; do echo 1000 >"/proc/$pid/oom_score_adj" || [ ! -d "/proc/$pid" ]; done
 }
 
 rb_print_trial_skip_reason() { # directory
