@@ -463,6 +463,9 @@ class ArchitectureTest {
                 // These classes look at the files that a run has written.
                 .and()
                 .haveNameNotMatching(".*\\.(DowntimeEstimate|EtcdRevertPlanner|PreviousEtcdVersion|VerifyReplayAction)")
+                // These classes keep the records of a snapshot that is on a host.
+                .and()
+                .haveNameNotMatching(".*\\.(ExamineTemporaryMember|RecordSnapshotOnHost|SnapshotOnHostManager)")
                 .should()
                 .dependOnClassesThat()
                 .areAssignableTo(Files.class)

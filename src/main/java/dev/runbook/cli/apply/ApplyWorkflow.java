@@ -120,12 +120,13 @@ public final class ApplyWorkflow {
     }
 
     /** Applies a runbook that creates the input for {@link #applyRevert}. Asks for no confirmation if it changes no service. */
-    public ExitCode applyPrerequisite(RunbookLoadRequest request, ConnectionOptions connections, ApplySettings settings)
+    public ExitCode applyPrerequisite(
+            RunbookLoadRequest request, RunIdentity run, ConnectionOptions connections, ApplySettings settings)
             throws UsageException, IOException {
         var engine = new Engine(store, connectors.apply(connections), clock);
         var operator = new TerminalOperator(engine, settings);
         new RunSequence(engine, settings.strict(), planning, operator)
-                .applyPrerequisite(new CliHostConnector(connections).attachCredentials(request));
+                .applyPrerequisite(new CliHostConnector(connections).attachCredentials(request), run);
         return operator.lastExitCode;
     }
 
@@ -147,18 +148,14 @@ public final class ApplyWorkflow {
         var complete = new CliHostConnector(connections).attachCredentials(request);
         var runs = new RunSequence(engine, settings.strict(), planning, new TerminalOperator(engine, settings));
         RunSequence.Planner planner = () -> engine.plan(complete, planning);
-        var code = ExitCode.BAD_INPUT;
         try {
-            code = usePlan(
+            return usePlan(
                     input.isPresent() ? runs.planWithInput(complete, input.get(), planner) : planner.plan(), ready -> {
                         check.check(ready);
                         return confirmAndExecute(engine, ready, settings);
                     });
-            return code;
         } finally {
-            if (input.isPresent()) {
-                runs.releaseInput(complete, input.get(), code == ExitCode.DONE);
-            }
+            input.ifPresent(file -> RunSequence.releaseInput(engine, complete, planning, file));
         }
     }
 

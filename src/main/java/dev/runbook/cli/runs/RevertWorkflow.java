@@ -10,9 +10,7 @@ import dev.runbook.cli.terminal.ReportCollector;
 import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.controller.runs.PreviousRun;
 import dev.runbook.engine.controller.store.RunIdentityGenerator;
-import dev.runbook.engine.formats.io.DurableFile;
 import dev.runbook.engine.language.RunbookLoadRequest;
-import dev.runbook.etcd.cluster.snapshot.SnapshotOnHost;
 import dev.runbook.etcd.operations.restore.EtcdRevertMethod;
 import dev.runbook.etcd.operations.restore.RestoreReversal;
 import java.io.IOException;
@@ -118,30 +116,25 @@ record RevertWorkflow(
     private ExitCode restoreRetainedData(RestoreReversal reversal, PreviousRun earlier)
             throws UsageException, IOException {
         var terminal = session.terminal();
-        var snapshot = reversal.chooseSnapshotPath();
+        var salvageRun = RunIdentityGenerator.createRunIdentity(
+                session.engine().store(), session.engine().clock());
+        var snapshot = salvageRun.artifacts().resolve("retained.db");
         terminal.println("Reverting run " + earlier.runId()
                 + " restores the data that the members had when that run stopped them.");
         terminal.println(
                 "  All writes since the restore will be lost, and all Kubernetes clients will have to list their"
                         + " objects again.");
         terminal.println("First, a snapshot is created from the retained data directories. The cluster keeps running.");
-        // The snapshot from an earlier attempt is not reused, because it may come from fewer hosts. It is replaced only
-        // after the salvage has succeeded, because the retained data may have been lost since.
-        var salvaged = snapshot.resolveSibling("retained-new.db");
-        Files.deleteIfExists(salvaged);
+        // The snapshot from an earlier attempt is not reused, because it may come from fewer hosts.
         var salvage = reversal.buildSalvageRequest(
-                new ShippedFileLocator(session.terminal().environment()).resolveRunbook("salvage"), salvaged);
-        var code = createApplyWorkflow().applyPrerequisite(salvage, session.connections(), createSettings());
+                new ShippedFileLocator(session.terminal().environment()).resolveRunbook("salvage"), snapshot);
+        var code =
+                createApplyWorkflow().applyPrerequisite(salvage, salvageRun, session.connections(), createSettings());
         if (code != ExitCode.DONE) {
             suggestOtherSources(code, reversal, earlier);
             return code;
         }
-        if (Files.exists(salvaged)) {
-            DurableFile.replace(salvaged, snapshot);
-        } else {
-            Files.deleteIfExists(snapshot);
-        }
-        SnapshotOnHost.moveRecord(salvaged, snapshot);
+
         terminal.println("");
         code = applyRestore(reversal, reversal.buildRestoreRequest(snapshot), Optional.of(snapshot), earlier);
         if (code == ExitCode.DONE) {

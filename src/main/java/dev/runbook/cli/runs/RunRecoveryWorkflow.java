@@ -16,6 +16,7 @@ import dev.runbook.engine.controller.reports.json.JsonOutputMapper;
 import dev.runbook.engine.controller.reports.json.RunJsonOutputMapper;
 import dev.runbook.engine.controller.runs.PreviousRun;
 import dev.runbook.engine.controller.runs.RunResult;
+import dev.runbook.engine.controller.sequence.RunSequence;
 import dev.runbook.engine.controller.stages.Correction;
 import dev.runbook.engine.controller.store.DecryptedFileCleaner;
 import dev.runbook.engine.controller.takeover.RecoveryRequest;
@@ -34,6 +35,7 @@ import dev.runbook.engine.runtime.text.PlanSummaryFormatter;
 import dev.runbook.engine.transport.NodeSet;
 import dev.runbook.etcd.operations.EtcdRunSummary;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
@@ -284,6 +286,11 @@ record RunRecoveryWorkflow(
             }
             new ApplyWorkflow(ReportCollector.none(terminal, engine.clock()), engine.store())
                     .offerRevertThroughOpenSessions(engine, result);
+            for (var value : run.startEvent().call().inputs().values()) {
+                if (value.startsWith(engine.store().directory().toString())) {
+                    RunSequence.releaseInput(engine, run.completeInventories(inventory), printer(), Path.of(value));
+                }
+            }
             return code;
         }
     }

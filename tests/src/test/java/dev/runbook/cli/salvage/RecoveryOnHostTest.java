@@ -21,7 +21,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -42,6 +41,13 @@ class RecoveryOnHostTest {
      * library that each remote shell gets. The directories that an earlier restore has retained add to that.
      */
     private static final long FIXED_BYTES = 4_500_000;
+
+    /** The preview of a revert lists the 17,000 keys of the cluster, unless it has more than 50,000 and {@code -y} is given. */
+    private static final long PREVIEW_BYTES = 1_300_000;
+
+    private static final String CTL =
+            "ETCDCTL_API=3 etcdctl --endpoints https://127.0.0.1:2379 --cacert /etc/etcd/pki/ca.crt"
+                    + " --cert /etc/etcd/pki/healthcheck-client.crt --key /etc/etcd/pki/healthcheck-client.key ";
 
     @TempDir
     private Path directory;
@@ -67,12 +73,18 @@ class RecoveryOnHostTest {
         start(DebianSuite.TRIXIE);
 
         long size = restoreLargeDatabase();
+        var service = "/registry/services/specs/default/web";
+        run(
+                survivor,
+                CTL + "put " + service
+                        + " '{\"apiVersion\": \"v1\", \"kind\": \"Service\", \"spec\": {\"type\": \"LoadBalancer\"}}'");
         loseQuorum();
         var files = "find member -type f -exec sha256sum {} + | sort";
         var before = run(survivor, "cd " + DATA + "; " + files);
 
+        var runbook = editRunbook("    with:\n", "      safety_snapshot_max_mb: 1\n");
         long start = countControllerBytes();
-        var result = program.run(recovery()).expect(ExitCode.DONE);
+        var result = program.run(members.applyArguments(runbook, LoginAccount.OPS, "{}")).expect(ExitCode.DONE);
         long moved = countControllerBytes() - start;
 
         System.out.println(result + "moved " + moved + " bytes for a database of " + size);
@@ -83,6 +95,35 @@ class RecoveryOnHostTest {
         assertThat(run(survivor, "cd \"$(ls -dt " + DATA + ".runbook-*/old | head -n 1)\"; " + files))
                 .isEqualTo(before);
         assertThat(run(survivor, LIST_LEFTOVERS)).isEmpty();
+        assertRecovered();
+
+        run(survivor, CTL + "del " + service + "; " + CTL + "put acknowledged-later x");
+        var recovered = result.stdout().replaceFirst("(?s).*Done\\. Run (\\S+) succeeded.*", "$1");
+        start = countControllerBytes();
+        var reverted = program.run(members.argumentsForRun("revert", recovered, "-e", "survivor=etcd1"))
+                .expect(ExitCode.DONE);
+        moved = countControllerBytes() - start;
+
+        System.out.println(reverted + "moved " + moved + " bytes");
+        assertThat(moved - FIXED_BYTES - PREVIEW_BYTES).isLessThan(size / 50);
+        assertThat(reverted.stdout())
+                .containsOnlyOnce("Plan for run")
+                .contains("deletes 1 object", "recreates 1 object (services: 1)", "LoadBalancer", "exists only on");
+        assertThat(run(survivor, LIST_LEFTOVERS)).isEmpty();
+        assertRecovered();
+    }
+
+    @Test
+    void downloadsDataWhoseLastTransactionIsMixed() {
+        start(DebianSuite.TRIXIE);
+        members.awaitHealthy();
+        run(survivor, CTL + "put other old");
+        acknowledged.add("acknowledged-0");
+        loseQuorumAfter("printf '\\ndel other\\nput acknowledged-0 new\\n\\n\\n' | " + CTL + "txn");
+
+        var result = program.run(recovery()).expect(ExitCode.DONE);
+
+        assertThat(result.toString()).contains("also downloaded", "both deletes and writes keys");
         assertRecovered();
     }
 
@@ -102,28 +143,42 @@ class RecoveryOnHostTest {
         assertThat(countControllerBytes() - start).isGreaterThan(2 * size);
         assertRecovered();
 
-        // The disk has room for the copy that replays the log, but not for a second one.
+        // The examination fails after its compaction.
         loseQuorum();
-        var runbook = Files.writeString(
-                CliRunner.copyShippedRunbooks(directory).resolve("small-disk.yml"),
-                Files.readString(CliRunner.shippedRunbook("restore-lost-quorum.yml"))
-                        .replace("\ninputs:\n", "\ninputs:\n  work_dir: {type: string, default: ''}\n"));
-        var plan = new ArrayList<>(List.of("plan", runbook.toString(), "-v"));
-        plan.addAll(members.connectionArguments(LoginAccount.ROOT));
-        long required = Long.parseLong(Pattern.compile("requires (\\d+) MiB of free disk")
-                .matcher(program.run(plan).stdout())
-                .results()
-                .findFirst()
-                .orElseThrow()
-                .group(1));
-        run(survivor, "mount -t tmpfs -o mode=755,size=" + (required + 8) + "m tmpfs /mnt");
+        run(survivor, """
+            mv /usr/bin/etcdctl /root/etcdctl
+            printf '%s\\n' '#!/bin/sh' 'case $* in *unix*hashkv*) echo broken >&2; exit 1 ;; esac' 'exec /root/etcdctl "$@"' >/usr/bin/etcdctl
+            chmod +x /usr/bin/etcdctl
+            """);
         try {
-            var result = program.run(members.applyArguments(runbook, LoginAccount.ROOT, "work_dir=/mnt"))
-                    .expect(ExitCode.DONE);
-            System.out.println(result);
-            assertThat(result.stdout())
-                    .contains("was downloaded", "MiB are required")
-                    .doesNotContain("exists only on");
+            assertThat(program.run(recovery()).expect(ExitCode.DONE).toString()).contains("also downloaded", "broken");
+        } finally {
+            run(survivor, "mv /root/etcdctl /usr/bin/etcdctl");
+        }
+        assertRecovered();
+    }
+
+    @ParameterizedTest
+    @Tag("thorough")
+    @EnumSource(names = {"BOOKWORM", "TRIXIE"})
+    void changesNothingIfDiskIsFullOrPlanIsNotConfirmed(DebianSuite suite) throws IOException {
+        start(suite);
+        loseQuorum();
+        var runbook = editRunbook("\ninputs:\n", "  work_dir: {type: string, default: ''}\n");
+        var onSmallDisk = members.applyArguments(runbook, LoginAccount.ROOT, "work_dir=/mnt");
+        var unconfirmed = new ArrayList<>(recovery());
+        unconfirmed.remove("-y");
+
+        run(survivor, "mount -t tmpfs -o mode=755,size=20m tmpfs /mnt");
+        try {
+            assertThat(program.run(onSmallDisk).expect(ExitCode.ROLLED_BACK).toString())
+                    .contains("MiB are required");
+            assertThat(program.run(unconfirmed).expect(ExitCode.BAD_INPUT).stdout())
+                    .contains("Switch every member");
+            assertThat(run(survivor, LIST_LEFTOVERS + "; ls -A /mnt")).isEmpty();
+
+            run(survivor, "mount -o remount,size=1g /mnt");
+            program.run(onSmallDisk).expect(ExitCode.DONE);
             assertThat(run(survivor, "ls -A /mnt")).isEmpty();
         } finally {
             run(survivor, "umount /mnt");
@@ -133,19 +188,15 @@ class RecoveryOnHostTest {
 
     @Test
     @Tag("thorough")
-    void downloadsEncryptedDataAndLeavesNothingWithoutConfirmation() {
+    void downloadsSnapshotThatAnotherStepNeeds() throws IOException {
         start(DebianSuite.TRIXIE);
-        members.fleet().putKey(survivor, "/registry/secrets/default/token", "k8s:enc:aescbc:v1:key1:ciphertext");
         loseQuorum();
-        var unconfirmed = new ArrayList<>(recovery());
-        unconfirmed.remove("-y");
+        var runbook = editRunbook("\nsteps:\n", "  - drill: {snapshot: '{{ inputs.snapshot }}', members: 1}\n");
 
-        var declined = program.run(unconfirmed).expect(ExitCode.BAD_INPUT);
+        var result = program.run(members.applyArguments(runbook, LoginAccount.ROOT, "{}"))
+                .expect(ExitCode.DONE);
 
-        System.out.println(declined);
-        assertThat(declined.stdout()).contains("has encrypted values", "Switch every member");
-        assertThat(run(survivor, LIST_LEFTOVERS)).isEmpty();
-        program.run(recovery()).expect(ExitCode.DONE);
+        assertThat(result.toString()).contains("Downloading the snapshot from etcd1");
         assertRecovered();
     }
 
@@ -156,7 +207,7 @@ class RecoveryOnHostTest {
         start(suite);
         loseQuorum();
         var complete = program.run(recovery("--json")).expect(ExitCode.DONE);
-        assertThat(complete.stdout()).contains("copy etcd1:/var/lib/runbook-").doesNotContain("was downloaded");
+        assertThat(complete.stdout()).contains("copy etcd1:/var/lib/runbook-").doesNotContain("also downloaded");
         assertRecovered();
         var points = CrashPoint.parseAll(complete.stdout());
         var salvage = points.stream()
@@ -186,7 +237,12 @@ class RecoveryOnHostTest {
         assertRecovered();
 
         loseQuorum();
-        program.run(members.argumentsForRun("resume", crashAfter(staging))).expect(ExitCode.DONE);
+        var unfinished = crashAfter(staging);
+        var holder = run(survivor, LIST_LEFTOVERS).substring("/var/lib/runbook-".length());
+        assertThat(program.run(members.argumentsForRun("runs", "clean", holder)).toString())
+                .contains("the unfinished run " + unfinished);
+        program.run(members.argumentsForRun("resume", unfinished)).expect(ExitCode.DONE);
+        assertThat(run(survivor, LIST_LEFTOVERS)).isEmpty();
         assertRecovered();
 
         loseQuorum();
@@ -197,8 +253,9 @@ class RecoveryOnHostTest {
                 .expect(ExitCode.DONE);
         assertRecovered();
 
-        // A crash leaves the snapshot on the host, until the runs are cleaned.
+        // After a takeover, only the first controller knows the snapshot.
         assertThat(run(survivor, LIST_LEFTOVERS)).isNotEmpty();
+        program.run(members.argumentsForRun("resume", takenOver));
         for (var name : run(survivor, LIST_LEFTOVERS).lines().toList()) {
             program.run(members.argumentsForRun("runs", "clean", name.substring("/var/lib/runbook-".length())))
                     .expect(ExitCode.DONE);
@@ -257,11 +314,12 @@ class RecoveryOnHostTest {
     private void loseQuorum() {
         members.awaitHealthy();
         var key = "acknowledged-" + acknowledged.size();
-        run(
-                survivor,
-                "cd /etc/etcd/pki; ETCDCTL_API=3 etcdctl --endpoints https://127.0.0.1:2379 --cacert ca.crt --cert healthcheck-client.crt --key healthcheck-client.key put "
-                        + key + " right; " + KILL);
         acknowledged.add(key);
+        loseQuorumAfter(CTL + "put " + key + " right");
+    }
+
+    private void loseQuorumAfter(String write) {
+        run(survivor, write + "; " + KILL);
         for (var node : members.fleet().nodes().subList(1, 3)) {
             run(node, KILL + "; rm -r " + DATA + "/member");
         }
@@ -275,6 +333,11 @@ class RecoveryOnHostTest {
                     .requireSuccess("read the keys");
             assertThat(keys.lines().filter(key -> !key.isEmpty())).containsExactlyElementsOf(acknowledged);
         }
+    }
+
+    private Path editRunbook(String after, String addition) throws IOException {
+        var text = Files.readString(CliRunner.shippedRunbook("restore-lost-quorum.yml"));
+        return Files.writeString(CliRunner.copyShippedRunbooks(directory).resolve("edited.yml"), text.replace(after, after + addition));
     }
 
     private List<String> recovery(String... options) {

@@ -101,15 +101,14 @@ public record RunSequence(Engine engine, boolean strict, PlanListener listener, 
         operator.announce("Applying " + request.runbook() + " with "
                 + (Files.exists(file) ? input.name() + "=" + file : "the result"));
         var next = prerequisite.completeRequest(request, file);
-        boolean isUsed = false;
         try {
-            isUsed = applyWithInput(planWithInput(next, file, () -> plan(next)), withExcludedHosts, file);
+            applyWithInput(planWithInput(next, file, () -> plan(next)), withExcludedHosts, file);
         } finally {
-            releaseInput(next, file, isUsed);
+            releaseInput(engine, next, listener, file);
         }
     }
 
-    private boolean applyWithInput(PlanResult next, PlanResult withExcludedHosts, Path file)
+    private void applyWithInput(PlanResult next, PlanResult withExcludedHosts, Path file)
             throws UsageException, IOException {
         var planned = next;
         // A host may have responded during the first run, and be unreachable again.
@@ -133,13 +132,12 @@ public record RunSequence(Engine engine, boolean strict, PlanListener listener, 
             engine.store().deleteArtifact(file);
             listener.onNotice("Deleted " + file + ", because it was created without a host that is responding.");
         }
-        return hasSucceeded;
     }
 
     private PlanResult planPrerequisite(RunbookLoadRequest request, RunIdentity run)
             throws UsageException, IOException {
         for (var strategy : listStrategies()) {
-            strategy.releaseAbandonedInputs(this, request);
+            strategy.releaseAbandonedInputs(engine, request, listener);
         }
         return engine.planToApply(request, run, strict, listener);
     }
@@ -148,8 +146,8 @@ public record RunSequence(Engine engine, boolean strict, PlanListener listener, 
      * Applies a runbook that creates an input file for a run which the caller plans with {@link #planWithInput}. The
      * caller must call {@link #releaseInput} after that run.
      */
-    public void applyPrerequisite(RunbookLoadRequest request) throws UsageException, IOException {
-        applyWithRetries(planPrerequisite(request, createRunIdentity()), request, true);
+    public void applyPrerequisite(RunbookLoadRequest request, RunIdentity run) throws UsageException, IOException {
+        applyWithRetries(planPrerequisite(request, run), request, true);
     }
 
     /** Plans a run each time that it is called. */
@@ -160,20 +158,22 @@ public record RunSequence(Engine engine, boolean strict, PlanListener listener, 
     /** Plans a run whose input file may be only on a host. If the run needs the file here, fetches it and plans again. */
     public PlanResult planWithInput(RunbookLoadRequest request, Path file, Planner planner) throws UsageException {
         var planned = planner.plan();
-        if (planned instanceof PreparedPlan ready) {
-            for (var strategy : listStrategies()) {
-                if (strategy.fetchInput(this, request, file, ready.plan())) {
+        for (var strategy : listStrategies()) {
+            if (strategy.fetchInput(this, request, file, planned)) {
+                if (planned instanceof PreparedPlan ready) {
                     ready.close();
-                    return planner.plan();
                 }
+                return planner.plan();
             }
         }
         return planned;
     }
 
-    /** Removes what a prerequisite has left on the hosts. {@code isUsed} is whether the next run has succeeded. */
-    public void releaseInput(RunbookLoadRequest request, Path file, boolean isUsed) {
-        listStrategies().forEach(strategy -> strategy.releaseInput(this, request, file, isUsed));
+    /** See {@link SequenceStrategy#releaseInput}. */
+    public static void releaseInput(Engine engine, RunbookLoadRequest request, PlanListener listener, Path file) {
+        for (var strategy : engine.catalog().extensions(SequenceStrategy.class)) {
+            strategy.releaseInput(engine, request, listener, file);
+        }
     }
 
     /** Lets a prerequisite overlap with the attempts to reach the excluded hosts, for which the next run waits. */

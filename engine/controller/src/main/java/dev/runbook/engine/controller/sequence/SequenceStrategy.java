@@ -61,19 +61,19 @@ public interface SequenceStrategy {
     Optional<Problem> findStaleInput(Plan prerequisite, Plan next);
 
     /** Removes what the prerequisites of interrupted commands have left on the hosts. Reports a failure as a notice. */
-    void releaseAbandonedInputs(RunSequence runs, RunbookLoadRequest request) throws UsageException, IOException;
+    void releaseAbandonedInputs(Engine engine, RunbookLoadRequest request, PlanListener listener) throws IOException;
 
     /** Fetches the file of a prerequisite from its host, if the plan needs it on the controller. Returns whether it has. */
-    boolean fetchInput(RunSequence runs, RunbookLoadRequest request, Path file, Plan plan) throws UsageException;
+    boolean fetchInput(RunSequence runs, RunbookLoadRequest request, Path file, PlanResult planned)
+            throws UsageException;
 
     /**
      * Removes what a prerequisite has left on the hosts for the next run, unless that run can be resumed. Reports a
      * failure as a notice.
      *
-     * @param file the file that the prerequisite has created
-     * @param isUsed whether the next run has succeeded
+     * @param file an input of that run. Nothing happens unless a prerequisite has created it.
      */
-    void releaseInput(RunSequence runs, RunbookLoadRequest request, Path file, boolean isUsed);
+    void releaseInput(Engine engine, RunbookLoadRequest request, PlanListener listener, Path file);
 
     /** Returns the ways to repeat a plan that has not succeeded, or empty if the plugin does not know the failure. */
     Optional<Retries> findRetries(PreparedPlan failed, RunStore store) throws UsageException;

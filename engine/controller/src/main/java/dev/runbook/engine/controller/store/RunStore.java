@@ -251,6 +251,26 @@ public record RunStore(Path directory) {
         return needed;
     }
 
+    /** Returns those of the given runs that have left a file on a host for an unfinished run, with the ID of that run. */
+    public Map<String, String> findRunsThatNeedFilesOf(List<String> finished) throws IOException {
+        var needed = new HashMap<String, String>();
+        for (var run : finished.isEmpty() ? List.<String>of() : listRuns()) {
+            if (Files.exists(seriesPath(run)) || isAbandoned(run)) {
+                continue;
+            }
+            var state = JournalFile.replayEvents(readEventsBeforeCorruption(run));
+            if (RunDecision.acceptsResume(state)) {
+                var plan = state.plan().map(Object::toString).orElse("");
+                for (var other : finished) {
+                    if (!other.equals(run) && plan.contains("/runbook-" + other + "/")) {
+                        needed.put(other, run);
+                    }
+                }
+            }
+        }
+        return needed;
+    }
+
     /** Returns the pending uploads. A stage that is not planned yet may also upload any file that an input names. */
     private static List<Path> listPossibleUploads(List<RunEvent> events, RunState state) {
         var sources = new ArrayList<Path>();

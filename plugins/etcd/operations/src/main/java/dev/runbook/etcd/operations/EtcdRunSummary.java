@@ -21,7 +21,6 @@ import dev.runbook.etcd.operations.restore.ReplacedDataFinder;
 import dev.runbook.etcd.operations.restore.RestoreReversal;
 import dev.runbook.etcd.operations.restore.RestoreSnapshot;
 import dev.runbook.etcd.operations.restore.VerifyReplayAction;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -101,7 +100,7 @@ public final class EtcdRunSummary {
         return hasCommittedRestore(run) ? Optional.empty() : BackupSide.explainMissingCurrent(sides);
     }
 
-    /** Returns the restored hosts if the snapshot was created on one of them, and the controller does not have it. */
+    /** Returns the restored hosts if the snapshot was created on one of them. A download for the plan is no backup. */
     private static Set<String> listHostsWithOnlyCopy(RunPlan plan) {
         var hosts = new TreeSet<String>();
         boolean isOnlyOnHosts = false;
@@ -110,11 +109,7 @@ public final class EtcdRunSummary {
                 for (var action : step.actionsOn(host)) {
                     if (action instanceof RestoreSnapshot restore) {
                         hosts.add(host);
-                        isOnlyOnHosts |= restore.sizeInPlace().isPresent()
-                                && restore.origin()
-                                        .map(Path::of)
-                                        .filter(Files::exists)
-                                        .isEmpty();
+                        isOnlyOnHosts |= restore.sizeInPlace().isPresent();
                     }
                 }
             }

@@ -6,6 +6,7 @@ import dev.runbook.api.step.RunIdentity;
 import dev.runbook.engine.controller.Engine;
 import dev.runbook.engine.controller.caller.PlanListener;
 import dev.runbook.engine.controller.caller.UsageException;
+import dev.runbook.engine.controller.planning.PlanResult;
 import dev.runbook.engine.controller.planning.PlanResult.PreparedPlan;
 import dev.runbook.engine.controller.sequence.RunSequence;
 import dev.runbook.engine.controller.sequence.SequenceStrategy;
@@ -59,20 +60,20 @@ public final class EtcdSequenceStrategy implements SequenceStrategy {
     }
 
     @Override
-    public void releaseInput(RunSequence runs, RunbookLoadRequest request, Path file, boolean isUsed) {
-        new SnapshotOnHostManager(runs, request).remove(file, isUsed);
+    public void releaseInput(Engine engine, RunbookLoadRequest request, PlanListener listener, Path file) {
+        new SnapshotOnHostManager(engine, request, listener).remove(file);
     }
 
     @Override
-    public void releaseAbandonedInputs(RunSequence runs, RunbookLoadRequest request)
-            throws UsageException, IOException {
-        new SnapshotOnHostManager(runs, request).removeAbandoned();
+    public void releaseAbandonedInputs(Engine engine, RunbookLoadRequest request, PlanListener listener)
+            throws IOException {
+        new SnapshotOnHostManager(engine, request, listener).removeAbandoned();
     }
 
     @Override
-    public boolean fetchInput(RunSequence runs, RunbookLoadRequest request, Path file, Plan plan)
+    public boolean fetchInput(RunSequence runs, RunbookLoadRequest request, Path file, PlanResult planned)
             throws UsageException {
-        return new SnapshotOnHostManager(runs, request).downloadIfNeeded(file, plan);
+        return new SnapshotOnHostManager(runs.engine(), request, runs.listener()).downloadIfNeeded(file, planned);
     }
 
     @Override

@@ -39,9 +39,6 @@ public record TemporaryMemberClient(RemoteShellNode node, EtcdConnectionConfig a
     /** The names of the values of AlarmType (etcd: api/etcdserverpb/rpc.proto). */
     private static final List<String> ALARMS = List.of("NONE", "NOSPACE", "CORRUPT");
 
-    /** Each page costs a process and a count of the remaining keys. The member holds its values in memory. */
-    private static final int KEYS_PER_PAGE = 25_000;
-
     /** The limit for one page of keys, which is 32 MiB. */
     private static final int MAX_PAGE_BLOCKS = 8192;
 
@@ -132,9 +129,10 @@ public record TemporaryMemberClient(RemoteShellNode node, EtcdConnectionConfig a
     /**
      * Returns the next keys in byte order, as KeyValue messages without values, or an empty list after the last key.
      *
+     * @param limit the number of keys, at least 2. The member holds their values in memory.
      * @param after the last element of the previous page
      */
-    public List<ProtobufView> readKeyPage(long revision, Optional<ProtobufView> after)
+    public List<ProtobufView> readKeyPage(long revision, int limit, Optional<ProtobufView> after)
             throws MemberUnreachableException {
         var from =
                 after.map(key -> MappedMemoryReader.decodeUtf8(key.getBytes(1))).orElse("");
@@ -150,7 +148,7 @@ public record TemporaryMemberClient(RemoteShellNode node, EtcdConnectionConfig a
                         "--rev=" + revision,
                         "--from-key",
                         "--keys-only",
-                        "--limit=" + KEYS_PER_PAGE,
+                        "--limit=" + limit,
                         "--",
                         from));
         if (result.status() != 0) {

@@ -45,8 +45,7 @@ public final class CachingSnapshotReader implements SnapshotReader {
         record RemoteSnapshot(SnapshotFacts facts) implements CacheEntry {}
 
         /** A snapshot that is only on a host, where an isolated etcd has examined it. */
-        record ExaminedSnapshot(String host, SnapshotFacts facts, SnapshotOnHost.Contents contents)
-                implements CacheEntry {}
+        record ExaminedSnapshot(String host, SnapshotOnHost.Contents contents) implements CacheEntry {}
 
         record InvalidSnapshot(Problem problem) implements CacheEntry {}
     }
@@ -97,7 +96,8 @@ public final class CachingSnapshotReader implements SnapshotReader {
         return switch (getOrLoadEntry(path)) {
             case CacheEntry.LoadedSnapshot good -> new SnapshotReadResult.ValidSnapshot(good.facts());
             case CacheEntry.RemoteSnapshot described -> new SnapshotReadResult.ValidSnapshot(described.facts());
-            case CacheEntry.ExaminedSnapshot examined -> new SnapshotReadResult.ValidSnapshot(examined.facts());
+            case CacheEntry.ExaminedSnapshot examined ->
+                new SnapshotReadResult.ValidSnapshot(examined.contents().facts());
             case CacheEntry.InvalidSnapshot bad -> new SnapshotReadResult.UnusableSnapshot(bad.problem());
         };
     }
@@ -109,7 +109,8 @@ public final class CachingSnapshotReader implements SnapshotReader {
             switch (entry) {
                 case CacheEntry.LoadedSnapshot loaded -> snapshots.add(loaded.facts());
                 case CacheEntry.RemoteSnapshot described -> snapshots.add(described.facts());
-                case CacheEntry.ExaminedSnapshot examined -> snapshots.add(examined.facts());
+                case CacheEntry.ExaminedSnapshot examined ->
+                    snapshots.add(examined.contents().facts());
                 case CacheEntry.InvalidSnapshot _ -> {}
             }
         }
@@ -287,8 +288,7 @@ public final class CachingSnapshotReader implements SnapshotReader {
         var onHost = SnapshotOnHost.find(path).filter(file -> file.contents().isPresent() && !Files.exists(path));
         if (onHost.isPresent()) {
             var examined = onHost.get().contents().orElseThrow();
-            return new CacheEntry.ExaminedSnapshot(
-                    onHost.get().host(), examined.facts().withPath(path), examined);
+            return new CacheEntry.ExaminedSnapshot(onHost.get().host(), examined);
         }
         try {
             var contents = SnapshotFile.open(path).read();

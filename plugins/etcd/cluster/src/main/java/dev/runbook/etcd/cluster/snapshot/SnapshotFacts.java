@@ -38,13 +38,13 @@ public record SnapshotFacts(
         alarms = List.copyOf(alarms);
     }
 
-    SnapshotFacts withPath(Path other) {
+    public SnapshotFacts withRevision(long other) {
         return new SnapshotFacts(
-                other,
+                path,
                 size,
                 sha256,
                 trailer,
-                revision,
+                other,
                 clusterVersion,
                 peerUrls,
                 alarms,

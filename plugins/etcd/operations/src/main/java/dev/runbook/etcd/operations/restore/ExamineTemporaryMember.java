@@ -8,6 +8,7 @@ import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.StoredName;
 import dev.runbook.engine.formats.io.OwnerOnly;
+import dev.runbook.engine.formats.text.CountFormatter;
 import dev.runbook.engine.transport.shell.DownloadedFileWriter;
 import dev.runbook.engine.transport.shell.RemoteShellNode;
 import dev.runbook.engine.transport.shell.wire.Stopwatch;
@@ -22,6 +23,7 @@ import dev.runbook.etcd.core.bbolt.BboltWriter;
 import dev.runbook.etcd.core.bbolt.CorruptPageException;
 import dev.runbook.etcd.core.bbolt.MappedMemoryReader;
 import dev.runbook.etcd.core.store.KeyRevision;
+import dev.runbook.etcd.core.store.MvccKeyValue;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -29,9 +31,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
@@ -61,8 +65,24 @@ public record ExamineTemporaryMember(
     /** Each API server has a lease that expires 15 s after the member has started. */
     private static final int HASH_ATTEMPTS = 3;
 
-    /** The HashKV and the number of keys at a revision. */
-    record Report(long revision, long hash, long keys, boolean isCompacted, Optional<SnapshotOnHost.Outline> outline) {}
+    /** etcd commits what it has applied every 100 ms. */
+    private static final Duration COMMIT_DELAY = Duration.ofMillis(300);
+
+    /** The size of the values that the member holds for one page of keys, on average. */
+    private static final long BYTES_PER_PAGE = 64 << 20;
+
+    /**
+     * The HashKV and the number of keys at a revision.
+     *
+     * @param sourceRevision the revision of the last write of a client. The member's own deletions come after it.
+     */
+    record Report(
+            long sourceRevision,
+            long revision,
+            long hash,
+            long keys,
+            boolean isCompacted,
+            Optional<SnapshotOnHost.Outline> outline) {}
 
     @Override
     public String describe() {
@@ -91,10 +111,12 @@ public record ExamineTemporaryMember(
             var watch = Stopwatch.createStarted();
             try {
                 Files.deleteIfExists(report);
-                var result = examine(TunnelledMemberConnector.of(context.host()).node());
+                var notes = new ArrayList<String>();
+                var result = examine(TunnelledMemberConnector.of(context.host()).node(), notes);
                 DownloadedFileWriter.replaceAtomically(
                         report, file -> file.write(JsonMapper.shared().writeValueAsBytes(result)));
-                return new ActionResult.SuccessResult(watch.elapsed());
+                return new ActionResult.SuccessResult(
+                        watch.elapsed(), notes.stream().findFirst());
             } catch (IOException | MemberUnreachableException | CorruptPageException e) {
                 return new ActionResult.SuccessResult(
                         watch.elapsed(), Optional.of(RecordSnapshotOnHost.DOWNLOAD_NOTE + e.getMessage()));
@@ -102,11 +124,19 @@ public record ExamineTemporaryMember(
         };
     }
 
-    private Report examine(RemoteShellNode node)
+    private Report examine(RemoteShellNode node, List<String> notes)
             throws IOException, MemberUnreachableException, NodeUnreachableException {
         var database = new RemoteDatabase(node, directory() + "/" + name + "/member/snap/db");
         var member =
                 new TemporaryMemberClient(node, new EtcdConnectionConfig(directory(), clientPort, Optional.empty()));
+        var status = member.readStatus();
+        long revision = status.revision();
+        long allKeys = member.countKeys(revision);
+        if (allKeys == 0) {
+            // The hash of such a store depends on the progress of its compaction.
+            throw new IOException("the data has no keys");
+        }
+        long sourceRevision = compacts ? checkLastRevision(database, revision) : revision;
         if (rejectsEncryption) {
             var search =
                     node.pollWithShellCall(SCRIPT.call("rb_require_unencrypted_data", directory(), name), deadline);
@@ -114,32 +144,68 @@ public record ExamineTemporaryMember(
                 throw new IOException(search.describeFailure());
             }
         }
-        long revision = member.readStatus().revision();
-        var written = outline.isPresent()
-                ? Optional.of(writeOutline(outline.get(), member, revision, database))
-                : Optional.<SnapshotOnHost.Outline>empty();
-        for (int attempt = 0; attempt < HASH_ATTEMPTS; attempt++) {
-            long keys = member.countKeys(revision);
-            if (keys == 0) {
-                // The hash of such a store depends on the progress of its compaction.
-                throw new IOException("the data has no keys");
-            }
+        Optional<SnapshotOnHost.Outline> written = Optional.empty();
+        if (outline.isPresent()) {
+            int pageSize = Math.clamp(allKeys * BYTES_PER_PAGE / Math.max(1, status.databaseInUse()), 50, 25_000);
+            written = Optional.of(writeOutline(outline.get(), member, revision, pageSize, database));
+        }
+        long keys = allKeys;
+        for (int attempt = 0; attempt < HASH_ATTEMPTS && keys > 0; attempt++) {
             if (compacts) {
                 member.compact(revision);
             }
             var hash = member.computeHashAt(0);
-            long current = member.readStatus().revision();
-            if (current == revision && (!compacts || hash.compactRevision() == revision)) {
-                return new Report(revision, hash.hash(), keys, compacts, written);
+            if (hash.hashRevision() == revision
+                    && (!compacts || hash.compactRevision() == revision)
+                    && member.readStatus().revision() == revision) {
+                if (keys < allKeys) {
+                    notes.add("the leases of " + CountFormatter.format(allKeys - keys, "key")
+                            + " expired during the examination, so the snapshot lacks those keys");
+                }
+                return new Report(sourceRevision, revision, hash.hash(), keys, compacts, written);
             }
-            revision = current;
+            revision = member.readStatus().revision();
+            keys = member.countKeys(revision);
         }
         throw new IOException("leases kept expiring while the KV hash was computed");
     }
 
+    /**
+     * Refuses a last revision with mixed changes, which etcd does not always compact correctly (etcd-io/etcd#22376).
+     * Returns the revision before the {@link BumpRecordRemoval}.
+     */
+    private static long checkLastRevision(RemoteDatabase database, long revision)
+            throws IOException, NodeUnreachableException {
+        var changes = readChanges(database, revision);
+        if (changes.isEmpty()) {
+            LockSupport.parkNanos(COMMIT_DELAY.toNanos());
+            changes = readChanges(database, revision);
+        }
+        // A tombstone has only its key.
+        long deletions =
+                changes.stream().filter(change -> change.modRevision() == 0).count();
+        if (deletions > 0 && deletions < changes.size()) {
+            throw new IOException("the last transaction both deletes and writes keys");
+        }
+        return changes.size() == 1 && changes.getFirst().name().byteSize() == 0 ? revision - 1 : revision;
+    }
+
+    private static List<MvccKeyValue> readChanges(RemoteDatabase database, long revision)
+            throws NodeUnreachableException {
+        var changes = new ArrayList<MvccKeyValue>();
+        database.open().visitEntries("key", new KeyRevision(revision, 0, false).toBytes(), (key, value) -> {
+            if (MappedMemoryReader.readBigEndian64(key, 0) != revision) {
+                return false;
+            }
+            changes.add(MvccKeyValue.parseProtobuf(value, reason -> new CorruptPageException(0, 0, reason)));
+            return true;
+        });
+        return changes;
+    }
+
     /** The keys get the order of their names instead of their revisions, as if one transaction had written them all. */
     private static SnapshotOnHost.Outline writeOutline(
-            Path path, TemporaryMemberClient member, long revision, RemoteDatabase source)
+            Path path, TemporaryMemberClient member, long revision, int pageSize, RemoteDatabase source)
             throws IOException, MemberUnreachableException, NodeUnreachableException {
         Files.deleteIfExists(path);
         var options = Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
@@ -147,9 +213,9 @@ public record ExamineTemporaryMember(
             var writer = new BboltWriter(file);
             long count = 0;
             boolean hasDefaultPrefix = false;
-            for (var page = member.readKeyPage(revision, Optional.empty());
+            for (var page = member.readKeyPage(revision, pageSize, Optional.empty());
                     !page.isEmpty();
-                    page = member.readKeyPage(revision, Optional.of(page.getLast()))) {
+                    page = member.readKeyPage(revision, pageSize, Optional.of(page.getLast()))) {
                 for (var key : page) {
                     hasDefaultPrefix = hasDefaultPrefix
                             || MappedMemoryReader.decodeUtf8(key.getBytes(1)).startsWith("/registry/");

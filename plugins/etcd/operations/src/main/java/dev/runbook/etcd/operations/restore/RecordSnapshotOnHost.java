@@ -123,7 +123,7 @@ public record RecordSnapshotOnHost(
         if (report.isPresent() && Files.exists(report.get())) {
             var examined = JsonMapper.shared().readValue(report.get(), ExamineTemporaryMember.Report.class);
             var contents = readContents(new RemoteDatabase(node, path).open(), examined, size, sha256);
-            if (contents.facts().revision() <= examined.revision()) {
+            if (contents.keyspace().lastEntryRevision() <= examined.revision()) {
                 new SnapshotOnHost(scratch.run(), node.name(), path, size, sha256, origin, Optional.of(contents))
                         .save(target);
                 return Optional.empty();
@@ -146,7 +146,7 @@ public record RecordSnapshotOnHost(
         long compacted = Math.max(
                 revisions.scheduledCompact().orElse(-1),
                 revisions.finishedCompact().orElse(-1));
-        var writes = DatabaseSampler.sampleWrites(database, revisions.latest());
+        var writes = DatabaseSampler.sampleWrites(database, examined.sourceRevision());
         var last = new ArrayList<MvccKeyValue>();
         var from = new KeyRevision(Math.max(0, revisions.latest() - LAST_REVISIONS), 0, false);
         database.visitEntries("key", from.toBytes(), (_, value) -> {
@@ -154,7 +154,9 @@ public record RecordSnapshotOnHost(
             return last.size() <= LAST_REVISIONS;
         });
         return new SnapshotOnHost.Contents(
-                CachingSnapshotReader.toSnapshotFacts(target, summary, /* isComplete= */ true),
+                // Some versions of etcd remove the last revisions in a compaction, if those are deletions.
+                CachingSnapshotReader.toSnapshotFacts(target, summary, /* isComplete= */ true)
+                        .withRevision(examined.sourceRevision()),
                 new RestoredKeyspaceSummary(
                         revisions.latest(), compacted, examined.keys(), examined.hash(), examined.hash()),
                 examined.isCompacted(),

@@ -289,16 +289,18 @@ public final class RecoverMemberDataStep extends ControlPlaneStep<RecoverMemberD
                             .isPresent();
             var directory = staysOnHost() ? context.run().resolveRunDirectoryIn(parameters.workDir()) : scratch.path();
             var snapshot = directory + "/snapshot.db";
+            // A list of keys loads their values.
+            long limit = isExamined && differsFromRunningMembers() ? memory + TemporaryMemberResources.MEMORY : memory;
             var member = new StartTemporaryMember(
                     scratch,
-                    new EtcdTool.ResourceLimitedBinary(server.tool(), memory),
+                    new EtcdTool.ResourceLimitedBinary(server.tool(), limit),
                     isExamined ? EtcdctlLocator.find(context.facts()) : Optional.empty(),
                     MEMBER_NAME,
                     port,
                     port + 1,
                     TemporaryMemberResources.selectQuota(context.cluster(), best.host()),
                     !server.version().canDisableFsync(),
-                    memory,
+                    limit,
                     timeout.multipliedBy(2),
                     true);
             var actions = new ArrayList<>(List.<Action>of(

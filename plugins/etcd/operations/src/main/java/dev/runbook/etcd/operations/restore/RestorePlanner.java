@@ -158,9 +158,9 @@ final class RestorePlanner {
             return file;
         }
         var cluster = context.cluster();
-        long revision = spec.revision() - spec.bump().orElse(0);
+
         boolean needsKeys = cluster.memberStatuses()
-                .anyMatch(status -> status.leaderId().isPresent() || status.revision() > revision);
+                .anyMatch(status -> status.leaderId().isPresent() || status.revision() > snapshot.revision());
         boolean needsValues = spec.hash().isEmpty()
                 || cluster.hosts().values().stream()
                         .anyMatch(host -> host.encryption().isPresent());

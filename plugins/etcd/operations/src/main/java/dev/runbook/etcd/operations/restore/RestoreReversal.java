@@ -17,7 +17,6 @@ import dev.runbook.engine.language.catalog.Catalog;
 import dev.runbook.engine.runtime.execute.PlanJournalConverter;
 import dev.runbook.engine.runtime.journal.RunPlan;
 import dev.runbook.etcd.cluster.model.ControlPlaneRoles;
-import dev.runbook.etcd.cluster.snapshot.SnapshotOnHost;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -164,18 +163,6 @@ public final class RestoreReversal {
                         + " and does not read the retained data directories; remove -e " + name);
             }
         }
-    }
-
-    /** Returns the path for the snapshot of the retained data. Skips those that an unfinished revert may still need. */
-    public Path chooseSnapshotPath() throws IOException {
-        var needed = store.findRunsThatNeed(store.listArtifacts(earlier.runId()));
-        var path = store.runDirectory(earlier.runId()).resolve("retained.db");
-        for (int number = 2;
-                needed.containsKey(path) || SnapshotOnHost.find(path).isPresent();
-                number++) {
-            path = path.resolveSibling("retained-" + number + ".db");
-        }
-        return path;
     }
 
     /** Returns the request for the run that creates a snapshot from the retained data directories. */

@@ -14,6 +14,7 @@ import dev.runbook.etcd.cluster.model.RestoredMemberSpec;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
 import dev.runbook.etcd.cluster.planning.LeastDisruptiveHostSelector;
 import dev.runbook.etcd.cluster.snapshot.SnapshotFacts;
+import dev.runbook.etcd.cluster.snapshot.SnapshotOnHost;
 import dev.runbook.etcd.core.identity.InitialCluster;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -86,8 +87,17 @@ final class RestoreTrial {
         }
         actions.addAll(trial.startAndVerifyApiServer());
         actions.add(new RemoveTemporaryDirectory(scratch));
+        boolean lacksValues = context.snapshots()
+                .findOnHost(snapshot.path())
+                .flatMap(SnapshotOnHost::contents)
+                .isPresent();
         return StepPlan.PlannedActions.builder()
                 .actions(actions)
+                .notes(
+                        lacksValues
+                                ? List.of(
+                                        "the trial does not compare the names of objects with their keys, because the values stay on the hosts")
+                                : List.of())
                 .routineNote(Optional.of(TrialPlanner.NOTE))
                 .build();
     }

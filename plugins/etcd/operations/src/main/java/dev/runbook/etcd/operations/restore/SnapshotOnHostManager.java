@@ -1,19 +1,22 @@
 package dev.runbook.etcd.operations.restore;
 
+import dev.runbook.api.action.Action;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.action.TransferAction;
+import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SuggestedCommand;
+import dev.runbook.engine.controller.Engine;
+import dev.runbook.engine.controller.caller.PlanListener;
 import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.controller.hosts.InventoryHostConnector;
-import dev.runbook.engine.controller.sequence.RunSequence;
+import dev.runbook.engine.controller.planning.PlanResult;
+import dev.runbook.engine.controller.runs.PreviousRun;
 import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.runtime.execute.RetainedDirectoryFinder;
 import dev.runbook.engine.runtime.execute.RunDecision;
 import dev.runbook.engine.runtime.facts.CachingHostQueryClient;
-import dev.runbook.engine.runtime.journal.JournalFile;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunPlan;
-import dev.runbook.engine.runtime.plan.Plan;
 import dev.runbook.engine.runtime.plan.PlannedStep;
 import dev.runbook.engine.transport.Node;
 import dev.runbook.engine.transport.NodeSet;
@@ -34,16 +37,15 @@ import java.util.Optional;
  *
  * @param request names the inventories
  */
-public record SnapshotOnHostManager(RunSequence runs, RunbookLoadRequest request) {
+public record SnapshotOnHostManager(Engine engine, RunbookLoadRequest request, PlanListener listener) {
     /** Downloads the snapshot if the plan would read it on the controller. Returns whether it has done so. */
-    public boolean downloadIfNeeded(Path file, Plan plan) throws UsageException {
+    public boolean downloadIfNeeded(Path file, PlanResult planned) throws UsageException {
         var snapshot = SnapshotOnHost.find(file).orElse(null);
-        if (snapshot == null || Files.exists(file) || !readsFile(plan.withForecastSteps(), file)) {
+        if (snapshot == null || Files.exists(file) || !needsFile(planned, file)) {
             return false;
         }
-        runs.operator()
-                .announce("Downloading the snapshot from " + snapshot.host()
-                        + ", because the plan needs all of it. The plan is then made again.");
+        listener.onNotice("Downloading the snapshot from " + snapshot.host()
+                + ", because the plan needs all of it. The plan is then made again.");
         try (var fleet = connect(snapshot)) {
             snapshot.download(
                     TunnelledMemberConnector.of(fleet.node(snapshot.host())).node(), file, _ -> {});
@@ -54,17 +56,37 @@ public record SnapshotOnHostManager(RunSequence runs, RunbookLoadRequest request
         }
     }
 
-    private static boolean readsFile(Plan plan, Path file) {
-        return plan.steps().stream()
-                .flatMap(PlannedStep::streamForwardActions)
-                .anyMatch(action -> action instanceof TransferAction.SendFile send
-                        && send.needsLocalSourceFile()
-                        && send.source().equals(file));
+    /** A custom runbook may pass the path to any step, whose action or error then has the path as text. */
+    private static boolean needsFile(PlanResult planned, Path file) {
+        return switch (planned) {
+            case PlanResult.PreparedPlan ready ->
+                ready.plan().withForecastSteps().steps().stream()
+                        .flatMap(PlannedStep::streamForwardActions)
+                        .anyMatch(action -> needsFile(action, file));
+            case PlanResult.PreflightFailure(var problems) ->
+                problems.stream().anyMatch(problem -> isAboutMissing(problem, file));
+            case PlanResult.InvalidInput(var problems) ->
+                problems.stream().anyMatch(problem -> isAboutMissing(problem, file));
+            case PlanResult.MissingInput _ -> false;
+        };
+    }
+
+    private static boolean needsFile(Action action, Path file) {
+        return switch (action) {
+            case TransferAction.SendFile send ->
+                send.needsLocalSourceFile() && send.source().equals(file);
+            case RestoreSnapshot _, VerifyTrialApiServer _ -> false;
+            case Action _ -> action.toString().contains(file.toString());
+        };
+    }
+
+    private static boolean isAboutMissing(Problem problem, Path file) {
+        return problem.code().equals("no-such-file") && problem.summary().contains(file.toString());
     }
 
     /** Removes the snapshots of commands that were interrupted, so that repeated attempts do not fill a survivor's disk. */
-    public void removeAbandoned() throws UsageException, IOException {
-        var store = runs.engine().store();
+    public void removeAbandoned() throws IOException {
+        var store = engine.store();
         var files = new ArrayList<Path>();
         for (var run : store.listRuns()) {
             for (var path : store.listArtifacts(run)) {
@@ -77,36 +99,40 @@ public record SnapshotOnHostManager(RunSequence runs, RunbookLoadRequest request
         for (var file : files) {
             var snapshot = SnapshotOnHost.find(file);
             // The other command may have used another inventory.
-            if (snapshot.isPresent() && usesSameInventories(snapshot.get().run())) {
-                remove(file, false);
+            if (snapshot.isPresent()
+                    && usesSameInventories(snapshot.get().run())
+                    && request.unreachable().stream()
+                            .noneMatch(
+                                    pattern -> pattern.contains(snapshot.get().host()))) {
+                remove(file);
             }
         }
     }
 
-    private boolean usesSameInventories(String run) throws UsageException {
+    private boolean usesSameInventories(String run) {
         var inventories = request.inventories().stream()
                 .map(path -> path.toAbsolutePath().normalize().toString())
                 .toList();
-        return runs.engine().store().readEventsBeforeCorruption(run).stream()
+        return engine.store().readEventsBeforeCorruption(run).stream()
                 .anyMatch(event -> event instanceof RunEvent.RunBegan began
                         && began.call().inventories().equals(inventories));
     }
 
-    /**
-     * Removes the snapshot from its host, unless a run can still be resumed with it, or it may be the only copy of its data.
-     *
-     * @param isRestored whether the cluster now has the data of the snapshot
-     */
-    public void remove(Path file, boolean isRestored) {
+    /** Removes the snapshot from its host, unless a run can still be resumed with it, or it may be the only copy of its data. */
+    public void remove(Path file) {
         var snapshot = SnapshotOnHost.find(file).orElse(null);
         if (snapshot == null) {
             return;
         }
         Optional<String> obstacle;
         try {
-            if (!isRestored && isInputOfUnfinishedRun(file)) {
+            var consumers = listRunsWithInput(file);
+            if (consumers.stream()
+                    .anyMatch(run -> RunDecision.acceptsResume(run.state())
+                            && !engine.store().isAbandoned(run.runId()))) {
                 return;
             }
+            boolean isRestored = consumers.stream().anyMatch(PreviousRun::isCommitted);
             obstacle = removeFromHost(snapshot, isRestored || Files.exists(file));
             if (obstacle.isEmpty()) {
                 snapshot.deleteRecord(file);
@@ -114,30 +140,28 @@ public record SnapshotOnHostManager(RunSequence runs, RunbookLoadRequest request
         } catch (UsageException | NodeUnreachableException | IOException e) {
             obstacle = Optional.of(String.valueOf(e.getMessage()));
         }
-        obstacle.ifPresent(reason -> runs.listener()
-                .onNotice("The snapshot stays in " + snapshot.host() + ":" + snapshot.path() + ": " + reason + ". "
+        obstacle.ifPresent(reason -> listener.onNotice(
+                "The snapshot stays in " + snapshot.host() + ":" + snapshot.path() + ": " + reason + ". "
                         + SuggestedCommand.of("runs", "clean", snapshot.run()).inBackticks() + " deletes it."));
     }
 
-    private boolean isInputOfUnfinishedRun(Path file) throws IOException {
-        var store = runs.engine().store();
-        for (var run : store.listRuns()) {
-            var events = store.readEventsBeforeCorruption(run);
+    private List<PreviousRun> listRunsWithInput(Path file) throws IOException, UsageException {
+        var runs = new ArrayList<PreviousRun>();
+        for (var run : engine.store().listRuns()) {
+            var events = engine.store().readEventsBeforeCorruption(run);
             if (!events.isEmpty()
                     && events.getFirst() instanceof RunEvent.RunBegan began
-                    && began.call().inputs().containsValue(file.toString())
-                    && !store.isAbandoned(run)
-                    && RunDecision.acceptsResume(JournalFile.replayEvents(events))) {
-                return true;
+                    && began.call().inputs().containsValue(file.toString())) {
+                runs.add(PreviousRun.of(run, events));
             }
         }
-        return false;
+        return runs;
     }
 
     /** Returns the reason why the snapshot stays. */
     private Optional<String> removeFromHost(SnapshotOnHost snapshot, boolean hasOtherCopy)
             throws UsageException, NodeUnreachableException, IOException {
-        var creator = runs.engine().findRun(snapshot.run());
+        var creator = engine.findRun(snapshot.run());
         try (var fleet = connect(snapshot)) {
             var node = fleet.node(snapshot.host());
             if (!hasOtherCopy && !hasSourceData(node, creator.plan())) {
@@ -153,7 +177,7 @@ public record SnapshotOnHostManager(RunSequence runs, RunbookLoadRequest request
     }
 
     private NodeSet connect(SnapshotOnHost snapshot) throws UsageException, IOException {
-        return new InventoryHostConnector(request, runs.engine().connector(), runs.listener())
+        return new InventoryHostConnector(request, engine.connector(), listener)
                 .openForRun(snapshot.run(), List.of(snapshot.host()))
                 .orElseThrow(() -> new IOException("the host cannot be contacted"));
     }
