@@ -87,6 +87,16 @@ apply() { # runbook options...
     "$runbook" apply "$name" -i "$fleet/inventory.yml" --known-hosts "$fleet/known_hosts" -y --timings "$@"
 }
 
+# Creates the pod "probe" as soon as the API server of the first node accepts it, and waits until the pod is scheduled.
+schedule_pod() {
+    # shellcheck disable=SC2016 # the script is expanded on the host
+    run_on 1 'sed -n "s/.*client-[a-z]*-data: //p" /etc/kubernetes/admin.conf | while read -r data; do echo "$data" | base64 -d; done >/root/admin.pem
+        api() { path=$1; shift; curl -fsk -m 2 --cert /root/admin.pem "$@" "https://127.0.0.1:6443/api/v1/namespaces/default/$path"; }
+        pod="{metadata: {name: probe}, spec: {containers: [{name: probe, image: absent, imagePullPolicy: Never}]}}"
+        until api pods -o /dev/null -H "Content-Type: application/yaml" --data-binary "$(printf -- "---\n%s" "$pod")"; do sleep 0.25; done
+        until api pods/probe | grep -q "\"nodeName\""; do sleep 0.25; done'
+}
+
 # Removes the data that successful runs have retained on the hosts.
 clean_runs() {
     "$runbook" runs | awk '$2 == "succeeded" { print $1 }' | xargs -r "$runbook" runs clean --older-than 0s --known-hosts "$fleet/known_hosts" -y >/dev/null
