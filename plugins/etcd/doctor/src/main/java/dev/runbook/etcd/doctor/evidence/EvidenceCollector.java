@@ -89,9 +89,10 @@ public record EvidenceCollector(
         var peerUrls = listPeerUrls(facts, storedLists.values());
         var reached = new LinkedHashMap<>(facts.hosts());
         reached.keySet().removeAll(failures.keySet());
-        // The probes use no shell, and wait for timeouts if a peer is down.
-        var probing = List.copyOf(reached.values());
-        var probes = NodeSet.startAsync(() -> probePeers(probing, peerUrls, failures));
+        // The probes use no shell, and wait for timeouts during an outage.
+        var probing = List.copyOf(reached.keySet());
+        var probes = NodeSet.startAsync(
+                () -> NodeSet.runInParallel(probing, name -> probeFrom(facts, name, peerUrls, failures)));
         var services = observed.orElseGet(new ServiceCollector(
                 nodes, facts, (name, e) -> failures.put(name, describeLostHost(name, e)))::collect);
         var hosts = new ConcurrentHashMap<String, HostEvidence>();
@@ -115,7 +116,8 @@ public record EvidenceCollector(
         });
 
         schedule.awaitProbes(probes)
-                .forEach((name, results) -> hosts.computeIfPresent(name, (_, found) -> found.withPeerProbes(results)));
+                .forEach((name, results) -> hosts.computeIfPresent(name, (_, found) -> found.withProbes(results)));
+        awaitEndOfPause();
         reached.keySet().removeAll(failures.keySet());
         hosts.keySet().retainAll(reached.keySet());
         storage.keySet().retainAll(reached.keySet());
@@ -138,6 +140,15 @@ public record EvidenceCollector(
                 ArchiveEvidence.collect(nodes, complete));
     }
 
+    private void awaitEndOfPause() {
+        try {
+            Thread.sleep(schedule.computeRemainingPause());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("interrupted during the pause between two examinations", e);
+        }
+    }
+
     /** Adds the data that the search has found, so that it is compared like any other source. */
     private static ClusterFacts addMislaidData(ClusterFacts facts, Map<String, MemberStorage> storage) {
         var result = facts;
@@ -153,32 +164,30 @@ public record EvidenceCollector(
         return result;
     }
 
-    /** Probes every peer URL from the host of every member, all at the same time. Returns the results by host and URL. */
-    private Map<String, Map<String, ProbeResult>> probePeers(
-            List<HostFacts> hosts, List<String> peerUrls, Map<String, Problem> failures) {
-        try {
-            Thread.sleep(schedule.computeProbeDelay());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted before the probes of the peer ports", e);
-        }
-
-        var members = hosts.stream()
-                .filter(host -> host.member().isPresent())
-                .map(HostFacts::host)
-                .toList();
-        return NodeSet.runInParallel(members, name -> {
-            var results = new ConcurrentHashMap<String, ProbeResult>();
-            var _ = NodeSet.runInParallel(peerUrls, url -> {
-                try {
-                    probePeer(nodes.node(name), url).ifPresent(result -> results.put(url, result));
-                } catch (NodeUnreachableException e) {
-                    failures.put(name, describeLostHost(name, e));
-                }
-                return url;
-            });
-            return results;
+    /** Probes every peer URL from the host of a member, and the API server if etcd has no leader, all at the same time. */
+    private HostEvidence.Probes probeFrom(
+            ClusterFacts facts, String name, List<String> peerUrls, Map<String, Problem> failures) {
+        var host = facts.of(name);
+        var apiServerFailure = NodeSet.startAsync(() -> {
+            try {
+                return ServiceCollector.lacksLeader(facts)
+                        ? new HostEvidenceCollector(nodes, host, clock).probeApiServer()
+                        : Optional.<String>empty();
+            } catch (NodeUnreachableException e) {
+                failures.put(name, describeLostHost(name, e));
+                return Optional.<String>empty();
+            }
         });
+        var peers = new ConcurrentHashMap<String, ProbeResult>();
+        var _ = NodeSet.runInParallel(host.member().isPresent() ? peerUrls : List.<String>of(), url -> {
+            try {
+                probePeer(nodes.node(name), url).ifPresent(result -> peers.put(url, result));
+            } catch (NodeUnreachableException e) {
+                failures.put(name, describeLostHost(name, e));
+            }
+            return url;
+        });
+        return new HostEvidence.Probes(peers, apiServerFailure.get());
     }
 
     private static Optional<ProbeResult> probePeer(Node node, String url) throws NodeUnreachableException {

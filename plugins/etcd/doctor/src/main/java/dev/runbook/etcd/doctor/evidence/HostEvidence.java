@@ -86,15 +86,18 @@ public record HostEvidence(
         }
     }
 
-    HostEvidence withPeerProbes(Map<String, ProbeResult> results) {
+    /** The results of the probes that wait for timeouts during an outage. */
+    record Probes(Map<String, ProbeResult> peers, Optional<String> apiServerFailure) {}
+
+    HostEvidence withProbes(Probes results) {
         return new HostEvidence(
                 configuration,
                 clockOffset,
                 fileSystems,
                 runtimeFailure,
                 logs,
-                apiServerFailure,
-                results,
+                apiServerFailure.or(results::apiServerFailure),
+                results.peers(),
                 strayManifests,
                 movedManifests,
                 lock,

@@ -59,11 +59,16 @@ record HostEvidenceCollector(NodeSet nodes, HostFacts host, Clock clock) {
     /** Matches the responses of an API server that is running but does not let anonymous clients read /readyz. */
     private static final Pattern ANONYMOUS_REQUEST_REJECTED = Pattern.compile("HTTP/1\\.[01] 40[13]");
 
-    /** Gathers everything except the probes of the peers. */
+    /**
+     * Gathers everything except the probes of the peers. Without a leader, /readyz takes seconds to fail, so the caller
+     * must add the result of {@link #probeApiServer}.
+     */
     HostEvidence collect(LocalRunRecords localRuns, ServiceEvidence services, ClusterFacts cluster)
             throws NodeUnreachableException {
         var fileSystems = readFileSystems();
-        var apiServerFailure = probeApiServer();
+        boolean lacksLeader = ServiceCollector.lacksLeader(cluster);
+        var apiServerFailure = lacksLeader ? Optional.<String>empty() : probeApiServer();
+        boolean apiServerMayFail = lacksLeader ? ApiServerAddress.of(host).isPresent() : apiServerFailure.isPresent();
         var configuration = host.identity().uid() == 0
                 ? HostConfiguration.collect(host, queries -> node().query(queries, QUERY_TIMEOUT))
                 : HostConfiguration.UNKNOWN;
@@ -72,7 +77,7 @@ record HostEvidenceCollector(NodeSet nodes, HostFacts host, Clock clock) {
                 measureClockOffset(),
                 fileSystems,
                 checkRuntime(),
-                readLogs(apiServerFailure.isPresent(), services, configuration),
+                readLogs(apiServerMayFail, services, configuration),
                 apiServerFailure,
                 Map.of(),
                 findStrayManifests(),
@@ -82,8 +87,7 @@ record HostEvidenceCollector(NodeSet nodes, HostFacts host, Clock clock) {
                         ? new RemoteWal(node(), host.member().get().walPath()).readReach()
                         : Optional.empty(),
                 findCaKeys(configuration),
-                host.identity().uid() == 0
-                                && (apiServerFailure.isPresent() || UnreleasedHolds.mayExistOn(host, cluster))
+                host.identity().uid() == 0 && (apiServerMayFail || UnreleasedHolds.mayExistOn(host, cluster))
                         ? findUnfinishedRuns(localRuns)
                         : List.of());
     }
@@ -254,7 +258,8 @@ record HostEvidenceCollector(NodeSet nodes, HostFacts host, Clock clock) {
         return log;
     }
 
-    private Optional<String> probeApiServer() throws NodeUnreachableException {
+    /** Returns why the host's API server is not ready. */
+    Optional<String> probeApiServer() throws NodeUnreachableException {
         var address = ApiServerAddress.of(host);
         return address.isPresent()
                         && node().evaluateProbe(address.get().createReadinessProbe(), PROBE_TIMEOUT)

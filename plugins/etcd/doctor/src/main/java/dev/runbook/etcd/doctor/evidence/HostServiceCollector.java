@@ -44,10 +44,13 @@ final class HostServiceCollector {
 
     private final Node node;
     private final HostFacts host;
+    private final boolean lacksLeader;
     private final List<ServiceObservation> found = new ArrayList<>();
     private Optional<Kubectl> ownServer = Optional.empty();
 
-    HostServiceCollector(Node node, HostFacts host) {
+    /** Creates a collector, which omits the checks that need a quorum if {@code lacksLeader} is true. */
+    HostServiceCollector(Node node, HostFacts host, boolean lacksLeader) {
+        this.lacksLeader = lacksLeader;
         this.node = node;
         this.host = host;
     }
@@ -59,7 +62,7 @@ final class HostServiceCollector {
 
     List<ServiceObservation> collect() throws NodeUnreachableException {
         var apiServer = sampleProcesses().get(API_SERVER);
-        if (apiServer != null && !apiServer.failsHealthCheck()) {
+        if (!lacksLeader && apiServer != null && !apiServer.failsHealthCheck()) {
             sendRequests(apiServer.passesHealthCheck());
         }
         return found;
@@ -108,7 +111,8 @@ final class HostServiceCollector {
                     .map(SystemdUnitFacts::unit)
                     .orElse(""));
         }
-        return new ServiceQuery("doctor_sample_processes", arguments);
+        return new ServiceQuery(
+                lacksLeader ? "doctor_sample_processes_without_leader" : "doctor_sample_processes", arguments);
     }
 
     /** Returns one result for each of the components that {@code doctor_sample_processes} was called with. */

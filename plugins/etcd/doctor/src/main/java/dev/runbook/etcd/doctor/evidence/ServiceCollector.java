@@ -36,11 +36,18 @@ record ServiceCollector(NodeSet nodes, ClusterFacts facts, BiConsumer<String, No
         List<? extends ServiceObservation> run() throws NodeUnreachableException, RequestFailedException;
     }
 
+    /** Returns whether members have answered, and none of them has a leader. A timeout does not show that. */
+    static boolean lacksLeader(ClusterFacts facts) {
+        return facts.memberStatuses().findAny().isPresent()
+                && facts.memberStatuses().allMatch(status -> status.leaderId().isEmpty());
+    }
+
     private Map<String, HostServiceCollector> createCollectors() {
         var collectors = new LinkedHashMap<String, HostServiceCollector>();
         facts.hosts().values().stream()
                 .filter(host -> host.identity().uid() == 0)
-                .forEach(host -> collectors.put(host.host(), new HostServiceCollector(nodes.node(host.host()), host)));
+                .forEach(host -> collectors.put(
+                        host.host(), new HostServiceCollector(nodes.node(host.host()), host, lacksLeader(facts))));
         return collectors;
     }
 
@@ -73,7 +80,8 @@ record ServiceCollector(NodeSet nodes, ClusterFacts facts, BiConsumer<String, No
         if (apiHosts.isEmpty()) {
             found.add(new SkippedCheck("Kubernetes", Optional.empty(), "no examined host has an API server"));
         } else if (servers.isEmpty()) {
-            found.add(new SkippedCheck(CLUSTER_CHECKS, Optional.empty(), "no API server could be queried"));
+            var reason = lacksLeader(facts) ? "no etcd member has a leader" : "no API server could be queried";
+            found.add(new SkippedCheck(CLUSTER_CHECKS, Optional.empty(), reason));
         }
         var errors = new ServiceEvidence(found).stream(LoggedError.class).toList();
         found.addAll(runAll(servers, server -> {

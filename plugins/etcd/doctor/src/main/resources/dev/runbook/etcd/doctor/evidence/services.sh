@@ -18,6 +18,13 @@ doctor_sample_processes() { # snap-directory-or-empty wal-directory (component u
     }
 }
 
+# Like doctor_sample_processes, but omits the health checks that only wait for a timeout while etcd has no leader.
+# shellcheck disable=SC3043 # every supported shell has local
+doctor_sample_processes_without_leader() {
+    local doctor_lacks_leader=yes
+    doctor_sample_processes "$@"
+}
+
 # Prints the properties of a component's process, or nothing if the component is not running.
 doctor_sample_process() { # component unit-or-empty snap-directory-or-empty wal-directory
     doctor_log=
@@ -108,6 +115,10 @@ doctor_list_member_files() { # snap-directory wal-directory
 }
 
 doctor_request_secure_health() { # default-port path
+    if [ -n "${doctor_lacks_leader:-}" ]; then
+        echo 'skipped=no etcd member has a leader'
+        return
+    fi
     doctor_request_health https "$(doctor_print_flag bind-address 0.0.0.0)" "$(doctor_print_flag secure-port "$1")" "$2"
 }
 

@@ -17,12 +17,12 @@ class ExaminationScheduleTest {
 
     @ParameterizedTest
     @CsvSource({"0, 5, 0", "3, 2, 3", "7, 0, 5"})
-    void keepsFullPauseForReadsAndForProbes(long probeWait, long readDelay, long probeDelay) {
-        assertThat(schedule.computeProbeDelay()).isZero();
+    void keepsFullPauseForReadsBeforeAndAfterProbes(long probeWait, long readDelay, long laterReadDelay) {
+        assertThat(schedule.computeRemainingPause()).isZero();
         var _ = schedule.awaitProbes(() -> advance(probeWait));
 
         assertThat(schedule.beginPause(ofSeconds(5))).isEqualTo(ofSeconds(readDelay));
         var _ = advance(readDelay);
-        assertThat(schedule.computeProbeDelay()).isEqualTo(ofSeconds(probeDelay));
+        assertThat(schedule.computeRemainingPause()).isEqualTo(ofSeconds(laterReadDelay));
     }
 }

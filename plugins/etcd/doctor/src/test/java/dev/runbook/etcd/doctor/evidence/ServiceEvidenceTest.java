@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -89,6 +90,28 @@ class ServiceEvidenceTest {
                         new HostQueryResult.TextResult("id=7"),
                         new HostQueryResult.QueryFailure("no answer"),
                         new HostQueryResult.TextResult(""));
+    }
+
+    @Test
+    void reportsHealthCheckAsSkippedWithoutLeader() throws Exception {
+        var script = new ServiceQuery("doctor_sample_processes", List.of())
+                        .call()
+                        .script()
+                        .readText() + """
+
+            doctor_sample_process() { doctor_request_secure_health 10259 healthz; }
+            doctor_sample_processes_without_leader '' '' kube-scheduler ''
+            """;
+        var process = new ProcessBuilder("sh", "-c", script).start();
+        var output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        var sample = (HostQueryResult.TextResult)
+                HostServiceCollector.splitSamples(new HostQueryResult.TextResult(output), 1)
+                        .getFirst();
+
+        assertThat(new ProcessSample("cp1", "kube-scheduler", sample.text()).toObservations())
+                .contains(new ServiceObservation.SkippedCheck(
+                        "the health of kube-scheduler", Optional.of("cp1"), "no etcd member has a leader"))
+                .noneMatch(ServiceObservation.Symptom.class::isInstance);
     }
 
     /** kubernetes#135711 */
