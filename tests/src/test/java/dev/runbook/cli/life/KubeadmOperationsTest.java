@@ -185,9 +185,19 @@ class KubeadmOperationsTest {
         deleteData(fleet.node("cp2"));
         deleteData(fleet.node("cp3"));
 
-        program.run(cluster.applyArguments(
-                        CliRunner.shippedRunbook("restore-lost-quorum.yml"), LoginAccount.ROOT, "{}"))
+        fleet.node("cp1")
+                .exec("until curl -s 127.0.0.1:2381/metrics | grep -qx 'etcd_server_has_leader 0'; do sleep 0.2; done")
+                .requireSuccess("wait until the member has no leader");
+
+        assertThat(runOnHosts("doctor", "--duration=0s")
+                        .expect(ExitCode.CHANGES)
+                        .stdout())
+                .contains("etcd has no quorum", "API servers ready: 0 of 3", "apply restore-lost-quorum");
+        var restored = program.run(cluster.applyArguments(
+                        CliRunner.shippedRunbook("restore-lost-quorum.yml"), LoginAccount.ROOT, "{}", "-v"))
                 .expect(ExitCode.DONE);
+
+        assertThat(restored.stdout()).contains("kill container etcd if the member");
 
         cluster.awaitHealthy();
         for (var name : written) {

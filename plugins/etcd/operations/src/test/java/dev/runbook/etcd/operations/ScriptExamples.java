@@ -31,11 +31,13 @@ import dev.runbook.etcd.backup.actions.BackUpSnapshot;
 import dev.runbook.etcd.backup.actions.BackupTarget;
 import dev.runbook.etcd.backup.actions.SaveSnapshot;
 import dev.runbook.etcd.backup.actions.StreamSnapshot;
+import dev.runbook.etcd.cluster.components.KubeconfigServerQuery;
 import dev.runbook.etcd.cluster.components.MoveHoldFile;
 import dev.runbook.etcd.cluster.components.ServiceHold;
 import dev.runbook.etcd.cluster.containers.ContainerLogQuery;
 import dev.runbook.etcd.cluster.containers.ContainerRunningProbe;
 import dev.runbook.etcd.cluster.containers.ContainerStoppedProbe;
+import dev.runbook.etcd.cluster.containers.KillLeaderlessMember;
 import dev.runbook.etcd.cluster.containers.RunningContainersQuery;
 import dev.runbook.etcd.cluster.containers.StartupRequirementQuery;
 import dev.runbook.etcd.cluster.containers.StartupRequirementsProbe;
@@ -255,6 +257,7 @@ public final class ScriptExamples {
                         UnitActivation.START,
                         Duration.ofMinutes(2),
                         Optional.of(new SystemdUnitAction.RestoreUnitState.Baseline(3, false))),
+                new KillLeaderlessMember(new EtcdConnectionConfig("127.0.0.1", 2379, Optional.empty())),
                 new StopContainers(
                         "kubelet.service",
                         List.of("kube-apiserver", "kube-scheduler"),
@@ -406,6 +409,7 @@ public final class ScriptExamples {
                 new HostQuery.CpuWaitTimeQuery("etcd"),
                 new HostQuery.ServingCertificatesQuery(List.of("10.0.0.1:6443")),
                 new KubeadmConfigQuery("https://10.0.0.1:6443"),
+                new KubeconfigServerQuery("/etc/kubernetes/scheduler.conf"),
                 new HostQuery.FreeSpaceQuery("/a"),
                 new HostQuery.FileSystemQuery("/a"),
                 new HostQuery.MountStateQuery("/a"),

@@ -5,7 +5,8 @@ import java.time.Duration;
 import java.util.List;
 
 /** Actions that manage the kubelet's containers through the CRI. */
-public sealed interface ContainerAction extends ControlPlaneAction permits StopContainers, TerminateContainers {
+public sealed interface ContainerAction extends ControlPlaneAction
+        permits KillLeaderlessMember, StopContainers, TerminateContainers {
     /**
      * The time allowed for restarting the kubelet, which is added to the time allowed for stopping containers. By
      * default, systemd waits at most 90 s for a unit to stop.

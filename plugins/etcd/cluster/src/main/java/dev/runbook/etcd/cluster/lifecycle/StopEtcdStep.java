@@ -17,6 +17,7 @@ import dev.runbook.etcd.cluster.components.ServiceHold;
 import dev.runbook.etcd.cluster.components.ServiceRestartChecks;
 import dev.runbook.etcd.cluster.components.StaticPodManifestMover;
 import dev.runbook.etcd.cluster.components.SystemdUnitManager;
+import dev.runbook.etcd.cluster.containers.KillLeaderlessMember;
 import dev.runbook.etcd.cluster.facts.ClusterFactRequest;
 import dev.runbook.etcd.cluster.facts.ControlPlaneComponent;
 import dev.runbook.etcd.cluster.facts.HostFacts;
@@ -45,7 +46,7 @@ public final class StopEtcdStep extends ControlPlaneStep<StopEtcdStep.Parameters
                 "Stops the etcd member, checks that no process still locks its database, and prevents the member from"
                         + " restarting. Members stop one at a time, with the leader last, so that leadership is never"
                         + " transferred to a member that is also stopping. If a later step replaces the member's data,"
-                        + " a member that has not stopped after 10 s is killed. That limit does not apply before"
+                        + " a member that has not stopped after 10 s is killed, and a static pod whose member has no leader is killed at once. Neither applies before"
                         + " `switch-manifests`, or to etcd before 3.4.21 and from 3.5.0 to 3.5.5.",
                 StepExecutionRole.DECLARES_OUTAGE,
                 StepExecutionRole.STOPS_MEMBERS);
@@ -134,6 +135,14 @@ public final class StopEtcdStep extends ControlPlaneStep<StopEtcdStep.Parameters
             // etcd members can be stopped in a specific order only while the kubelet is stopped, because a running
             // kubelet stops the container at an unpredictable time.
             createWaitForPreviousMember(context, deadline).ifPresent(actions::add);
+            // A grace period is set only if a kill is safe.
+            if (grace.isPresent()
+                    && context.facts()
+                            .memberStatus()
+                            .filter(status -> status.leaderId().isEmpty())
+                            .isPresent()) {
+                actions.add(new KillLeaderlessMember(member.access()));
+            }
         }
         mover.awaitContainerTermination(actions, List.of(ControlPlaneComponent.ETCD));
         return mover.describeHold(List.of(ControlPlaneComponent.ETCD));

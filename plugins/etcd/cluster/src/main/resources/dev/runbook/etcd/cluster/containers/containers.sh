@@ -138,6 +138,22 @@ rb_stop_found_containers() { # grace name...
     done
 }
 
+# Kills the etcd container if the member's metrics say that it has no leader. Errors are ignored, because
+# rb_stop_containers follows. The server's certificate is not verified, because the request carries no secret.
+rb_kill_leaderless_member() { # metrics-url curl-option...
+    rb_find_containers etcd 2>/dev/null || rb_exit_already_done
+    [ -n "$rb_ids" ] || rb_exit_already_done
+    rb_metrics=$(curl -q -fgks --noproxy '*' --max-time 2 "$@" </dev/null 2>/dev/null) || rb_exit_already_done
+    printf '%s\n' "$rb_metrics" | grep -qx 'etcd_server_has_leader 0' || rb_exit_already_done
+    for rb_id in $rb_ids; do
+        if [ "$rb_client" = crictl ]; then
+            rb_run_crictl stop --timeout 0 "$rb_id" || :
+        else
+            timeout 10 ctr -n k8s.io tasks kill -s SIGKILL "$rb_id" || :
+        fi
+    done
+}
+
 # Prints the commands that stop a container manually.
 rb_print_stop_commands() { # name
     if [ "$rb_client" = crictl ]; then

@@ -9,16 +9,20 @@ import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.engine.transport.local.FakeCommandsTestBase;
 import dev.runbook.etcd.cluster.containers.TerminateContainers.TerminationTimeout;
+import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
 import dev.runbook.etcd.cluster.model.StartupRequirement;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the arguments, output handling and timeouts of crictl and ctr, using fake commands. */
 @Timeout(30)
@@ -115,6 +119,23 @@ class ContainerCommandsTest extends FakeCommandsTestBase {
         } finally {
             process.destroyForcibly();
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "echo etcd_server_has_leader 0, true",
+        "echo etcd_server_has_leader 1, false",
+        "echo etcd_server_is_leader 0, false",
+        "exit 28, false"
+    })
+    void killsMemberOnlyIfItReportsThatItHasNoLeader(String response, boolean kills) throws Exception {
+        installFakeCrictl("echo 0123abcd");
+        installFakeCommand("curl", response);
+
+        var result = execute(new KillLeaderlessMember(new EtcdConnectionConfig("127.0.0.1", 2379, Optional.empty())));
+
+        assertThat(result).isInstanceOf(kills ? ActionResult.SuccessResult.class : ActionResult.UnchangedResult.class);
+        assertThat(recordedCalls().contains("stop --timeout 0 0123abcd")).isEqualTo(kills);
     }
 
     @Test
