@@ -257,7 +257,6 @@ public final class ScriptExamples {
                         UnitActivation.START,
                         Duration.ofMinutes(2),
                         Optional.of(new SystemdUnitAction.RestoreUnitState.Baseline(3, false))),
-                new KillLeaderlessMember(new EtcdConnectionConfig("127.0.0.1", 2379, Optional.empty())),
                 new StopContainers(
                         "kubelet.service",
                         List.of("kube-apiserver", "kube-scheduler"),
@@ -340,7 +339,8 @@ public final class ScriptExamples {
                                         Optional.empty(),
                                         "abc",
                                         MINUTE))
-                        .withAttributes(PRIVATE));
+                        .withAttributes(PRIVATE),
+                new KillLeaderlessMember(ACCESS));
     }
 
     public static EtcdctlConnection clusterAccess(EtcdTool.EtcdBinary etcdctl) {
