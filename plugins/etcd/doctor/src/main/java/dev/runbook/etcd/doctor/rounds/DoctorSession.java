@@ -206,16 +206,21 @@ public final class DoctorSession implements AutoCloseable {
         assumedUnreachable.clear();
         assumedUnreachable.addAll(slow);
         try {
+            long start = System.nanoTime();
             var first = examination.gather();
             if (!needsConfirmation(first)) {
                 return awaitAssumedFailures()
                         .map(failures -> new Observations(first.withConnectionFailures(failures), Optional.empty()));
             }
+            var repeated = new ArrayList<>(hosts.keySet());
+            // An attempt that has already waited as long as the pause is not repeated if it times out during the pause.
+            if (System.nanoTime() - start >= Diagnoser.CONFIRMATION_PAUSE.toNanos()) {
+                repeated.removeAll(attempts.results().pending());
+            }
             if (!pauseAfter(first)) {
                 return Optional.empty();
             }
-
-            connect(List.of());
+            attempts.connect(repeated);
             var second = collector.compareCopies(
                     collectEvidence(List.of(), _ -> {}), first.backup().stream().toList(), Optional.empty());
             return awaitAssumedFailures()
