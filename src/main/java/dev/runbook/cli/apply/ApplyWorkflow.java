@@ -148,7 +148,7 @@ public final class ApplyWorkflow {
         var complete = new CliHostConnector(connections).attachCredentials(request);
         var runs = new RunSequence(engine, settings.strict(), planning, new TerminalOperator(engine, settings));
         RunSequence.Planner planner = () -> engine.plan(complete, planning);
-        try {
+        try (var _ = input.isPresent() ? runs.reserveInput(input.get()) : null) {
             return usePlan(
                     input.isPresent() ? runs.planWithInput(complete, input.get(), planner) : planner.plan(), ready -> {
                         check.check(ready);

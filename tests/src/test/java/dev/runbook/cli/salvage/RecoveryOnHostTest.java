@@ -42,8 +42,8 @@ class RecoveryOnHostTest {
      */
     private static final long FIXED_BYTES = 4_500_000;
 
-    /** The preview of a revert lists the 17,000 keys of the cluster, unless it has more than 50,000 and {@code -y} is given. */
-    private static final long PREVIEW_BYTES = 1_300_000;
+    /** The preview of a revert lists the 17,000 keys of the cluster (1.2 MB) and of the snapshot (0.3 MB, compressed). */
+    private static final long PREVIEW_BYTES = 1_500_000;
 
     private static final String CTL =
             "ETCDCTL_API=3 etcdctl --endpoints https://127.0.0.1:2379 --cacert /etc/etcd/pki/ca.crt"
@@ -84,7 +84,8 @@ class RecoveryOnHostTest {
 
         var runbook = editRunbook("    with:\n", "      safety_snapshot_max_mb: 1\n");
         long start = countControllerBytes();
-        var result = program.run(members.applyArguments(runbook, LoginAccount.OPS, "{}")).expect(ExitCode.DONE);
+        var result = program.run(members.applyArguments(runbook, LoginAccount.OPS, "{}"))
+                .expect(ExitCode.DONE);
         long moved = countControllerBytes() - start;
 
         System.out.println(result + "moved " + moved + " bytes for a database of " + size);
@@ -238,8 +239,9 @@ class RecoveryOnHostTest {
 
         loseQuorum();
         var unfinished = crashAfter(staging);
-        var holder = run(survivor, LIST_LEFTOVERS).substring("/var/lib/runbook-".length());
-        assertThat(program.run(members.argumentsForRun("runs", "clean", holder)).toString())
+
+        assertThat(program.run(members.argumentsForRun("runs", "clean", "--older-than=0s"))
+                        .toString())
                 .contains("the unfinished run " + unfinished);
         program.run(members.argumentsForRun("resume", unfinished)).expect(ExitCode.DONE);
         assertThat(run(survivor, LIST_LEFTOVERS)).isEmpty();
@@ -255,7 +257,7 @@ class RecoveryOnHostTest {
 
         // After a takeover, only the first controller knows the snapshot.
         assertThat(run(survivor, LIST_LEFTOVERS)).isNotEmpty();
-        program.run(members.argumentsForRun("resume", takenOver));
+
         for (var name : run(survivor, LIST_LEFTOVERS).lines().toList()) {
             program.run(members.argumentsForRun("runs", "clean", name.substring("/var/lib/runbook-".length())))
                     .expect(ExitCode.DONE);
@@ -337,7 +339,8 @@ class RecoveryOnHostTest {
 
     private Path editRunbook(String after, String addition) throws IOException {
         var text = Files.readString(CliRunner.shippedRunbook("restore-lost-quorum.yml"));
-        return Files.writeString(CliRunner.copyShippedRunbooks(directory).resolve("edited.yml"), text.replace(after, after + addition));
+        return Files.writeString(
+                CliRunner.copyShippedRunbooks(directory).resolve("edited.yml"), text.replace(after, after + addition));
     }
 
     private List<String> recovery(String... options) {

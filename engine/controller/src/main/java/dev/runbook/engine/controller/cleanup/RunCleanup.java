@@ -51,9 +51,12 @@ public record RunCleanup(EngineContext engine, RecoveryListener listener) {
         boolean isNamed = !selection.named().isEmpty();
         var selected = new ArrayList<>(
                 new FinishedRunFinder(engine.catalog(), engine.store(), engine.clock()).select(selection));
+        // A run that was taken over stays unfinished on this machine, so naming a run overrides this.
         var needed = engine.store()
                 .findRunsThatNeedFilesOf(
-                        selected.stream().map(PreviousRun::runId).toList());
+                        isNamed
+                                ? List.of()
+                                : selected.stream().map(PreviousRun::runId).toList());
         needed.forEach((run, other) -> listener.onNotice(
                 "Run " + run + " was skipped, because the unfinished run " + other + " needs its files."));
         selected.removeIf(run -> needed.containsKey(run.runId()));

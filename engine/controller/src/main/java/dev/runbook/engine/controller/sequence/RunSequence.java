@@ -8,6 +8,7 @@ import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.controller.planning.PlanResult;
 import dev.runbook.engine.controller.planning.PlanResult.PreparedPlan;
 import dev.runbook.engine.controller.store.RunIdentityGenerator;
+import dev.runbook.engine.controller.store.RunLock;
 import dev.runbook.engine.language.PrerequisiteRunbook;
 import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.runtime.plan.UnreachableHostPolicy;
@@ -16,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The runs that apply one runbook. If an input file is missing, the runbook that creates it runs first. A
@@ -101,7 +103,7 @@ public record RunSequence(Engine engine, boolean strict, PlanListener listener, 
         operator.announce("Applying " + request.runbook() + " with "
                 + (Files.exists(file) ? input.name() + "=" + file : "the result"));
         var next = prerequisite.completeRequest(request, file);
-        try {
+        try (var _ = reserveInput(file)) {
             applyWithInput(planWithInput(next, file, () -> plan(next)), withExcludedHosts, file);
         } finally {
             releaseInput(engine, next, listener, file);
@@ -148,6 +150,12 @@ public record RunSequence(Engine engine, boolean strict, PlanListener listener, 
      */
     public void applyPrerequisite(RunbookLoadRequest request, RunIdentity run) throws UsageException, IOException {
         applyWithRetries(planPrerequisite(request, run), request, true);
+    }
+
+    /** Locks the run that has created a file, so that no other command removes the file before its use. */
+    public @Nullable RunLock reserveInput(Path file) throws UsageException, IOException {
+        var run = file.getName(file.getNameCount() - 2).toString();
+        return RunLock.tryAcquire(engine.store(), run, engine.clock()).orElse(null);
     }
 
     /** Plans a run each time that it is called. */
@@ -218,11 +226,12 @@ public record RunSequence(Engine engine, boolean strict, PlanListener listener, 
     }
 
     private boolean applyOnce(PlanResult planned, boolean isPrerequisite) throws UsageException, IOException {
-        return isPrerequisite
-                        && planned instanceof PreparedPlan ready
-                        && listStrategies().stream().anyMatch(strategy -> strategy.canSkipConfirmation(ready))
-                ? operator.applyUnconfirmed(ready)
-                : operator.confirmAndApply(planned);
+        if (isPrerequisite
+                && planned instanceof PreparedPlan ready
+                && listStrategies().stream().anyMatch(strategy -> strategy.canSkipConfirmation(ready))) {
+            return operator.applyUnconfirmed(ready);
+        }
+        return operator.confirmAndApply(planned);
     }
 
     private Optional<SequenceStrategy.Retries> findRetries(PlanResult planned) throws UsageException {

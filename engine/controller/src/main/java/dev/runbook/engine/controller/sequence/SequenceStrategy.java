@@ -61,7 +61,8 @@ public interface SequenceStrategy {
     Optional<Problem> findStaleInput(Plan prerequisite, Plan next);
 
     /** Removes what the prerequisites of interrupted commands have left on the hosts. Reports a failure as a notice. */
-    void releaseAbandonedInputs(Engine engine, RunbookLoadRequest request, PlanListener listener) throws IOException;
+    void releaseAbandonedInputs(Engine engine, RunbookLoadRequest request, PlanListener listener)
+            throws UsageException, IOException;
 
     /** Fetches the file of a prerequisite from its host, if the plan needs it on the controller. Returns whether it has. */
     boolean fetchInput(RunSequence runs, RunbookLoadRequest request, Path file, PlanResult planned)

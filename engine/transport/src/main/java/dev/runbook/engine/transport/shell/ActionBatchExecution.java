@@ -323,7 +323,12 @@ final class ActionBatchExecution {
         try {
             sha256 = TaskWatchdog.runUntilCancelled(
                     controllerActions.cancelled(),
-                    _ -> new FileRelay(batch.run(), relay, controllerActions.node(), controllerActions.cancelled())
+                    _ -> new FileRelay(
+                                    batch.run(),
+                                    relay,
+                                    controllerActions.node(),
+                                    controllerActions.cancelled(),
+                                    /* compresses= */ false)
                             .execute(this::createTransferProgressListener));
         } catch (IOException e) {
             // The broken connection may be that of the source. The destination file is untouched in any case.

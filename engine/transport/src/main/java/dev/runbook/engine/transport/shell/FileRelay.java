@@ -13,6 +13,7 @@ import dev.runbook.engine.transport.shell.wire.ShellDisconnectedException;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
@@ -20,8 +21,15 @@ import java.util.function.LongFunction;
 /**
  * Streams a file from one host through the controller to a {@code .part} file on another host. Unlike {@link
  * HostToHostFileTransfer}, a relay needs no route between the hosts and opens no port.
+ *
+ * @param compresses whether the file is known to be compressible
  */
-record FileRelay(String run, TransferAction.RelayFile relay, RemoteShellNode target, BooleanSupplier cancelled) {
+record FileRelay(
+        String run,
+        TransferAction.RelayFile relay,
+        RemoteShellNode target,
+        BooleanSupplier cancelled,
+        boolean compresses) {
     /**
      * Transfers the file, and returns the SHA-256 that it had on the source host.
      *
@@ -59,15 +67,28 @@ record FileRelay(String run, TransferAction.RelayFile relay, RemoteShellNode tar
                 NodeFileReader.openInShell(reader, relay.source(), target.stallLimit()),
                 checksum.size(),
                 () -> new IOException("the source file changed during the transfer"))) {
+            var compression = compresses ? findCompression(writer, deadline) : UploadCompression.NONE;
+            var format = compression.name().toLowerCase(Locale.ROOT);
             writer.sendScript(
-                    BatchScriptRenderer.renderQuery(0, List.of("rb_receive", relay.path(), "none", "0", "false")));
+                    BatchScriptRenderer.renderQuery(0, List.of("rb_receive", relay.path(), format, "0", "false")));
             var received = FileUpload.sendInput(writer, 0, deadline, target.stallLimit(), out -> {
-                content.transferTo(new ProgressOutputStream(out, onProgress));
-                out.close();
+                var compressed = compression.compressTo(out);
+                content.transferTo(new ProgressOutputStream(compressed, onProgress));
+                compressed.close();
             });
             requireSuccess(received, target.name());
         }
         return checksum.sha256();
+    }
+
+    private UploadCompression findCompression(RemoteShellSession writer, Deadline deadline)
+            throws IOException, ShellDisconnectedException {
+        writer.sendScript(BatchScriptRenderer.renderQuery(0, List.of("rb_inspect_partial_file", relay.path())));
+        var fields = requireSuccess(writer.awaitResult(0, deadline), target.name())
+                .findMarker("measured")
+                .orElseThrow()
+                .text();
+        return UploadCompression.valueOf(fields.split(" ", 2)[0].toUpperCase(Locale.ROOT));
     }
 
     private static ScriptResult requireSuccess(ScriptResult result, String host) throws IOException {

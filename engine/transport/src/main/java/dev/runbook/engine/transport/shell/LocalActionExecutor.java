@@ -104,6 +104,10 @@ record LocalActionExecutor(RemoteShellNode node, SharedFileRegistry shared, Dura
             Consumer<String> onStatus)
             throws NodeUnreachableException, ShellDisconnectedException {
         var holder = node.findPeer(file.host());
+        // A holder that has finished its own actions does not notice a lost connection.
+        if (holder.isPresent()) {
+            holder.get().connect();
+        }
         if (holder.isPresent() && file.address().isPresent()) {
             onStatus.accept("downloading from " + file.host());
             try (var shell = node.openReceivingShell(run)) {
@@ -120,12 +124,13 @@ record LocalActionExecutor(RemoteShellNode node, SharedFileRegistry shared, Dura
         }
         try {
             var relay = new TransferAction.RelayFile(file.host(), file.path(), send.path(), send.deadline());
-            new FileRelay(run, relay, node, cancelled).execute(_ -> onProgress);
+            new FileRelay(run, relay, node, cancelled, /* compresses= */ true).execute(_ -> onProgress);
             return Optional.empty();
         } catch (IOException e) {
             var reason = "cannot copy " + file.path() + " from " + file.host() + ": " + e.getMessage();
             // Like an upload, a relay is repeated after a lost connection.
-            if (e.getCause() instanceof ShellDisconnectedException) {
+            if (e.getCause() instanceof ShellDisconnectedException
+                    || e.getCause() instanceof NodeUnreachableException) {
                 throw new ShellDisconnectedException(reason);
             }
             return Optional.of(reason);

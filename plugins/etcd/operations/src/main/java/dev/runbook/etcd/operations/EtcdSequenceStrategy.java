@@ -66,7 +66,7 @@ public final class EtcdSequenceStrategy implements SequenceStrategy {
 
     @Override
     public void releaseAbandonedInputs(Engine engine, RunbookLoadRequest request, PlanListener listener)
-            throws IOException {
+            throws UsageException, IOException {
         new SnapshotOnHostManager(engine, request, listener).removeAbandoned();
     }
 

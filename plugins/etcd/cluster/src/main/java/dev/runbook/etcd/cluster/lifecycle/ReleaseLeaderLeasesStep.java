@@ -19,6 +19,7 @@ import dev.runbook.etcd.cluster.planning.ControlPlaneStep;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Deletes the leader Leases of the stopped controller manager and scheduler.
@@ -65,7 +66,9 @@ public final class ReleaseLeaderLeasesStep extends ControlPlaneStep<ReleaseLeade
                 context.cluster(), context.snapshots().listSnapshots());
         if (!context.cluster().unreachable().isEmpty() || !excluded.isEmpty()) {
             // A leader on another host would keep working next to the new leader until its next renewal fails.
-            var route = LeaderLeases.findRouteFromExcludedHosts(context);
+            var route = context.isStateFlagSetByEarlierStep(ControlPlaneFlag.SWITCHED)
+                    ? LeaderLeases.findRouteFromExcludedHosts(context)
+                    : Optional.of("its member still belongs to the cluster");
             if (route.isPresent()) {
                 return PlannedActions.noOp(
                         "the controllers wait about 15 s for the Leases to expire, because a leader on an excluded host may reach this cluster: "

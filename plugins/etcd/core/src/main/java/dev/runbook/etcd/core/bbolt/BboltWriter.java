@@ -63,7 +63,8 @@ public final class BboltWriter {
             page.putInt((int) MetaPage.MAGIC).putInt(2).putLong(PAGE_BYTES);
             // The root bucket and its sequence, no freelist, the high-water mark and the transaction.
             page.putLong(root).putLong(0).putLong(-1).putLong(nextPage).putLong(number);
-            page.putLong(MetaPage.computeChecksum(MemorySegment.ofArray(page.array()), MetaPage.HEADER));
+            page.putLong(MetaPage.computeChecksum(
+                    MemorySegment.ofBuffer(page.duplicate().clear()), MetaPage.HEADER));
             write(page, number);
         }
     }

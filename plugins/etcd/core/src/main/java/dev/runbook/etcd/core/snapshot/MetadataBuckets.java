@@ -144,7 +144,7 @@ public final class MetadataBuckets {
     private static Alarm parseAlarm(Entry entry) {
         long member = 0;
         long type = 0;
-        ProtobufFieldReader fields = new ProtobufFieldReader(entry.key(), entry.errors()::apply);
+        ProtobufFieldReader fields = new ProtobufFieldReader(entry.key(), entry.errors());
         while (fields.advanceToNextField()) {
             switch (fields.fieldNumber()) {
                 case 1 -> member = fields.varintValue();

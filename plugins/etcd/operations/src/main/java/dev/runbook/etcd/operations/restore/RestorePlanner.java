@@ -142,7 +142,13 @@ final class RestorePlanner {
                     "use only inputs and variables in a step that sets `data_dir`");
             return Optional.empty();
         }
-        target.get().findProblem(context, member, snapshot.size()).ifPresent(problems::add);
+        boolean isInPlace = context.snapshots()
+                .findOnHost(snapshot.path())
+                .filter(file -> file.host().equals(context.host()))
+                .isPresent();
+        target.get()
+                .findProblem(context, member, (isInPlace ? 1 : 2) * snapshot.size())
+                .ifPresent(problems::add);
         return Optional.of(target.get().directory());
     }
 

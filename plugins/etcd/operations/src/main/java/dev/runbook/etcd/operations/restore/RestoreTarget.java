@@ -53,8 +53,12 @@ record RestoreTarget(DataDirectoryFacts directory, boolean isEmpty) {
         return new RestoreTarget(directory, isEmpty);
     }
 
-    /** Returns the reason why the member cannot get its data in this directory, if there is one. */
-    Optional<Problem> findProblem(ControlPlaneContext context, MemberFacts member, long snapshotBytes) {
+    /**
+     * Returns the reason why the member cannot get its data in this directory, if there is one.
+     *
+     * @param copiedBytes the size of the copies of the snapshot that the restore writes
+     */
+    Optional<Problem> findProblem(ControlPlaneContext context, MemberFacts member, long copiedBytes) {
         var path = directory.path();
         var current = member.data().path();
         var parent = RunDirectories.getParentPath(path);
@@ -102,7 +106,7 @@ record RestoreTarget(DataDirectoryFacts directory, boolean isEmpty) {
                     "it does not belong to the owner of the current data",
                     "give the directory to the user with ID " + owner);
         }
-        long needed = 2 * snapshotBytes + INITIAL_WAL_BYTES;
+        long needed = copiedBytes + INITIAL_WAL_BYTES;
         if (directory.freeBytes() < needed) {
             return refuse(
                     context,

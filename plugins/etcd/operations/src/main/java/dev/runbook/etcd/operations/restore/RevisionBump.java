@@ -1,15 +1,23 @@
 package dev.runbook.etcd.operations.restore;
 
+import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.step.FactRequest;
 import dev.runbook.engine.runtime.facts.FactProvider;
+import dev.runbook.engine.transport.NodeSet;
 import dev.runbook.etcd.cluster.datadir.RecoverySource;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
+import dev.runbook.etcd.cluster.facts.HostFacts;
+import dev.runbook.etcd.cluster.facts.gather.RemoteDatabase;
 import dev.runbook.etcd.cluster.facts.gather.RunningClusterReader;
 import dev.runbook.etcd.cluster.lineage.ClusterRecord;
 import dev.runbook.etcd.cluster.snapshot.CachingSnapshotReader;
 import dev.runbook.etcd.cluster.snapshot.SnapshotReader;
+import dev.runbook.etcd.core.bbolt.CorruptPageException;
 import dev.runbook.etcd.core.copies.DataFingerprint;
+import dev.runbook.etcd.core.copies.DatabaseSampler;
 import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -62,6 +70,7 @@ sealed interface RevisionBump {
                 Optional.empty(),
                 snapshots.sampleWrites(request.snapshot()));
         if (snapshot.listWrites().isEmpty()
+                || hasWritesInDatabaseFile(snapshot, cluster, sources.fleet())
                 || new RunningClusterReader(sources.fleet(), cluster)
                         .readFingerprint(snapshot)
                         .filter(snapshot::sharesWriteWith)
@@ -70,6 +79,28 @@ sealed interface RevisionBump {
         }
         return cluster.withOnDemandFacts(cluster.forSteps()
                 .withHistory(cluster.forSteps().historyOrNone().withUnrelatedSnapshot()));
+    }
+
+    /**
+     * Returns whether a few pages of a member's database have at least a quarter of the snapshot's samples. That saves the
+     * list of all keys, which takes 45 MB and 13 s for a database of 2 GB. False proves nothing.
+     */
+    private static boolean hasWritesInDatabaseFile(DataFingerprint snapshot, ClusterFacts cluster, NodeSet fleet) {
+        var host = cluster.listServingHosts().stream()
+                .max(Comparator.comparing(HostFacts::isLeader))
+                .orElseThrow();
+        try {
+            var database = new RemoteDatabase(
+                            fleet.node(host.host()), host.member().orElseThrow().databasePath())
+                    .open();
+            long shared = DatabaseSampler.sampleWrites(database, snapshot.revision()).orElse(List.of()).stream()
+                    .filter(snapshot.listWrites()::contains)
+                    .count();
+            return 4 * shared >= snapshot.listWrites().size();
+        } catch (NodeUnreachableException | CorruptPageException e) {
+            // The member may have rewritten a page. The caller then asks the member itself.
+            return false;
+        }
     }
 
     static RevisionBump parse(String text) {

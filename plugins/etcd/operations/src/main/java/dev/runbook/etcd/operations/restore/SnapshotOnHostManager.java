@@ -11,6 +11,7 @@ import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.controller.hosts.InventoryHostConnector;
 import dev.runbook.engine.controller.planning.PlanResult;
 import dev.runbook.engine.controller.runs.PreviousRun;
+import dev.runbook.engine.controller.store.RunLock;
 import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.runtime.execute.RetainedDirectoryFinder;
 import dev.runbook.engine.runtime.execute.RunDecision;
@@ -85,13 +86,15 @@ public record SnapshotOnHostManager(Engine engine, RunbookLoadRequest request, P
     }
 
     /** Removes the snapshots of commands that were interrupted, so that repeated attempts do not fill a survivor's disk. */
-    public void removeAbandoned() throws IOException {
+    public void removeAbandoned() throws UsageException, IOException {
         var store = engine.store();
         var files = new ArrayList<Path>();
         for (var run : store.listRuns()) {
             for (var path : store.listArtifacts(run)) {
                 var name = path.toString();
-                if (name.endsWith(SnapshotOnHost.RECORD_SUFFIX)) {
+                // A command that waits for its confirmation holds the lock.
+                if (name.endsWith(SnapshotOnHost.RECORD_SUFFIX)
+                        && RunLock.findLockHolder(store, run).isEmpty()) {
                     files.add(Path.of(name.substring(0, name.length() - SnapshotOnHost.RECORD_SUFFIX.length())));
                 }
             }
@@ -133,7 +136,7 @@ public record SnapshotOnHostManager(Engine engine, RunbookLoadRequest request, P
                 return;
             }
             boolean isRestored = consumers.stream().anyMatch(PreviousRun::isCommitted);
-            obstacle = removeFromHost(snapshot, isRestored || Files.exists(file));
+            obstacle = removeFromHost(snapshot, file, isRestored || Files.exists(file));
             if (obstacle.isEmpty()) {
                 snapshot.deleteRecord(file);
             }
@@ -159,13 +162,16 @@ public record SnapshotOnHostManager(Engine engine, RunbookLoadRequest request, P
     }
 
     /** Returns the reason why the snapshot stays. */
-    private Optional<String> removeFromHost(SnapshotOnHost snapshot, boolean hasOtherCopy)
+    private Optional<String> removeFromHost(SnapshotOnHost snapshot, Path file, boolean hasOtherCopy)
             throws UsageException, NodeUnreachableException, IOException {
         var creator = engine.findRun(snapshot.run());
         try (var fleet = connect(snapshot)) {
             var node = fleet.node(snapshot.host());
             if (!hasOtherCopy && !hasSourceData(node, creator.plan())) {
-                return Optional.of("the data that it was made from has changed, so it may be the only copy");
+                return Optional.of("the data that it was made from has changed, so it may be the only copy. "
+                        + SuggestedCommand.apply("restore-lost-quorum")
+                                .withInputs("snapshot=" + file)
+                                .inBackticks() + " restores it");
             }
             var directories = RetainedDirectoryFinder.findRetainedDirectories(creator.events())
                     .getOrDefault(snapshot.host(), List.of());
