@@ -137,7 +137,7 @@ public record SnapshotOnHost(
         new SnapshotOnHost(run, host, path, size, sha256, origin, Optional.empty()).save(target);
     }
 
-    /** Returns a reader of the values that the outline lacks. */
+    /** Returns a reader that fetches the values of keys from the snapshot file on the host. */
     public SnapshotValueReader openValues(Node node) throws NodeUnreachableException {
         var database = new RemoteDatabase(node, path).open();
         return keys -> {

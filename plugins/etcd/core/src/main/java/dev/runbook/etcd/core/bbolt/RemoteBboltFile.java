@@ -227,7 +227,7 @@ public final class RemoteBboltFile<E extends Exception> {
         }
     }
 
-    /** Caches the pages that fit into their ranges, and returns the complete ranges of the others. */
+    /** Fetches and caches bbolt pages. Returns the full byte range of each page whose overflow pages are missing. */
     private List<Range> fetchCompletePages(List<Range> ranges) throws E {
         var larger = new ArrayList<Range>();
         var contents = ranges.isEmpty() ? List.<byte[]>of() : range.fetchAll(ranges);

@@ -213,7 +213,7 @@ public final class DoctorSession implements AutoCloseable {
                         .map(failures -> new Observations(first.withConnectionFailures(failures), Optional.empty()));
             }
             var repeated = new ArrayList<>(hosts.keySet());
-            // An attempt that has already waited as long as the pause is not repeated if it times out during the pause.
+            // An SSH attempt that has been pending for the length of the pause counts for both examinations.
             if (System.nanoTime() - start >= Diagnoser.CONFIRMATION_PAUSE.toNanos()) {
                 repeated.removeAll(attempts.results().pending());
             }
