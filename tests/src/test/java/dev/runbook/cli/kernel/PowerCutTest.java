@@ -34,6 +34,8 @@ class PowerCutTest {
             Pattern.compile("(\\S+) has the complete list in `unknown`, and the earlier files in `1/old`");
     private static final String PLAYBOOK = "runbook apply RESOURCES/power-cut.yml -i INVENTORY";
     private static final String RESTORE = "runbook apply restore -i INVENTORY -e snapshot=backup.db";
+    private static final String RECOVERY = "runbook apply restore-lost-quorum -i INVENTORY";
+    private static final String KILL_MEMBER = "systemctl kill -s KILL etcd.service; systemctl stop etcd.service";
     private static final String DESCRIBE_MEMBER = "list_keys /; cat /etc/default/etcd";
     private static final int TASKS = 9;
 
@@ -100,6 +102,8 @@ class PowerCutTest {
             tests.add(createTest("restore-" + point.name(), () -> cutRestore(point)));
         }
         tests.add(createTest("restore-success", this::cutAfterRestore));
+        tests.add(createTest("salvage-between-renames", this::cutRecovery));
+        tests.add(createTest("salvage-success", this::cutAfterRecovery));
         tests.removeIf(test -> !SELECTED.matcher(test.getDisplayName()).matches());
         assertThat(tests).as("the points that match %s", SELECTED).isNotEmpty();
         return tests;
@@ -204,6 +208,27 @@ class PowerCutTest {
         cutPowerAndBoot();
 
         assertRestored("/after /saved", "/before-success");
+        assertNothingLeftBehind();
+    }
+
+    private void cutRecovery() throws IOException, InterruptedException {
+        var before = host.run("start_etcd; put /before-salvage; " + DESCRIBE_MEMBER + "; " + KILL_MEMBER);
+        host.run("set_trap /usr/bin/mv before 2 '*./member'");
+
+        runIntoTrap(RECOVERY);
+
+        assertThat(followAdvice("rollback")).isFalse();
+        assertThat(host.run(DESCRIBE_MEMBER)).isEqualTo(before).contains("/before-salvage");
+    }
+
+    /** The controller has no copy of this data, and the member's log does not mark the last write as committed. */
+    private void cutAfterRecovery() throws IOException {
+        host.run("start_etcd; put /last/write; " + KILL_MEMBER);
+        assertThat(host.shell().run(RECOVERY).stdout()).contains("exists only on virtual");
+
+        cutPowerAndBoot();
+
+        assertThat(host.run("list_keys /last")).isEqualTo("/last/write");
         assertNothingLeftBehind();
     }
 

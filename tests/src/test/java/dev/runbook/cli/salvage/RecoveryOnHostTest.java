@@ -8,6 +8,7 @@ import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlane;
 import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.CrashPoint;
+import dev.runbook.cli.testing.OperatorShell;
 import dev.runbook.fleet.DebianSuite;
 import dev.runbook.fleet.LoginAccount;
 import dev.runbook.fleet.TestClusterNode;
@@ -159,10 +160,18 @@ class RecoveryOnHostTest {
         assertRecovered();
     }
 
-    @ParameterizedTest
+    @Test
+    void changesNothingIfDiskIsFullOrPlanIsNotConfirmed() throws IOException {
+        checkFullDiskAndUnconfirmedPlan(DebianSuite.TRIXIE);
+    }
+
+    @Test
     @Tag("thorough")
-    @EnumSource(names = {"BOOKWORM", "TRIXIE"})
-    void changesNothingIfDiskIsFullOrPlanIsNotConfirmed(DebianSuite suite) throws IOException {
+    void changesNothingIfDiskIsFullOrPlanIsNotConfirmedOnEtcd34() throws IOException {
+        checkFullDiskAndUnconfirmedPlan(DebianSuite.BOOKWORM);
+    }
+
+    private void checkFullDiskAndUnconfirmedPlan(DebianSuite suite) throws IOException {
         start(suite);
         loseQuorum();
         var runbook = editRunbook("\ninputs:\n", "  work_dir: {type: string, default: ''}\n");
@@ -178,11 +187,12 @@ class RecoveryOnHostTest {
                     .contains("Switch every member");
             assertThat(run(survivor, LIST_LEFTOVERS + "; ls -A /mnt")).isEmpty();
 
-            run(survivor, "mount -o remount,size=1g /mnt");
+            // Without openssl, the survivor cannot serve the snapshot, so the controller relays it.
+            run(survivor, "mount -o remount,size=1g /mnt; mv /usr/bin/openssl /root/");
             program.run(onSmallDisk).expect(ExitCode.DONE);
             assertThat(run(survivor, "ls -A /mnt")).isEmpty();
         } finally {
-            run(survivor, "umount /mnt");
+            run(survivor, "umount /mnt; [ -e /usr/bin/openssl ] || mv /root/openssl /usr/bin/");
         }
         assertRecovered();
     }
@@ -247,6 +257,19 @@ class RecoveryOnHostTest {
         assertThat(run(survivor, LIST_LEFTOVERS)).isEmpty();
         assertRecovered();
 
+        checkTakeover(staging);
+    }
+
+    @Test
+    void letsAnotherControllerFinishRecovery() {
+        start(DebianSuite.TRIXIE);
+        loseQuorum();
+        var complete = program.run(recovery("--json")).expect(ExitCode.DONE);
+
+        checkTakeover(findPoint(CrashPoint.parseAll(complete.stdout()), point -> point.step() == 3));
+    }
+
+    private void checkTakeover(int staging) {
         loseQuorum();
         var takenOver = crashAfter(staging + 2);
         new CliRunner(directory.resolve("other"))
@@ -265,10 +288,18 @@ class RecoveryOnHostTest {
         assertThat(run(survivor, LIST_LEFTOVERS)).isEmpty();
     }
 
-    @ParameterizedTest
+    @Test
+    void givesLastWriteOfLoneSurvivorToMembersThatJoinLaterOnEtcd34() throws IOException {
+        checkMembersThatJoinLater(DebianSuite.BOOKWORM);
+    }
+
+    @Test
     @Tag("thorough")
-    @EnumSource(names = {"BOOKWORM", "TRIXIE"})
-    void givesLastWriteOfLoneSurvivorToMembersThatJoinLater(DebianSuite suite) {
+    void givesLastWriteOfLoneSurvivorToMembersThatJoinLater() throws IOException {
+        checkMembersThatJoinLater(DebianSuite.TRIXIE);
+    }
+
+    private void checkMembersThatJoinLater(DebianSuite suite) throws IOException {
         start(suite);
         loseQuorum();
         var others = members.fleet().nodes().subList(1, 3);
@@ -277,6 +308,10 @@ class RecoveryOnHostTest {
         var result = program.run(recovery("--unreachable=etcd2,etcd3")).expect(ExitCode.DONE);
 
         assertThat(result.stdout()).contains("exists only on etcd1.");
+        var hint = result.stdout().replaceFirst("(?s).*take a backup with `([^`]+)`.*", "$1");
+        var shell = new OperatorShell(directory);
+        shell.run(hint);
+        shell.run("test -s after-*.db");
         others.forEach(TestClusterNode::start);
         program.run(members.applyArguments(
                         CliRunner.shippedRunbook("rejoin.yml"), LoginAccount.ROOT, "member=etcd2,etcd3"))
