@@ -17,7 +17,8 @@ jobs:
           persist-credentials: false
       - id: list
         run: |
-          parts=$(./test --thorough | cut -d' ' -f1)
+          # The part "stores" needs micromamba, which Debian does not have.
+          parts=$(./test --thorough | cut -d' ' -f1 | grep -vx stores)
           jq --null-input --raw-output --arg parts "$parts" '"parts=\($parts | split("\n"))"' >>"$GITHUB_OUTPUT"
 
   part:

@@ -26,6 +26,8 @@ install_from_conda_forge() { # package...
 }
 
 install_from_downloads() {
+    problem="there is no other source"
+    [ -n "$downloads" ] || return 1
     # shellcheck disable=SC2034 # read by download_binary
     case $(uname -m) in
     x86_64) architecture=amd64 ;;

@@ -14,7 +14,6 @@
   <description>Backup stores, the catalog, retention and schedules.</description>
 
   <properties>
-    <s3mock.version>5.2.0</s3mock.version>
     <s3proxy.version>4.1.0</s3proxy.version>
     <!-- The tests hash and encrypt hundreds of MB. The product's options optimize cryptography early. -->
     <test.jvm>@../../../src/dist/java.options</test.jvm>
@@ -153,7 +152,7 @@
       <build>
         <plugins>
           <plugin>
-            <!-- S3 servers for the tests. They run as separate processes, so their 55 MB stay off the class path. -->
+            <!-- The S3 server for the tests of the whole product. It runs as a separate process, so it stays off the class path. -->
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-dependency-plugin</artifactId>
             <executions>
@@ -172,13 +171,6 @@
                       <version>${s3proxy.version}</version>
                       <classifier>jar-with-dependencies</classifier>
                       <destFileName>s3proxy.jar</destFileName>
-                    </artifactItem>
-                    <artifactItem>
-                      <groupId>com.adobe.testing</groupId>
-                      <artifactId>s3mock</artifactId>
-                      <version>${s3mock.version}</version>
-                      <classifier>exec</classifier>
-                      <destFileName>s3mock.jar</destFileName>
                     </artifactItem>
                   </artifactItems>
                 </configuration>

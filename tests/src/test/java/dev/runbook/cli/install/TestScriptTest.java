@@ -36,6 +36,7 @@ class TestScriptTest {
                 "fleet/etcd",
                 "fleet/sshd",
                 "fleet/ansible",
+                "fleet/images/get-s3-server",
                 "fleet/images/build")) {
             writeScript(installer, ":");
         }

@@ -145,7 +145,9 @@ final class S3Upload implements ObjectUpload {
     }
 
     private boolean isFromThisUpload(HeadObjectResponse stored) {
-        return id.equals(stored.metadata().get(UPLOAD_ID_KEY));
+        // The SDK keeps the case of a metadata name, which servers and proxies may change.
+        return stored.metadata().entrySet().stream()
+                .anyMatch(entry -> entry.getKey().equalsIgnoreCase(UPLOAD_ID_KEY) && entry.getValue().equals(id));
     }
 
     /** Deletes the object if this upload created it, so that a corrupt object does not remain in the store. */

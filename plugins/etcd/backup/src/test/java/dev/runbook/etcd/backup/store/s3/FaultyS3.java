@@ -59,6 +59,12 @@ final class FaultyS3 implements AutoCloseable {
         server.start();
     }
 
+    /** Sets the test credentials as system properties, where the AWS SDK finds them. */
+    static void useCredentials() {
+        System.setProperty("aws.accessKeyId", "tester-1234");
+        System.setProperty("aws.secretAccessKey", "correct horse battery staple");
+    }
+
     String endpoint() {
         return "127.0.0.1:" + server.getAddress().getPort();
     }

@@ -33,7 +33,7 @@ class S3ConnectionTest {
 
     @BeforeEach
     void setUpCredentials() {
-        S3Server.useCredentials();
+        FaultyS3.useCredentials();
     }
 
     private static BackupStoreException assertUnreachable(String options) throws Exception {

@@ -36,7 +36,7 @@ class S3FaultsTest {
 
     @BeforeEach
     void start() throws IOException {
-        S3Server.useCredentials();
+        FaultyS3.useCredentials();
         server = new FaultyS3(HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0));
         store = openStore(Duration.ofMinutes(1));
         upload("old", SMALL);
@@ -251,5 +251,16 @@ class S3FaultsTest {
                             .kind())
                     .isEqualTo(FailureKind.UNREACHABLE);
         }
+    }
+
+    @Test
+    void choosesPartSizesThatAllowMaximumObjectSize() {
+        var first = S3RequestSettings.DEFAULTS.partSize();
+        var total = 0L;
+        for (var number = 1; number <= 10_000; number++) {
+            assertThat(S3MultipartUpload.computePartSize(first, number)).isBetween(first, Integer.MAX_VALUE);
+            total += S3MultipartUpload.computePartSize(first, number);
+        }
+        assertThat(total).isGreaterThanOrEqualTo(5L << 40);
     }
 }

@@ -1,0 +1,69 @@
+package dev.runbook.etcd.backup.store.s3;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.runbook.LocalS3;
+import dev.runbook.etcd.backup.store.BackupStore;
+import dev.runbook.etcd.backup.store.BackupStoreException;
+import dev.runbook.etcd.backup.store.BackupStoreException.FailureKind;
+import dev.runbook.etcd.backup.store.StoreContractTest;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the store contract tests against a real S3 server. */
+abstract class S3ContractTest extends StoreContractTest {
+    @TempDir
+    static Path directory;
+
+    private static final Map<LocalS3.Product, LocalS3> STARTED = new EnumMap<>(LocalS3.Product.class);
+
+    private final LocalS3.Product product;
+    private final LocalS3 server;
+    private final String prefix = "prod-" + UUID.randomUUID();
+
+    S3ContractTest(LocalS3.Product product) throws IOException {
+        if (!STARTED.containsKey(product)) {
+            STARTED.put(product, LocalS3.start(product, directory.resolve(product.name())));
+        }
+        this.product = product;
+        server = Objects.requireNonNull(STARTED.get(product));
+    }
+
+    @AfterAll
+    static void stop() {
+        STARTED.values().forEach(LocalS3::close);
+        STARTED.clear();
+    }
+
+    @Override
+    protected BackupStore open() throws BackupStoreException {
+        return S3Store.open(server.url(prefix), server.environment());
+    }
+
+    @Test
+    void reportsMissingBucketBeforeUpload() throws Exception {
+        try (var store = S3Store.open(server.url("prod").replace("backups", "no-such-bucket"), server.environment())) {
+            assertThat(failureKindOf(() -> store.create("one").close())).isEqualTo(FailureKind.MISSING);
+            assertThat(failureKindOf(() -> store.list(""))).isEqualTo(FailureKind.MISSING);
+        }
+    }
+
+    @Test
+    void servesObjectAtPresignedUrl() throws Exception {
+        try (var store = open()) {
+            store.put("folder/one", new byte[] {1, 2, 3});
+            var address = URI.create(store.presign("folder/one").orElseThrow().url());
+            try (var bytes = address.toURL().openStream()) {
+                assertThat(bytes.readAllBytes()).containsExactly(1, 2, 3);
+            }
+        }
+    }
+}
