@@ -1,5 +1,6 @@
 package dev.runbook.cli.apply;
 
+import dev.runbook.etcd.backup.catalog.BackupDownloadCache;
 import dev.runbook.api.model.Problem;
 import dev.runbook.cli.inventory.FactGatheringProgress;
 import dev.runbook.cli.terminal.ExitCode;
@@ -104,10 +105,11 @@ public final class PlanningProgressPrinter implements PlanListener {
             onProblems(refusal.problems());
         }
         long errors = refusal.problems().stream().filter(Problem::isError).count();
+        boolean storeFailed = refusal.problems().stream().anyMatch(problem -> problem.code().equals(BackupDownloadCache.STORE_ACCESS_FAILED));
         return printRunBlockedError(
                 CountFormatter.format(errors, "problem blocks", "problems block") + " the run; nothing was changed"
                         + describeProbeCaveat(),
-                refusal instanceof PlanResult.PreflightFailure ? ExitCode.PREFLIGHT : ExitCode.BAD_INPUT);
+                refusal instanceof PlanResult.PreflightFailure || storeFailed ? ExitCode.PREFLIGHT : ExitCode.BAD_INPUT);
     }
 
     /** Prints the errors of a check that follows the planning, and returns the exit status. */

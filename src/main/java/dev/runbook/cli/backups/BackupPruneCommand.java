@@ -1,5 +1,10 @@
 package dev.runbook.cli.backups;
 
+import dev.runbook.etcd.backup.store.BackupStore;
+import dev.runbook.etcd.backup.catalog.BackupJsonOutput.LeftoverKind;
+import dev.runbook.etcd.backup.catalog.BackupJsonOutput.BackupLeftover;
+import dev.runbook.etcd.backup.catalog.LeftoverPruner;
+import dev.runbook.etcd.backup.catalog.Backup;
 import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.options.OptionValues;
 import dev.runbook.cli.terminal.ExitCode;
@@ -100,6 +105,12 @@ final class BackupPruneCommand implements Callable<Integer> {
     List<String> named = new ArrayList<>();
 
     @Option(
+            names = "--delete-versions",
+            description = "In a versioned bucket, also delete the earlier versions of the backups that the --keep options do not"
+                    + " retain. Without this option, such a bucket only hides deleted backups.")
+    boolean deletesVersions;
+
+    @Option(
             names = {"-y", "--yes"},
             description = "Delete the backups that the --keep options do not retain. Without this option, nothing is"
                     + " deleted.")
@@ -108,8 +119,9 @@ final class BackupPruneCommand implements Callable<Integer> {
     @Mixin
     final BackupAccessOptions access;
 
-    private long removed;
-    private long bytes;
+    private final List<Backup> removed = new ArrayList<>();
+    private final List<Backup> hidden = new ArrayList<>();
+    private final List<BackupLeftover> leftovers = new ArrayList<>();
 
     private final CommandEnvironment environment;
 
@@ -132,6 +144,12 @@ final class BackupPruneCommand implements Callable<Integer> {
                     .clusters();
             var unknown = new ArrayList<>(named);
             clusters.forEach(cluster -> cluster.listProtected().forEach(name -> unknown.remove(name.baseName())));
+            if (deletesVersions) {
+                // This fails before anything is hidden if the key may not list versions.
+                var versions = store.listEarlierVersions("");
+                unknown.removeIf(name -> versions.stream().anyMatch(version -> version.name().contains(name + "."))
+                        && clusters.stream().flatMap(cluster -> cluster.backups().stream()).noneMatch(backup -> backup.name().baseName().equals(name)));
+            }
             if (!unknown.isEmpty()) {
                 throw new UsageException(
                         "--delete " + unknown.getFirst()
@@ -146,19 +164,17 @@ final class BackupPruneCommand implements Callable<Integer> {
                                 yes,
                                 (decision, refusals) -> report(terminal, cluster.name(), decision, refusals));
             }
+            pruneLeftovers(terminal, store, policy);
         } catch (BackupStoreException e) {
-            if (removed == 0) {
+            if (!yes || (removed.isEmpty() && hidden.isEmpty() && leftovers.stream().noneMatch(BackupLeftover::deleted))) {
                 throw e;
             }
+            terminal.printText(summarize());
             terminal.printNote("runbook: " + e.getMessage() + "; " + e.hint());
-            terminal.printNote(CountFormatter.format(removed, "backup was", "backups were")
-                    + " deleted before the error; run the command again to delete the rest");
+            terminal.printNote("pruning has stopped at this error; run the command again to delete the rest");
             return ExitCode.STUCK.number();
         }
-        if (!terminal.isJsonEnabled()) {
-            terminal.println(CountFormatter.format(removed, "backup") + " (" + ByteSizeFormatter.format(bytes) + ")"
-                    + (yes ? " deleted" : " would be deleted; pass --yes to delete"));
-        }
+        terminal.printText(summarize());
         if (retained) {
             terminal.printNote(
                     "some objects are protected by a lock or retention rule in the store; run the command again after"
@@ -167,12 +183,69 @@ final class BackupPruneCommand implements Callable<Integer> {
         return ExitCode.DONE.number();
     }
 
+    private void pruneLeftovers(Terminal terminal, BackupStore store, RetentionPolicy policy) throws IOException {
+        var pruner = new LeftoverPruner(store, yes, environment.clock().instant(), leftover -> report(terminal, leftover), terminal::printNote);
+        if (deletesVersions) {
+            var pending = hidden.stream().filter(_ -> !yes).flatMap(backup -> backup.objects().stream()).toList();
+            pruner.pruneEarlierVersions(policy, named, access.readAllowedSigners(), pending);
+        } else {
+            pruner.keepEarlierVersions("--delete-versions was not passed");
+        }
+        pruner.pruneUnfinishedUploads();
+    }
+
+    private void report(Terminal terminal, BackupLeftover leftover) {
+        leftovers.add(leftover);
+        terminal.emitJson(leftover);
+        boolean isUpload = leftover.kind() == LeftoverKind.UNFINISHED_UPLOAD;
+        if (isUpload || deletesVersions) {
+            terminal.printText(List.of((leftover.kept() ? "keep    " : "delete  ")
+                    + (isUpload ? "unfinished upload " : "earlier versions of ") + leftover.name() + "  (" + leftover.reason() + ")"));
+        }
+    }
+
+    /** Says what was freed, what was only hidden, and what still uses space. */
+    private List<String> summarize() {
+        var deleted = yes ? " deleted" : " would be deleted; pass --yes to delete";
+        var lines = new ArrayList<String>();
+        if (!removed.isEmpty() || hidden.isEmpty()) {
+            lines.add(describe(removed) + deleted);
+        }
+        if (!hidden.isEmpty()) {
+            lines.add(describe(hidden) + (yes ? " hidden" : " would be hidden by --yes")
+                    + (deletesVersions ? "" : ", which frees no space, because the bucket keeps earlier versions"));
+        }
+        for (var kind : LeftoverKind.values()) {
+            for (boolean kept : List.of(false, true)) {
+                var group = leftovers.stream().filter(it -> it.kind() == kind && it.kept() == kept).toList();
+                if (!group.isEmpty()) {
+                    boolean isUpload = kind == LeftoverKind.UNFINISHED_UPLOAD;
+                    var size = group.stream().allMatch(it -> it.bytes().isPresent())
+                            ? ByteSizeFormatter.format(group.stream().mapToLong(it -> it.bytes().orElseThrow()).sum())
+                            : "size unknown";
+                    lines.add((isUpload
+                                    ? CountFormatter.format(group.size(), "unfinished upload")
+                                    : "earlier versions of " + CountFormatter.format(group.size(), "backup"))
+                            + " (" + size + ")" + (kept ? " left in the store" : deleted)
+                            + (isUpload || deletesVersions ? "" : "; pass --delete-versions to delete"));
+                }
+            }
+        }
+        return lines;
+    }
+
+    private static String describe(List<Backup> backups) {
+        return CountFormatter.format(backups.size(), "backup") + " ("
+                + ByteSizeFormatter.format(backups.stream().mapToLong(Backup::size).sum()) + ")";
+    }
+
     private void report(Terminal terminal, String cluster, BackupPruner.PruneDecision decision, List<String> refusals) {
         var backup = decision.backup();
-        boolean isRemoved = !decision.kept() && refusals.isEmpty();
+        boolean isRemoved = !decision.kept() && refusals.isEmpty() && !decision.hidden();
         if (isRemoved) {
-            removed++;
-            bytes += backup.size();
+            removed.add(backup);
+        } else if (decision.hidden()) {
+            hidden.add(backup);
         }
         terminal.emitJson(new BackupJsonOutput.BackupPruned(
                 cluster,
@@ -180,10 +253,10 @@ final class BackupPruneCommand implements Callable<Integer> {
                 backup.size(),
                 decision.kept(),
                 decision.reason(),
-                yes && isRemoved,
+                yes && isRemoved, yes && decision.hidden(),
                 refusals));
         if (!terminal.isJsonEnabled()) {
-            terminal.println((decision.kept() ? "keep    " : "delete  ")
+            terminal.println((decision.kept() ? "keep    " : decision.hidden() ? "hide    " : "delete  ")
                     + backup.name().baseName() + "  (" + decision.reason() + ")");
             refusals.forEach(refusal -> terminal.println("          retained: " + refusal));
         }

@@ -1,5 +1,7 @@
 package dev.runbook.cli.backups;
 
+import dev.runbook.cli.terminal.Terminal;
+import dev.runbook.etcd.backup.store.BackupStoreException;
 import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.engine.controller.caller.UsageException;
@@ -91,14 +93,23 @@ final class BackupVerifyCommand implements Callable<Integer> {
             terminal.printResult(
                     BackupFormatter.toJsonLine(check),
                     check.backup() + (check.passed() ? ": verified: " : ": DAMAGED: ") + check.result());
-            recordResult(opened, check);
-            return check.passed() ? ExitCode.DONE : ExitCode.BAD_INPUT;
+            var recorded = recordResult(terminal, opened, check);
+            return check.passed() ? recorded : ExitCode.BAD_INPUT;
         }
     }
 
-    void recordResult(BackupHandle opened, BackupCheckResult check) throws IOException {
-        if (!noRecord) {
+    /** Records a result in the store, and returns the exit status for a backup that has passed its check. */
+    ExitCode recordResult(Terminal terminal, BackupHandle opened, BackupCheckResult check) throws IOException {
+        // The result for earlier versions says nothing about the current objects of the same name.
+        if (noRecord || opened.backup().isHidden()) {
+            return ExitCode.DONE;
+        }
+        try {
             BackupVerifier.saveCheckResult(opened.store(), opened.backup(), check);
+            return ExitCode.DONE;
+        } catch (BackupStoreException e) {
+            terminal.printNote("runbook: cannot record the result: " + e.getMessage() + "; pass --no-record, or " + e.hint());
+            return ExitCode.PREFLIGHT;
         }
     }
 }

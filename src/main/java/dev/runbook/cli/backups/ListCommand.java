@@ -1,5 +1,7 @@
 package dev.runbook.cli.backups;
 
+import dev.runbook.etcd.backup.catalog.HiddenBackups;
+import java.time.Instant;
 import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.snapshot.DisplayFormatter;
 import dev.runbook.cli.terminal.ExitCode;
@@ -50,11 +52,14 @@ final class ListCommand implements Callable<Integer> {
                     store, access.readAllowedSigners(), environment.clock().instant());
             catalog.ignoredChecks()
                     .forEach(check -> terminal.printNote("runbook: ignoring backup verification result " + check));
-            if (catalog.clusters().isEmpty()) {
+            var clusters = new ArrayList<>(catalog.clusters());
+            clusters.addAll(new HiddenBackups(store, access.readAllowedSigners(), environment.clock().instant())
+                    .find("", Instant.EPOCH, terminal::printNote));
+            if (clusters.isEmpty()) {
                 terminal.printNote("no backups found in " + store.url());
             }
             List<List<String>> rows = new ArrayList<>();
-            for (var cluster : catalog.clusters()) {
+            for (var cluster : clusters) {
                 for (var backup : cluster.backups()) {
                     terminal.emitJson(BackupFormatter.toJsonLine(cluster.name(), backup));
                     var size = ByteSizeFormatter.format(backup.size());

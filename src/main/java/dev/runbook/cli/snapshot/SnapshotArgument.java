@@ -33,7 +33,8 @@ public record SnapshotArgument(String text) {
                     .orElseGet(() -> terminal.environment().directory().resolve(text));
             var problem = backups.fetch(local);
             if (problem.isPresent()) {
-                throw new UsageException(problem.get());
+                BackupDownloadCache.rethrowStoreFailure(problem.get());
+ throw new UsageException(problem.get());
             }
             var copy = backups.resolveUncompressedPath(local);
             try {

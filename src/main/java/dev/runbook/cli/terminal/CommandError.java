@@ -28,9 +28,7 @@ public record CommandError(String text, ExitCode code) {
                 withHint(
                         store,
                         store.hint(),
-                        store.kind() == BackupStoreException.FailureKind.UNREACHABLE
-                                ? ExitCode.PREFLIGHT
-                                : ExitCode.BAD_INPUT);
+                        store.isCausedByInput() ? ExitCode.BAD_INPUT : ExitCode.PREFLIGHT);
             case UnreachablePointException point -> withHint(point, point.hint(), ExitCode.PREFLIGHT);
             case BackupCryptoException crypto -> withHint(crypto, crypto.hint(), ExitCode.BAD_INPUT);
             case BackupException backup -> withHint(backup, backup.hint(), ExitCode.BAD_INPUT);

@@ -16,7 +16,7 @@ public enum ExitCode {
     STUCK(3),
     /** The run was interrupted and can be resumed or rolled back. */
     INTERRUPTED(4),
-    /** Hosts are unreachable or pre-flight checks failed. Nothing was changed. */
+    /** Hosts are unreachable, pre-flight checks failed, or a backup store failed. Nothing was changed. */
     PREFLIGHT(5),
     /** {@code plan --detailed-exitcode} found pending changes. */
     CHANGES(6),

@@ -1,5 +1,6 @@
 package dev.runbook.cli.backups;
 
+import java.nio.file.attribute.FileTime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
@@ -162,6 +163,34 @@ class BackupsCommandTest {
         run("prune", prod, "--keep-last", "1", "--yes").expect(ExitCode.DONE);
         assertThat(store.directory()).isDirectoryNotContaining("glob:**" + older + "*");
         assertThat(store.directory()).isDirectoryContaining("glob:**" + newer + "*");
+    }
+
+    @Test
+    void prunesOnlyAbandonedUploadsOfBackups() throws Exception {
+        var running = Files.writeString(store.directory().resolve("." + older + ".cp1.tar.zst.part-00000001"), "1");
+        var abandoned = Files.writeString(store.directory().resolve("." + older + ".cp2.tar.zst.part-00000002"), "22");
+        var foreign = Files.writeString(store.directory().resolve(".notes.part-00000003"), "333");
+        for (var file : List.of(abandoned, foreign)) {
+            Files.setLastModifiedTime(file, FileTime.from(now.minus(Duration.ofHours(25))));
+        }
+        assertThat(run("prune", prod, "--keep-last", "2").stdout()).contains("1 unfinished upload (2 B) would be deleted");
+        assertThat(abandoned).exists();
+
+        assertThat(run("prune", prod, "--keep-last", "2", "--yes").expect(ExitCode.DONE).stdout())
+                .contains("1 unfinished upload (2 B) deleted", "1 unfinished upload (1 B) left in the store");
+
+        assertThat(abandoned).doesNotExist();
+        assertThat(List.of(running, foreign)).allMatch(Files::exists);
+    }
+
+    @Test
+    void doesNotReportUnreadableDirectoryAsEmpty() throws Exception {
+        Files.setAttribute(store.directory(), "unix:mode", 0300);
+
+        var result = new CliRunner(directory.resolve("state"))
+                .runUnder(List.of("setpriv", "--bounding-set=-dac_override,-dac_read_search"), List.of("backups", "list", prod));
+
+        assertThat(result.expect(ExitCode.PREFLIGHT).stderr()).contains("permission denied");
     }
 
     @Test

@@ -1,5 +1,9 @@
 package dev.runbook.etcd.backup;
 
+import java.util.Objects;
+import dev.runbook.api.step.RunIdentity;
+import java.nio.charset.StandardCharsets;
+import java.util.UUID;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -10,14 +14,16 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The name that all parts of a backup share, such as {@code prod-20261218T145500Z-r12345}. The names of one cluster's
- * backups sort by time.
+ * The name that all parts of a backup share, such as {@code prod-20261218T145500Z-r12345-5f3a9c1e}. The names of one
+ * cluster's backups sort by time.
  *
  * @param cluster the last directory in the store's URL
  * @param taken the time of the backup, in whole seconds
  * @param revision the revision of the snapshot, or {@link #UNKNOWN_REVISION}
+ * @param writer eight hexadecimal digits that distinguish the backups of the same second, because some servers let one
+ *     writer overwrite another. It is empty in the names of earlier versions.
  */
-public record BackupName(String cluster, Instant taken, long revision) {
+public record BackupName(String cluster, Instant taken, long revision, String writer) {
     /**
      * The revision of a name such as {@code prod-20261218T145500Z-rX}, which stands for the backup of that time. etcd does
      * not report the revision of a snapshot, so the revision is known only after the last byte. Plans use this
@@ -26,17 +32,38 @@ public record BackupName(String cluster, Instant taken, long revision) {
     public static final long UNKNOWN_REVISION = -1;
 
     public static final Comparator<BackupName> OLDEST_FIRST =
-            Comparator.comparing(BackupName::taken).thenComparingLong(BackupName::revision);
+            Comparator.comparing(BackupName::taken).thenComparingLong(BackupName::revision).thenComparing(BackupName::writer);
 
     private static final DateTimeFormatter TIMESTAMP_FORMAT =
             DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
 
     private static final Pattern CLUSTER = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]*");
-    private static final Pattern STEM = Pattern.compile("(" + CLUSTER + ")-(\\d{8}T\\d{6}Z)-r(?:X|(\\d{1,18}))");
+    private static final Pattern STEM = Pattern.compile("(" + CLUSTER + ")-(\\d{8}T\\d{6}Z)-r(?:X|(\\d{1,18}))(?:-([0-9a-f]{8}))?");
+
+    public BackupName(String cluster, Instant taken, long revision) {
+        this(cluster, taken, revision, "");
+    }
 
     /** Creates the name of a new backup from the cluster name in the store URL and the time. */
     public static BackupName generateForNewBackup(String store, Instant taken) {
-        return new BackupName(parseClusterName(store), taken.truncatedTo(ChronoUnit.SECONDS), UNKNOWN_REVISION);
+        return generate(store, taken, UUID.randomUUID().toString());
+    }
+
+    /** Creates the name of the backup of a run, which is the same for all its steps. The token of a run is random. */
+    public static BackupName generateForRun(String store, RunIdentity run) {
+        return generate(store, run.planned(), run.token());
+    }
+
+    private static BackupName generate(String store, Instant taken, String seed) {
+        var writer = StreamDigest.of(seed.getBytes(StandardCharsets.UTF_8)).sha256().substring(0, 8);
+        return new BackupName(parseClusterName(store), taken.truncatedTo(ChronoUnit.SECONDS), UNKNOWN_REVISION, writer);
+    }
+
+    /** Returns whether this name, which may omit the revision or the writer, stands for a backup. */
+    public boolean selects(BackupName backup) {
+        return prefix().equals(backup.prefix())
+                && (!hasRevision() || revision == backup.revision)
+                && (writer.isEmpty() || writer.equals(backup.writer));
     }
 
     /**
@@ -44,7 +71,7 @@ public record BackupName(String cluster, Instant taken, long revision) {
      * are named before the revision is known, and two sides may have the same revision.
      */
     public BackupName forSide(int index) {
-        return new BackupName(cluster, taken.minusSeconds(index), revision);
+        return new BackupName(cluster, taken.minusSeconds(index), revision, writer);
     }
 
     public boolean hasRevision() {
@@ -52,7 +79,7 @@ public record BackupName(String cluster, Instant taken, long revision) {
     }
 
     public BackupName withRevision(long snapshotRevision) {
-        return new BackupName(cluster, taken, snapshotRevision);
+        return new BackupName(cluster, taken, snapshotRevision, writer);
     }
 
     public BackupName withoutRevision() {
@@ -85,7 +112,7 @@ public record BackupName(String cluster, Instant taken, long revision) {
 
     /** Returns the name of the backup without any file extension. */
     public String baseName() {
-        return prefix() + (hasRevision() ? Long.toString(revision) : "X");
+        return prefix() + (hasRevision() ? Long.toString(revision) : "X") + (writer.isEmpty() ? "" : "-" + writer);
     }
 
     /** Returns the name up to the revision, with which every object of the backup begins. */
@@ -103,7 +130,8 @@ public record BackupName(String cluster, Instant taken, long revision) {
             return Optional.of(new BackupName(
                     matcher.group(1),
                     TIMESTAMP_FORMAT.parse(matcher.group(2), Instant::from),
-                    matcher.group(3) == null ? UNKNOWN_REVISION : Long.parseLong(matcher.group(3))));
+                    matcher.group(3) == null ? UNKNOWN_REVISION : Long.parseLong(matcher.group(3)),
+ Objects.requireNonNullElse(matcher.group(4), "")));
         } catch (DateTimeException e) {
             return Optional.empty();
         }

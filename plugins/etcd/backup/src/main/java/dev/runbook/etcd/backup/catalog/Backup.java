@@ -105,6 +105,19 @@ public record Backup(
         return objects.stream().anyMatch(object -> object.name().equals(withRevision)) ? name : name.withoutRevision();
     }
 
+    /** Returns whether the backup was deleted or overwritten, so that earlier versions of its objects are read. */
+    public boolean isHidden() {
+        return objects.stream().anyMatch(object -> object.version().isPresent());
+    }
+
+    /** Returns the listed version of an object, or the current version if the object is not listed. */
+    StoredObject findObject(String objectName) {
+        return objects.stream()
+                .filter(object -> object.name().equals(objectName))
+                .findFirst()
+                .orElseGet(() -> new StoredObject(objectName, 0, name.taken()));
+    }
+
     String resolveObjectName(String fileName) {
         return directory.isEmpty() ? fileName : directory + "/" + fileName;
     }

@@ -1,5 +1,6 @@
 package dev.runbook.etcd.backup.catalog;
 
+import dev.runbook.etcd.backup.store.StoredObject;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toMap;
 
@@ -79,8 +80,15 @@ public record BackupCatalog(String url, List<ClusterBackupCatalog> clusters, Lis
      */
     public static BackupCatalog read(BackupStore store, Optional<AllowedSigners> signers, Instant now)
             throws IOException {
-        var authenticator = new ManifestAuthenticator(signers, Optional.of(store.url()));
-        var listed = listObjectsByBackup(store, "");
+        return read(store, new ManifestAuthenticator(signers, Optional.of(store.url())), listObjectsByBackup(store, ""), now);
+    }
+
+    static BackupCatalog read(
+            BackupStore store,
+            ManifestAuthenticator authenticator,
+            Map<BackupListEntry, List<BackupStoreObject>> listed,
+            Instant now)
+            throws IOException {
         var ignoredChecks = new ArrayList<String>();
         var byCluster = new TreeMap<String, List<Backup>>();
         for (var backup : read(store, authenticator, listed, findFutureDatedBackups(listed, now), now, ignoredChecks)) {
@@ -100,11 +108,15 @@ public record BackupCatalog(String url, List<ClusterBackupCatalog> clusters, Lis
     /** Lists the backups and their objects, newest first, without reading any object. */
     static Map<BackupListEntry, List<BackupStoreObject>> listObjectsByBackup(BackupStore store, String prefix)
             throws IOException {
+        return groupByBackup(store.list(prefix));
+    }
+
+    static Map<BackupListEntry, List<BackupStoreObject>> groupByBackup(List<StoredObject> all) {
         var listed = new TreeMap<BackupListEntry, List<BackupStoreObject>>(
                 Comparator.comparing(BackupListEntry::name, BackupName.OLDEST_FIRST.reversed())
                         .thenComparing(BackupListEntry::directory)
                         .thenComparing(entry -> entry.name().cluster()));
-        for (var stored : store.list(prefix)) {
+        for (var stored : all) {
             var object = BackupStoreObject.fromStoredObject(stored);
             if (object.isPresent()) {
                 var backup = new BackupListEntry(
@@ -147,8 +159,7 @@ public record BackupCatalog(String url, List<ClusterBackupCatalog> clusters, Lis
                                 || object.role() == ObjectType.CHECK
                                 || (object.role() == ObjectType.SIGNATURE
                                         && authenticator.signers().isPresent()))
-                        .map(object -> object.stored().name())
-                        .toList());
+                        .map(BackupStoreObject::stored).toList());
         var backups = new ArrayList<Backup>();
         listed.forEach((backup, objects) -> backups.add(new Backup(
                 backup.directory(),
@@ -283,14 +294,14 @@ public record BackupCatalog(String url, List<ClusterBackupCatalog> clusters, Lis
     }
 
     /**
-     * Reads the named objects from the backup store, omitting any object that was deleted after the store was listed.
+     * Reads objects from the backup store, omitting any object that was deleted after the store was listed.
      */
-    private static Map<String, byte[]> readMetadataObjects(BackupStore store, Collection<String> names)
+    private static Map<String, byte[]> readMetadataObjects(BackupStore store, Collection<StoredObject> objects)
             throws IOException {
         try (var threads = Executors.newFixedThreadPool(
                 MAX_CONCURRENT_READS, Thread.ofVirtual().factory())) {
             var reads = new LinkedHashMap<String, Future<Optional<byte[]>>>();
-            names.forEach(name -> reads.put(name, threads.submit(() -> readObjectIfExists(store, name))));
+            objects.forEach(object -> reads.put(object.name(), threads.submit(() -> readObjectIfExists(store, object))));
             try {
                 var found = new LinkedHashMap<String, byte[]>();
                 for (var read : reads.entrySet()) {
@@ -311,15 +322,15 @@ public record BackupCatalog(String url, List<ClusterBackupCatalog> clusters, Lis
         }
     }
 
-    static byte[] readMetadataObject(BackupStore store, String name) throws IOException {
-        try (var bytes = store.read(name)) {
+    static byte[] readMetadataObject(BackupStore store, StoredObject object) throws IOException {
+        try (var bytes = store.readVersion(object)) {
             return bytes.readNBytes(MAX_OBJECT_BYTES);
         }
     }
 
-    private static Optional<byte[]> readObjectIfExists(BackupStore store, String name) throws IOException {
+    private static Optional<byte[]> readObjectIfExists(BackupStore store, StoredObject object) throws IOException {
         try {
-            return Optional.of(readMetadataObject(store, name));
+            return Optional.of(readMetadataObject(store, object));
         } catch (BackupStoreException e) {
             if (e.kind() == FailureKind.MISSING) {
                 return Optional.empty();

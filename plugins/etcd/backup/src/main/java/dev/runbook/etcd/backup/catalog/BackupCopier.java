@@ -29,8 +29,9 @@ public final class BackupCopier {
 
     /** Creates a backup copier and lists the objects that already exist in the destination store. */
     public BackupCopier(BackupStore from, BackupStore to, DownloadProgressListener progress)
-            throws BackupStoreException {
-        this.from = from;
+            throws IOException {
+ to.checkReadable();
+ this.from = from;
         this.to = to;
         this.destinationSizes =
                 new HashMap<>(to.list("").stream().collect(toMap(StoredObject::name, StoredObject::size)));
@@ -55,8 +56,7 @@ public final class BackupCopier {
                             + backup.findProblem().get(),
                     "copy a different backup; run `runbook backups list STORE` to list the backups");
         }
-        if (backup.objects().stream()
-                .allMatch(object -> destinationSizes.getOrDefault(object.name(), -1L) == object.size())) {
+        if (!backup.isHidden() && backup.objects().stream().allMatch(object -> destinationSizes.getOrDefault(object.name(), -1L) == object.size())) {
             return new CopyResult(0, 0);
         }
         int objects = 0;
@@ -101,7 +101,7 @@ public final class BackupCopier {
         var name = object.stored().name();
         ObjectDigest sent;
         try (var upload = to.create(name)) {
-            sent = transferAndHashObject(from, object, upload.outputStream());
+            sent = transferAndHashObject(from, object.stored(), upload.outputStream());
             if (!expected.orElse(sent).equals(sent)) {
                 throw new BackupException(
                         from.url() + "/" + name + " is corrupt: its size or SHA-256 does not match the manifest",
@@ -109,11 +109,11 @@ public final class BackupCopier {
             }
             upload.publish();
         }
-        if (!transferAndHashObject(to, object, OutputStream.nullOutputStream()).equals(sent)) {
-            to.delete(name);
+        if (!transferAndHashObject(to, toCopy(object), OutputStream.nullOutputStream()).equals(sent)) {
+            // The object stays, because it may be another writer's.
             throw BackupStoreException.forCorruptData(
-                    to.url() + "/" + name + " does not match the uploaded data; the copy was deleted",
-                    "try again; if the error persists, use a different store");
+                    to.url() + "/" + name + " does not match the uploaded data",
+                    "delete that object unless another command is writing it, then try again");
         }
         return sent;
     }
@@ -125,8 +125,8 @@ public final class BackupCopier {
     private void verifyExistingObject(BackupStoreObject object, Optional<ObjectDigest> expected) throws IOException {
         var expectedDigest = expected.isPresent()
                 ? expected.get()
-                : transferAndHashObject(from, object, OutputStream.nullOutputStream());
-        if (!transferAndHashObject(to, object, OutputStream.nullOutputStream()).equals(expectedDigest)) {
+                : transferAndHashObject(from, object.stored(), OutputStream.nullOutputStream());
+        if (!transferAndHashObject(to, toCopy(object), OutputStream.nullOutputStream()).equals(expectedDigest)) {
             throw new BackupException(
                     to.url() + "/" + object.stored().name() + " already exists and differs from the object in "
                             + from.url() + "; it will not be overwritten",
@@ -134,12 +134,17 @@ public final class BackupCopier {
         }
     }
 
-    private ObjectDigest transferAndHashObject(BackupStore store, BackupStoreObject object, OutputStream target)
+    /** Returns the copy of an object, which is the current version in its store. */
+    private static StoredObject toCopy(BackupStoreObject object) {
+        return new StoredObject(object.stored().name(), object.stored().size(), object.stored().modified());
+    }
+
+    private ObjectDigest transferAndHashObject(BackupStore store, StoredObject object, OutputStream target)
             throws IOException {
-        var name = object.stored().name();
-        long total = object.stored().size();
+        var name = object.name();
+        long total = object.size();
         var digest = new StreamDigest();
-        try (var source = digest.wrapStream(store.read(name), bytes -> progress.onProgress(name, bytes, total))) {
+        try (var source = digest.wrapStream(store.readVersion(object), bytes -> progress.onProgress(name, bytes, total))) {
             source.transferTo(target);
             return new ObjectDigest(digest.size(), digest.sha256());
         }

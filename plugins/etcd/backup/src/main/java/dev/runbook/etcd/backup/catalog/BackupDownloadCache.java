@@ -31,6 +31,9 @@ import java.util.function.Consumer;
 
 /** Provides local copies of stored backups and compressed snapshots, fetched to a temporary directory on first use. */
 public final class BackupDownloadCache implements RemoteFileResolver, BackupResolver {
+    /** The code of the problem that a store is unreachable or refuses a request, which is no fault of the input. */
+    public static final String STORE_ACCESS_FAILED = "store-access-failed";
+
     private final Consumer<String> notes;
     private final BackupAccess access;
     private final TemporaryDirectory scratch;
@@ -97,7 +100,7 @@ public final class BackupDownloadCache implements RemoteFileResolver, BackupReso
             var manifest = fetch.fetchManifest(found.backup(), location.selectedPartName());
             var object = BackupFetcher.resolveDataObjectName(found.backup(), manifest);
             if (manifest.stored().recipients().isEmpty()
-                    && store.presign(object).isPresent()) {
+                    && !found.backup().isHidden() && store.presign(object).isPresent()) {
                 origins.put(local, new BackupStoreFile(location.store(), object, Optional.of(downloads)));
             }
             var name = found.backup().name().baseName();
@@ -114,14 +117,24 @@ public final class BackupDownloadCache implements RemoteFileResolver, BackupReso
                 return Optional.of(Problem.onCommandLine(
                         "not-downloaded",
                         "the hosts cannot download backup " + name
-                                + " directly; direct download requires an unencrypted snapshot in S3",
+                                + " directly; direct download requires an unencrypted snapshot in S3" + (found.backup().isHidden() ? " that has not been deleted" : ""),
                         "omit --no-download, or run this command on a machine with a fast connection to the store"));
             }
             backups.put(local, found.backup());
             return Optional.empty();
         } catch (IOException e) {
-            return Optional.of(Problem.onCommandLine(
-                    "no-backup", "cannot use backup " + text + ": " + e.getMessage(), extractHint(e)));
+            var summary = "cannot use backup " + text + ": " + e.getMessage();
+            return Optional.of(
+                    e instanceof BackupStoreException failure && !failure.isCausedByInput()
+                            ? Problem.onCommandLine(STORE_ACCESS_FAILED, summary, failure.hint())
+                            : Problem.onCommandLine("no-backup", summary, extractHint(e)));
+        }
+    }
+
+    /** Throws the failure of the store that a problem of {@link #fetch} reports. Other problems are left to the caller. */
+    public static void rethrowStoreFailure(Problem problem) throws BackupStoreException {
+        if (problem.code().equals(STORE_ACCESS_FAILED)) {
+            throw new BackupStoreException(BackupStoreException.FailureKind.OTHER, problem.summary(), problem.next());
         }
     }
 

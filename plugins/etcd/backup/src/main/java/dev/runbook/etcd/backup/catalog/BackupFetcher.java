@@ -217,9 +217,9 @@ public final class BackupFetcher {
         }
         var writtenAs = backup.findNameInManifestOf(partName);
         var name = backup.resolveObjectName(writtenAs.baseName() + "." + partName + ".json");
-        var json = BackupCatalog.readMetadataObject(store, name);
+        var json = BackupCatalog.readMetadataObject(store, backup.findObject(name));
         var signature = part.signed()
-                ? Optional.of(new String(BackupCatalog.readMetadataObject(store, name + ".sig"), UTF_8))
+                ? Optional.of(new String(BackupCatalog.readMetadataObject(store, backup.findObject(name + ".sig")), UTF_8))
                 : Optional.<String>empty();
         if (signers.isPresent()) {
             verifySignature(signers.get(), store.url() + "/" + name, json, signature, backup.name());
@@ -265,7 +265,7 @@ public final class BackupFetcher {
         var encoded = new StreamDigest();
         var decoded = new StreamDigest();
         try (var source =
-                        encoded.wrapStream(store.read(name), bytes -> progress.onProgress(name, bytes, stored.size()));
+                        encoded.wrapStream(store.readVersion(backup.findObject(name)), bytes -> progress.onProgress(name, bytes, stored.size()));
                 var plain = openDecodedStream(backup, manifest, source)) {
             plain.transferTo(decoded.wrapStream(target));
             // Read any bytes that follow the compressed or encrypted data, because the stored object's size and hash

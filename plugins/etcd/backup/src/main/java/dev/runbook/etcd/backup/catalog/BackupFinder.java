@@ -79,39 +79,60 @@ public final class BackupFinder {
             SideEvidence evidence)
             throws IOException {
         return switch (choice) {
-            case BackupSelector.BackupNameSelector named -> {
-                var backup = findByName(store, named, signers, now);
-                yield new SearchResult(
-                        backup,
-                        backup.futureDated()
-                                ? List.of("using backup " + backup.name().baseName() + " as requested, although "
-                                        + Backup.FUTURE_DATED)
-                                : List.of());
+            case BackupSelector.BackupNameSelector named -> findByName(store, named.name(), signers, now);
+            case BackupSelector.LatestBackupSelector(var verified) -> {
+                var found = findNewestBackup(store, verified, signers, now, evidence);
+                var notes = new ArrayList<>(found.notes());
+                new HiddenBackups(store, signers, now).mention(Optional.of(found.backup()), notes::add);
+                yield new SearchResult(found.backup(), notes, found.uncontinued());
             }
-            case BackupSelector.LatestBackupSelector(var verified) ->
-                findNewestBackup(store, verified, signers, now, evidence);
         };
     }
 
-    private static Backup findByName(
-            BackupStore store, BackupSelector.BackupNameSelector choice, Optional<AllowedSigners> signers, Instant now)
-            throws IOException {
-        var listed = BackupCatalog.listObjectsByBackup(store, choice.name().prefix());
-        return BackupCatalog.read(
+    private static SearchResult findByName(
+            BackupStore store, BackupName name, Optional<AllowedSigners> signers, Instant now) throws IOException {
+        var listed = BackupCatalog.listObjectsByBackup(store, name.prefix());
+        var found = selectByName(name, BackupCatalog.read(
                         store,
                         new ManifestAuthenticator(signers, Optional.empty()),
                         listed,
                         BackupCatalog.findFutureDatedBackups(listed, now),
                         now,
-                        new ArrayList<>())
-                .stream()
-                .filter(backup -> !backup.parts().isEmpty())
-                .filter(backup -> choice.name().equals(backup.name())
-                        || choice.name().equals(backup.name().withoutRevision()))
+                        new ArrayList<>()));
+        var notes = new ArrayList<String>();
+        var versions = new HiddenBackups(store, signers, now);
+        boolean isComplete = found.filter(backup -> backup.findProblem().isEmpty()).isPresent();
+        var hidden = selectByName(name, versions.list(name.prefix(), Instant.EPOCH, isComplete ? _ -> {} : notes::add));
+        if (hidden.isPresent() && (found.isEmpty() || !versions.isIntact(found.get()))) {
+            found = hidden;
+            notes.add("backup " + hidden.get().name().baseName()
+                    + " was deleted or overwritten; using the earlier versions of its objects");
+        }
+        var backup = found.orElseThrow(() -> new BackupException(
+                appendNotes("backup " + name.baseName() + " not found in " + store.url(), notes), LIST_HINT));
+        if (backup.futureDated()) {
+            notes.add("using backup " + backup.name().baseName() + " as requested, although " + Backup.FUTURE_DATED);
+        }
+        return new SearchResult(backup, notes);
+    }
+
+    private static Optional<Backup> selectByName(BackupName name, List<Backup> backups) {
+        return backups.stream()
+                .filter(backup -> !backup.parts().isEmpty() && name.selects(backup.name()))
                 .max(Comparator.comparing(Backup::hasCompleteSnapshot)
-                        .thenComparing(Backup::name, BackupName.OLDEST_FIRST))
-                .orElseThrow(() -> new BackupException(
-                        "backup " + choice.name().baseName() + " not found in " + store.url(), LIST_HINT));
+                        .thenComparing(Backup::name, BackupName.OLDEST_FIRST));
+    }
+
+    private static String appendNotes(String message, List<String> notes) {
+        return notes.stream().map(note -> "; " + note).collect(joining("", message, ""));
+    }
+
+    /** Creates the error for a store without a usable backup, which mentions the backups among the earlier versions. */
+    private static BackupException createNoBackupError(HiddenBackups hidden, String problem, String hint)
+            throws IOException {
+        var notes = new ArrayList<String>();
+        boolean found = hidden.mention(Optional.empty(), notes::add);
+        return new BackupException(appendNotes(hidden.store().url() + problem, notes), found ? LIST_HINT : hint);
     }
 
     private static SearchResult findNewestBackup(
@@ -165,14 +186,12 @@ public final class BackupFinder {
             skipped.add("skipped the newer backup " + backup.name().baseName() + ": " + skipReason.get());
         }
         if (skipped.isEmpty()) {
-            throw new BackupException(
-                    store.url() + " contains no backups", "check the store URL, including its last directory");
+            throw createNoBackupError(new HiddenBackups(store, signers, now), " contains no backups", "check the store URL, including its last directory");
         }
         if (futureDated.size() == listed.size()) {
             throw createFutureTimestampError(store, now);
         }
-        throw new BackupException(
-                store.url() + " contains no " + (verified ? "verified" : "complete") + " backup; " + skipped.getFirst(),
+        throw createNoBackupError(new HiddenBackups(store, signers, now), " contains no " + (verified ? "verified" : "complete") + " backup; " + skipped.getFirst(),
                 verified ? "run `runbook backups verify STORE` to verify the newest backup" : LIST_HINT);
     }
 
@@ -302,8 +321,7 @@ public final class BackupFinder {
                 .filter(Backup::hasCompleteSnapshot)
                 .toList();
         if (complete.isEmpty()) {
-            throw new BackupException(
-                    store.url() + " contains no backup with a complete snapshot",
+            throw createNoBackupError(new HiddenBackups(store, signers, now), " contains no backup with a complete snapshot",
                     "run `runbook backups list STORE` for details");
         }
         complete.stream()
@@ -326,7 +344,8 @@ public final class BackupFinder {
         new BackupContinuity(usable)
                 .listProtected()
                 .forEach(name -> notes.accept(formatLossWarning(usable.getFirst(), name)));
-        return usable;
+        new HiddenBackups(store, signers, now).mention(usable.stream().findFirst(), notes);
+ return usable;
     }
 
     private static String formatLossWarning(Backup newest, BackupName earlier) {

@@ -30,7 +30,10 @@ public sealed interface BackupJsonOutput extends JsonOutputRecord.PluginJsonOutp
 
             @Doc("Whether the backup is dated in the future because a clock was ahead. Such a backup is never"
                     + " selected as `latest`.")
-            boolean futureDated)
+            boolean futureDated,
+
+            @Doc("Whether the backup was deleted or overwritten, and exists only as earlier versions of its objects. Such a backup is never selected as `latest`.")
+            boolean hidden)
             implements BackupJsonOutput {}
 
     @Doc("A completely uploaded part of a backup, as described by its manifest.")
@@ -117,11 +120,29 @@ public sealed interface BackupJsonOutput extends JsonOutputRecord.PluginJsonOutp
             @Doc("The reason for the decision of the retention policy.")
             String reason,
 
-            @Doc("Whether the backup was deleted. Always false without --yes.")
+            @Doc("Whether the backup was deleted and its space was freed. Always false without --yes.")
             boolean deleted,
+
+            @Doc("Whether the backup was only hidden, because the bucket keeps earlier versions. Always false without --yes.")
+            boolean hidden,
 
             @Doc("The objects that the store refused to delete, with the reason for each.")
             List<String> retained)
+            implements BackupJsonOutput {}
+
+    enum LeftoverKind {
+        EARLIER_VERSIONS,
+        UNFINISHED_UPLOAD
+    }
+
+    @Doc("The result of pruning for data that uses space in a store, but is not a current object.")
+    record BackupLeftover(
+            LeftoverKind kind,
+            @Doc("The name of the backup, or of the object that was being uploaded.") String name,
+            @Doc("The size in bytes, if the store reports it.") Optional<Long> bytes,
+            @Doc("Whether the data stays in the store.") boolean kept,
+            String reason,
+            @Doc("Whether the data was deleted. Always false without --yes.") boolean deleted)
             implements BackupJsonOutput {}
 
     @Doc("A part of a backup was downloaded, and its sizes and hashes match its manifest.")

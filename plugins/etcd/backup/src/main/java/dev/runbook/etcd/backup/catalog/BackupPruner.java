@@ -1,5 +1,8 @@
 package dev.runbook.etcd.backup.catalog;
 
+import java.util.Optional;
+import dev.runbook.etcd.backup.store.StoredObject;
+import java.time.Duration;
 import dev.runbook.etcd.backup.BackupCheckResult;
 import dev.runbook.etcd.backup.BackupName;
 import dev.runbook.etcd.backup.catalog.BackupStoreObject.ObjectType;
@@ -26,8 +29,30 @@ import java.util.stream.Stream;
  */
 public record BackupPruner(ClusterBackupCatalog cluster) {
 
-    /** The decision to keep or delete a backup, with a short reason such as {@code last, daily}. */
-    public record PruneDecision(Backup backup, boolean kept, String reason) {}
+    static final Comparator<BackupStoreObject> DELETION_ORDER = Comparator.comparing(
+                    (BackupStoreObject object) -> object.role() != ObjectType.MANIFEST)
+            .thenComparing(object -> !object.part().equals(BackupStoreObject.SNAPSHOT))
+            .thenComparing(object -> object.stored().name());
+
+    /**
+     * The decision to keep or delete a backup, with a short reason such as {@code last, daily}.
+     *
+     * @param hidden whether the deletion frees no space, because the store keeps earlier versions
+     */
+    public record PruneDecision(Backup backup, boolean kept, String reason, boolean hidden) {
+        public PruneDecision(Backup backup, boolean kept, String reason) {
+            this(backup, kept, reason, false);
+        }
+    }
+
+    /** Decides by the policy, except for the named backups, which are deleted. */
+    List<PruneDecision> decideWhichBackupsToKeep(RetentionPolicy policy, List<String> named, Instant now) {
+        return decideWhichBackupsToKeep(policy, now).stream()
+                .map(decision -> named.contains(decision.backup().name().baseName())
+                        ? new PruneDecision(decision.backup(), false, "named by --delete")
+                        : decision)
+                .toList();
+    }
 
     /** Decides whether to keep or delete each backup. Returns the decisions with the newest backup first. */
     public List<PruneDecision> decideWhichBackupsToKeep(RetentionPolicy policy, Instant now) {
@@ -58,6 +83,9 @@ public record BackupPruner(ClusterBackupCatalog cluster) {
         return cluster.backups().stream()
                 .map(backup -> {
                     var decision = decisions.get(backup.name());
+                    if (decision != null && !decision.kept() && mayBeCopiedNow(backup, now)) {
+                        return new PruneDecision(backup, true, "the upload may still be in progress");
+                    }
                     var exemption = backup.futureDated()
                             ? "the backup's timestamp is in the future"
                             : backup.parts().stream().anyMatch(BackupPart::isUntrusted)
@@ -88,20 +116,19 @@ public record BackupPruner(ClusterBackupCatalog cluster) {
             throws BackupStoreException {
         boolean refused = false;
         var remaining = new ArrayList<>(cluster.backups());
-        for (var byPolicy : decideWhichBackupsToKeep(policy, Instant.now())) {
-            var backup = byPolicy.backup();
-            var decision = named.contains(backup.name().baseName())
-                    ? new PruneDecision(backup, false, "named by --delete")
-                    : byPolicy;
+        for (var decision : decideWhichBackupsToKeep(policy, named, Instant.now())) {
+            var backup = decision.backup();
             List<String> refusals = List.of();
+            boolean hidden = !decision.kept() && store.isVersioned(backup.objects().getFirst().name());
             if (deletes && !decision.kept()) {
                 refusals = deleteBackup(store, backup, remaining);
                 if (refusals.isEmpty()) {
                     remaining.remove(backup);
+ hidden = hasEarlierVersions(store, backup).orElse(hidden);
                 }
             }
             refused |= !refusals.isEmpty();
-            results.accept(decision, refusals);
+            results.accept(new PruneDecision(backup, decision.kept(), decision.reason(), hidden && refusals.isEmpty()), refusals);
         }
         if (deletes) {
             for (var leftover : findBackupsWithObsoleteCheckResults()) {
@@ -109,6 +136,25 @@ public record BackupPruner(ClusterBackupCatalog cluster) {
             }
         }
         return refused;
+    }
+
+    /** The name of a copy has the time of the original, so only its objects show that its upload is recent. */
+    private static boolean mayBeCopiedNow(Backup backup, Instant now) {
+        return !backup.hasCompleteSnapshot()
+                && backup.parts().stream()
+                        .flatMap(part -> part.data().stream())
+                        .anyMatch(data -> Duration.between(data.modified(), now).abs().compareTo(RetentionEvaluator.MAX_UPLOAD_DURATION) < 0);
+    }
+
+    /** Returns whether a deleted backup remains as earlier versions, or empty if the store does not list them. */
+    private static Optional<Boolean> hasEarlierVersions(BackupStore store, Backup backup) {
+        var names = backup.objects().stream().map(StoredObject::name).toList();
+        try {
+            return Optional.of(store.listEarlierVersions(backup.resolveObjectName(backup.name().prefix())).stream()
+                    .anyMatch(version -> names.contains(version.name())));
+        } catch (BackupStoreException e) {
+            return Optional.empty();
+        }
     }
 
     /**
@@ -157,9 +203,7 @@ public record BackupPruner(ClusterBackupCatalog cluster) {
         var objects = unshared.stream()
                 .flatMap(object -> BackupStoreObject.fromStoredObject(object).stream())
                 .filter(object -> object.role() != ObjectType.CHECK || !keepsChecks)
-                .sorted(Comparator.comparing((BackupStoreObject object) -> object.role() != ObjectType.MANIFEST)
-                        .thenComparing(object -> !object.part().equals(BackupStoreObject.SNAPSHOT))
-                        .thenComparing(object -> object.stored().name()))
+                .sorted(DELETION_ORDER)
                 .toList();
         for (var object : objects) {
             try {

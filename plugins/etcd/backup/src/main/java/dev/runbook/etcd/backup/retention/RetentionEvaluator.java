@@ -21,7 +21,7 @@ import java.util.function.Predicate;
  */
 public final class RetentionEvaluator {
     /** The maximum time for which a backup without a manifest is assumed to be still uploading. */
-    private static final Duration MAX_UPLOAD_DURATION = Duration.ofDays(1);
+    public static final Duration MAX_UPLOAD_DURATION = Duration.ofDays(1);
 
     private final RetentionPolicy policy;
     private final Instant now;

@@ -20,7 +20,7 @@ final class BackupBaseName {
      */
     static String computeBaseName(ControlPlaneContext context, String store, Optional<String> explicitName) {
         return explicitName.orElseGet(() ->
-                BackupName.generateForNewBackup(store, context.run().planned()).baseName());
+                BackupName.generateForRun(store, context.run()).baseName());
     }
 
     static void validateStoreAndName(String store, Optional<String> explicitName) {

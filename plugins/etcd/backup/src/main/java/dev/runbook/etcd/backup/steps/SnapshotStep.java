@@ -252,7 +252,7 @@ public final class SnapshotStep extends ControlPlaneStep<SnapshotStep.Parameters
 
     private static StepPlan planBackup(
             Parameters parameters, String store, ControlPlaneContext context, List<SnapshotSource> sources) {
-        var name = BackupName.generateForNewBackup(store, context.run().planned());
+        var name = BackupName.generateForRun(store, context.run());
         var target = new BackupTarget(
                 store, name.baseName(), BackupTarget.SNAPSHOT, parameters.encryptTo(), parameters.signWith());
         var outputs = Map.<String, Object>of("path", target.location());

@@ -7,7 +7,8 @@ import java.util.Optional;
 
 /**
  * Stores immutable objects by name. An object is either complete or absent, and is never replaced. Implementations are
- * thread-safe, and every call has a timeout that the store defines.
+ * thread-safe, and every call has a timeout that the store defines. Some servers cannot keep two simultaneous uploads
+ * to one name apart, so each writer must use names of its own.
  *
  * <p>Names are relative, as described in {@link ObjectNameValidator}. Files with other names in the same location are
  * not objects, and are neither listed nor changed.
@@ -48,6 +49,35 @@ public interface BackupStore extends AutoCloseable {
      * object.
      */
     void delete(String name) throws BackupStoreException;
+
+    /** Fails if the credentials may not read objects, so that a writer learns of it before a long upload. */
+    default void checkReadable() throws IOException {}
+
+    /** Opens a listed object, which may be an earlier version. */
+    default InputStream readVersion(StoredObject object) throws BackupStoreException {
+        return read(object.name());
+    }
+
+    /** Returns whether the store reports that it would keep an object as an earlier version after its deletion. */
+    default boolean isVersioned(String name) throws BackupStoreException {
+        return false;
+    }
+
+    /** Returns the versions of deleted or overwritten objects, sorted by name, with the oldest version first. */
+    default List<StoredObject> listEarlierVersions(String prefix) throws BackupStoreException {
+        return List.of();
+    }
+
+    /** Deletes the earlier versions of an object for good. Fails if the store's retention rules protect one of them. */
+    default void deleteEarlierVersions(String name) throws BackupStoreException {}
+
+    /** Returns the uploads of all writers that have been neither published nor closed. */
+    default List<UnfinishedUpload> listUnfinishedUploads() throws BackupStoreException {
+        return List.of();
+    }
+
+    /** Deletes the data of an upload that {@link #listUnfinishedUploads} has returned. */
+    default void abortUpload(UnfinishedUpload upload) throws BackupStoreException {}
 
     @Override
     void close();

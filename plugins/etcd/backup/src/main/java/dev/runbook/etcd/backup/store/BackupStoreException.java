@@ -39,6 +39,11 @@ public final class BackupStoreException extends IOException {
         return kind;
     }
 
+    /** Returns whether the user must correct a URL or a name, rather than the store or its credentials. */
+    public boolean isCausedByInput() {
+        return kind == FailureKind.INVALID || kind == FailureKind.MISSING;
+    }
+
     public String hint() {
         return hint;
     }

@@ -51,15 +51,16 @@ public record DefaultBackupWriter(BackupStoreFactory stores, Clock clock, String
     private static final int BUFFER_SIZE = 1 << 18;
 
     /**
-     * Checks before a run that a backup can be written. The store must accept a new object, and the encryption and
-     * signing keys must be usable. Leaves nothing behind in the store.
+     * Checks before a run that a backup can be written. The store must accept a new object and permit reading it
+     * back, and the encryption and signing keys must be usable.
      *
      * @throws IOException if the check fails. The one-line message gives the reason and a hint.
      */
     public void checkTargetIsWritable(BackupTarget target) throws IOException {
         try (var store = stores.open(target.store());
                 var _ = store.create(target.name() + ".json")) {
-            AgeRecipients.of(target.recipients());
+            store.checkReadable();
+ AgeRecipients.of(target.recipients());
             if (target.signingKey().isPresent()) {
                 SshSigner.read(target.signingKey().get(), Optional.empty());
             }
@@ -300,11 +301,11 @@ public record DefaultBackupWriter(BackupStoreFactory stores, Clock clock, String
     private static void verifyUpload(BackupStore store, String name, StreamDigest sent) throws IOException {
         var downloaded = StreamDigest.digestAndClose(store.read(name));
         if (downloaded.size() != sent.size() || !downloaded.sha256().equals(sent.sha256())) {
-            store.delete(name);
+            // The object stays, because it may be another writer's. Without a manifest, it is never used.
             throw BackupStoreException.forCorruptData(
                     name + " was uploaded with " + sent.size() + " bytes and SHA-256 " + sent.sha256()
                             + ", but the store returned " + downloaded.size() + " bytes with SHA-256 "
-                            + downloaded.sha256() + "; the copy was deleted",
+                            + downloaded.sha256(),
                     "try again; if the error persists, use a different store");
         }
     }

@@ -83,7 +83,7 @@ class BackupContinuityTest {
                 .writeSnapshot(
                         target, new EtcdEndpointSnapshotSource(selector, chosen, Duration.ofMinutes(5), (_, _) -> {}));
 
-        assertThat(manifest.stored().object()).endsWith("Z-r4.db.zst");
+        assertThat(manifest.stored().object()).endsWith("Z-r4-" + planned.writer() + ".db.zst");
         for (var location :
                 List.of(target.location(), target.withStem(manifest.backup()).location())) {
             var found = BackupFinder.findBackup(

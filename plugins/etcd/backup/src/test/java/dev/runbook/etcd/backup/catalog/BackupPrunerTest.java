@@ -1,5 +1,7 @@
 package dev.runbook.etcd.backup.catalog;
 
+import java.nio.file.attribute.FileTime;
+import java.nio.file.Files;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -65,6 +67,19 @@ class BackupPrunerTest {
         assertThat(prune(store)).isEmpty();
         assertThat(store.list(OLD.baseName())).isEmpty();
         assertThat(readCluster().findNewestCompleteBackup().map(Backup::name)).contains(NEW);
+    }
+
+    @Test
+    void keepsOldBackupThatIsBeingCopiedIntoStore() throws Exception {
+        var data = directory.resolve("prod").resolve(samples.putSnapshot(OLD).object());
+
+        Files.setLastModifiedTime(data, FileTime.from(NOW.minusSeconds(60)));
+        prune(store);
+        assertThat(data).exists();
+
+        Files.setLastModifiedTime(data, FileTime.from(NOW.minus(Duration.ofDays(2))));
+        prune(store);
+        assertThat(data).doesNotExist();
     }
 
     @Test

@@ -1,5 +1,6 @@
 package dev.runbook.etcd.backup.catalog;
 
+import java.util.List;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -79,6 +80,22 @@ class BackupsInStoreTest {
         assertThat(backup.name()).isEqualTo(NEW);
         assertThat(backup.objects()).hasSize(4);
         assertThat(verify(backup).result()).contains("snapshot are intact", "the files of 1 host are intact");
+    }
+
+    @Test
+    void keepsBackupsOfSameSecondApart() throws Exception {
+        var one = BackupName.generateForNewBackup("/prod", NEW.taken());
+        var other = BackupName.generateForNewBackup("/prod", NEW.taken());
+        for (var planned : List.of(one, other)) {
+            samples.publish(SampleBackups.manifest(planned.withRevision(300), samples.putSnapshot(planned), samples.snapshotContent(0)));
+        }
+
+        for (var planned : List.of(one, other)) {
+            var backup = find(new BackupSelector.BackupNameSelector(planned, "db"));
+            assertThat(backup.name()).isEqualTo(planned.withRevision(300));
+            assertThat(backup.objects()).hasSize(2);
+        }
+        assertThat(find(new BackupSelector.BackupNameSelector(NEW, "db")).hasCompleteSnapshot()).isTrue();
     }
 
     @Test

@@ -75,6 +75,7 @@ public abstract class StoreContractTest {
 
     @Test
     void neverReplacesExistingObject() throws Exception {
+        write("name.sig", "listed first by a server that sorts by time");
         write("name", "first");
         assertThat(failureKindOf(() -> write("name", "second"))).isEqualTo(FailureKind.ALREADY_EXISTS);
         assertThat(readText("name")).isEqualTo("first");
@@ -104,12 +105,31 @@ public abstract class StoreContractTest {
     }
 
     @Test
+    void listsAndAbortsUnfinishedUpload() throws Exception {
+        store.checkReadable();
+        assertThat(store.listUnfinishedUploads()).isEmpty();
+        write("folder/name.done", "1");
+        try (var upload = store.create("folder/name")) {
+            copy(randomStream(1, 17 << 20), upload.outputStream());
+            var unfinished = store.listUnfinishedUploads();
+            assertThat(unfinished).extracting(UnfinishedUpload::name).containsExactly("folder/name");
+
+            store.abortUpload(unfinished.getFirst());
+
+            assertThat(store.listUnfinishedUploads()).isEmpty();
+        }
+        assertThat(listNames("")).containsExactly("folder/name.done");
+    }
+
+    @Test
     void deletesObjectIdempotently() throws Exception {
         write("one", "1");
         write("two", "2");
         store.delete("one");
         store.delete("one");
         assertThat(listNames("")).containsExactly("two");
+        assertThat(store.isVersioned("two")).isFalse();
+        assertThat(store.listEarlierVersions("")).isEmpty();
         assertThat(failureKindOf(() -> store.read("one").close())).isEqualTo(FailureKind.MISSING);
     }
 

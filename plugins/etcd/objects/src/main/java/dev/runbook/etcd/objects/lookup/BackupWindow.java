@@ -39,7 +39,8 @@ public record BackupWindow(ReplayWindow changes, String snapshot) {
         for (var candidate : candidates) {
             boolean isLast = candidate.equals(candidates.getLast());
             if (snapshots.read(candidate) instanceof SnapshotReader.SnapshotReadResult.UnusableSnapshot(var problem)) {
-                throw new BackupException(problem.summary(), problem.next());
+                BackupDownloadCache.rethrowStoreFailure(problem);
+ throw new BackupException(problem.summary(), problem.next());
             }
             try {
                 var window = logs.findWindow(snapshots.contents(candidate));

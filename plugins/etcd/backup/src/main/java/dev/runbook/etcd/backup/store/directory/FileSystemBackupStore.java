@@ -1,5 +1,8 @@
 package dev.runbook.etcd.backup.store.directory;
 
+import java.nio.file.FileAlreadyExistsException;
+import dev.runbook.engine.formats.io.BulkInputStream;
+import dev.runbook.etcd.backup.store.UnfinishedUpload;
 import dev.runbook.engine.formats.io.DurableFile;
 import dev.runbook.etcd.backup.store.BackupStore;
 import dev.runbook.etcd.backup.store.BackupStoreException;
@@ -44,10 +47,25 @@ public final class FileSystemBackupStore implements BackupStore {
 
     @Override
     public List<StoredObject> list(String prefix) throws BackupStoreException {
-        ObjectNameValidator.validateNamePrefix(prefix);
+        return listFiles(ObjectNameValidator.validateNamePrefix(prefix)).stream()
+                .filter(file -> ObjectNameValidator.isValidObjectName(file.name()))
+                .toList();
+    }
+
+    @Override
+    public List<UnfinishedUpload> listUnfinishedUploads() throws BackupStoreException {
+        return listFiles("").stream().flatMap(file -> UnfinishedUpload.fromPartialFile(file).stream()).toList();
+    }
+
+    @Override
+    public void abortUpload(UnfinishedUpload upload) throws BackupStoreException {
+        deleteFile(root.resolve(upload.id()));
+    }
+
+    private List<StoredObject> listFiles(String prefix) throws BackupStoreException {
         checkParentExists();
         var directory = root.resolve(prefix.substring(0, prefix.lastIndexOf('/') + 1));
-        if (!Files.isDirectory(directory)) {
+        if (Files.isRegularFile(directory)) {
             return List.of();
         }
         try {
@@ -68,7 +86,22 @@ public final class FileSystemBackupStore implements BackupStore {
     public InputStream read(String name) throws BackupStoreException {
         var file = resolveFile(name);
         try {
-            return Files.newInputStream(file);
+            var source = Files.newInputStream(file);
+            return new BulkInputStream() {
+                @Override
+                public int read(byte[] bytes, int offset, int length) throws BackupStoreException {
+                    try {
+                        return source.read(bytes, offset, length);
+                    } catch (IOException e) {
+                        throw translateError("cannot read " + file, e);
+                    }
+                }
+
+                @Override
+                public void close() throws IOException {
+                    source.close();
+                }
+            };
         } catch (IOException e) {
             throw translateError("cannot read " + file, e);
         }
@@ -91,7 +124,10 @@ public final class FileSystemBackupStore implements BackupStore {
 
     @Override
     public void delete(String name) throws BackupStoreException {
-        var file = resolveFile(name);
+        deleteFile(resolveFile(name));
+    }
+
+    private static void deleteFile(Path file) throws BackupStoreException {
         try {
             if (Files.deleteIfExists(file)) {
                 DurableFile.syncParent(file);
@@ -116,7 +152,8 @@ public final class FileSystemBackupStore implements BackupStore {
      */
     private void checkParentExists() throws BackupStoreException {
         var parent = root.resolveSibling(".").normalize();
-        if (!Files.isDirectory(parent)) {
+        // If the directory cannot be examined, the operation itself reports the reason.
+ if (Files.notExists(parent) || Files.isRegularFile(parent)) {
             throw new BackupStoreException(
                     FailureKind.MISSING,
                     "parent directory " + parent + " of store " + root + " does not exist",
@@ -129,6 +166,9 @@ public final class FileSystemBackupStore implements BackupStore {
             case BackupStoreException known -> known;
             case NoSuchFileException _ ->
                 BackupStoreException.forMissingObject(operation + ": no such file or directory");
+            case FileAlreadyExistsException file ->
+                BackupStoreException.forInvalidArgument(
+                        operation + ": " + file.getFile() + " is not a directory", "specify a directory as the store");
             case AccessDeniedException _ ->
                 BackupStoreException.forAccessDenied(
                         operation + ": permission denied",
@@ -147,7 +187,7 @@ public final class FileSystemBackupStore implements BackupStore {
         };
     }
 
-    /** Creates a visitor that skips entries with invalid object names, such as lost+found and unfinished uploads. */
+    /** Creates a visitor that skips directories with invalid object names, such as lost+found. */
     private SimpleFileVisitor<Path> createListingVisitor(String prefix, List<StoredObject> objects) {
         return new SimpleFileVisitor<>() {
             @Override
@@ -161,8 +201,7 @@ public final class FileSystemBackupStore implements BackupStore {
             public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
                 var name = toObjectName(file);
                 if (attributes.isRegularFile()
-                        && name.startsWith(prefix)
-                        && ObjectNameValidator.isValidObjectName(name)) {
+                        && name.startsWith(prefix)) {
                     objects.add(new StoredObject(
                             name,
                             attributes.size(),
@@ -175,7 +214,7 @@ public final class FileSystemBackupStore implements BackupStore {
             public FileVisitResult visitFileFailed(Path file, IOException failure) throws IOException {
                 // A file that was deleted during the listing is not an error.
                 if (failure instanceof NoSuchFileException
-                        || !ObjectNameValidator.isValidObjectName(toObjectName(file))) {
+                        || (!file.equals(root) && !ObjectNameValidator.isValidObjectName(toObjectName(file)))) {
                     return FileVisitResult.CONTINUE;
                 }
                 throw failure;

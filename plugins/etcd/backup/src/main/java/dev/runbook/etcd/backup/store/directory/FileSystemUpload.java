@@ -1,5 +1,6 @@
 package dev.runbook.etcd.backup.store.directory;
 
+import dev.runbook.etcd.backup.store.UnfinishedUpload;
 import dev.runbook.engine.formats.io.BulkOutputStream;
 import dev.runbook.engine.formats.io.DurableFile;
 import dev.runbook.engine.formats.io.OwnerOnly;
@@ -24,8 +25,7 @@ final class FileSystemUpload implements ObjectUpload {
 
     FileSystemUpload(Path file) throws IOException {
         this.file = file;
-        this.partialFile = file.resolveSibling("." + file.getFileName() + ".part-"
-                + UUID.randomUUID().toString().substring(0, 8));
+        this.partialFile = file.resolveSibling(UnfinishedUpload.generatePartialFileName(String.valueOf(file.getFileName())));
         this.channel = FileChannel.open(
                 partialFile, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), OwnerOnly.FILE);
         // Delete the hidden temporary file when the JVM exits, so that Ctrl-C does not leave behind a partial snapshot,

@@ -1,5 +1,11 @@
 package dev.runbook.etcd.backup.store.s3;
 
+import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.List;
+import software.amazon.awssdk.services.s3.model.ServerSideEncryption;
+import software.amazon.awssdk.services.s3.model.S3Object;
 import dev.runbook.engine.transport.shell.TaskWatchdog;
 import dev.runbook.engine.transport.shell.TaskWatchdog.TaskStoppedException;
 import dev.runbook.etcd.backup.store.BackupStoreException;
@@ -28,6 +34,10 @@ record S3Bucket(S3Client client, S3Location location, S3RequestSettings limits, 
         return location.prefix() + objectName;
     }
 
+    String toName(String key) {
+        return key.substring(location.prefix().length());
+    }
+
     /** Returns the URL of an object, or of the whole store if the name is empty. */
     String formatUrl(String objectName) {
         return location.url() + (objectName.isEmpty() ? "" : "/" + objectName);
@@ -48,13 +58,12 @@ record S3Bucket(S3Client client, S3Location location, S3RequestSettings limits, 
     }
 
     /** Sends a request with a body. A socket has no timeout for writing, so a watchdog notices a server that stops reading. */
-    <T> T sendUpload(String objectName, byte[] buffer, int length, BiFunction<S3Client, RequestBody, T> request)
+    <T> T sendUpload(String permission, String objectName, byte[] buffer, int length, BiFunction<S3Client, RequestBody, T> request)
             throws BackupStoreException {
         try {
             return TaskWatchdog.runUntilStalled(
                     limits.callTimeout(),
-                    watchdog -> sendRequest(
-                            "s3:PutObject",
+                    watchdog -> sendRequest(permission,
                             objectName,
                             s3 -> request.apply(s3, toRequestBody(buffer, length, watchdog))));
         } catch (TaskStoppedException e) {
@@ -78,20 +87,67 @@ record S3Bucket(S3Client client, S3Location location, S3RequestSettings limits, 
                 "application/octet-stream");
     }
 
-    void deleteObject(String name) throws BackupStoreException {
+    void deleteObject(String name, Optional<String> version) throws BackupStoreException {
         sendRequest(
-                "s3:DeleteObject",
+                version.isPresent() ? "s3:DeleteObjectVersion" : "s3:DeleteObject",
                 name,
-                s3 -> s3.deleteObject(request -> request.bucket(name()).key(toKey(name))));
+                s3 -> s3.deleteObject(request -> request.bucket(name()).key(toKey(name)).versionId(version.orElse(null))));
+    }
+
+    /**
+     * Fails if S3 Object Lock is seen to protect an object. The deletion of a locked object appears to succeed, but only
+     * adds a delete marker.
+     */
+    void requireUnlocked(String name, Optional<String> version) throws BackupStoreException {
+        var found = headObject(name, version);
+        var until = found.map(HeadObjectResponse::objectLockRetainUntilDate).filter(Instant.now()::isBefore);
+        var held = found.filter(object -> "ON".equals(object.objectLockLegalHoldStatusAsString()));
+        if (until.isPresent() || held.isPresent()) {
+            throw new BackupStoreException(
+                    BackupStoreException.FailureKind.RETAINED,
+                    formatUrl(name) + " is protected by S3 Object Lock"
+                            + until.map(end -> " until " + end).orElse(" because the object has a legal hold"),
+                    until.isPresent()
+                            ? "delete the object after the retention period ends"
+                            : "remove the legal hold from the S3 object before deleting the object");
+        }
+    }
+
+    /** Fails if the URL asks for server-side encryption, and the response to a write does not confirm it. */
+    void requireEncryption(@Nullable ServerSideEncryption confirmed) throws BackupStoreException {
+        if (location.encryption().isPresent() && confirmed == null) {
+            throw BackupStoreException.forInvalidArgument(
+                    "the server of " + location.url() + " ignores sse=" + location.encryption().get()
+                            + ", and does not confirm that it encrypts the data",
+                    S3ErrorTranslator.SSE_HINT);
+        }
+    }
+
+    /** Returns a page of a listing, or fails if the rest of the listing cannot be requested. */
+    static <T> T requireContinuation(T page, @Nullable Boolean truncated, @Nullable String marker) {
+        if (Objects.equals(truncated, true) && (marker == null || marker.isEmpty())) {
+            throw S3Exception.builder()
+                    .statusCode(200)
+                    .awsErrorDetails(AwsErrorDetails.builder()
+                            .errorCode("IncompleteListing")
+                            .errorMessage("the server truncated the listing without a marker for the next page")
+                            .build())
+                    .build();
+        }
+        return page;
     }
 
     /** Returns an object's metadata, or empty if the object does not exist or the credentials may not read it. */
     Optional<HeadObjectResponse> headObject(String name) throws BackupStoreException {
+        return headObject(name, Optional.empty());
+    }
+
+    private Optional<HeadObjectResponse> headObject(String name, Optional<String> version) throws BackupStoreException {
         try {
             return Optional.of(sendRequest(
                     "s3:GetObject",
                     name,
-                    _ -> client.headObject(request -> request.bucket(name()).key(toKey(name)))));
+                    _ -> client.headObject(request -> request.bucket(name()).key(toKey(name)).versionId(version.orElse(null)))));
         } catch (BackupStoreException e) {
             return switch (e.kind()) {
                 case MISSING, DENIED -> Optional.empty();
@@ -107,22 +163,26 @@ record S3Bucket(S3Client client, S3Location location, S3RequestSettings limits, 
      */
     void requireObjectAbsent(String name) throws BackupStoreException {
         var key = toKey(name);
-        var listed = sendRequest("s3:ListBucket", name, _ -> {
+        // Some servers do not list by name, so the key need not be the first one with this prefix.
+        var listed = listKeysIfPermitted(key, 1000);
+        if (listed.isPresent() ? listed.get().contains(key) : headObject(name).isPresent()) {
+            throw BackupStoreException.forExistingObject(formatUrl(name));
+        }
+    }
+
+    Optional<List<String>> listKeysIfPermitted(String prefix, int limit) throws BackupStoreException {
+        return sendRequest("s3:ListBucket", "", _ -> {
             try {
-                var found = client.listObjectsV2(
-                        request -> request.bucket(name()).prefix(key).maxKeys(1));
-                return Optional.of(found.contents().stream()
-                        .anyMatch(object -> object.key().equals(key)));
+                var found = client.listObjectsV2(request ->
+                        request.bucket(name()).prefix(prefix.isEmpty() ? null : prefix).maxKeys(limit));
+                return Optional.of(found.contents().stream().map(S3Object::key).toList());
             } catch (S3Exception e) {
                 if (S3ErrorTranslator.getErrorCode(e).equals("AccessDenied")) {
-                    return Optional.<Boolean>empty();
+                    return Optional.<List<String>>empty();
                 }
                 throw e;
             }
         });
-        if (listed.isPresent() ? listed.get() : headObject(name).isPresent()) {
-            throw BackupStoreException.forExistingObject(formatUrl(name));
-        }
     }
 
     /**
@@ -133,7 +193,7 @@ record S3Bucket(S3Client client, S3Location location, S3RequestSettings limits, 
         try {
             return call.apply("*");
         } catch (S3Exception e) {
-            if (e.statusCode() == 501 || S3ErrorTranslator.getErrorCode(e).equals("NotImplemented")) {
+            if (S3ErrorTranslator.isNotImplemented(e)) {
                 return call.apply(null);
             }
             throw e;

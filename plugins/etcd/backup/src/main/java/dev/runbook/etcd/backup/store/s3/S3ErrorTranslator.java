@@ -1,5 +1,8 @@
 package dev.runbook.etcd.backup.store.s3;
 
+import javax.xml.stream.XMLStreamException;
+import java.nio.charset.StandardCharsets;
+import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import dev.runbook.engine.formats.text.CountFormatter;
 import dev.runbook.etcd.backup.store.BackupStoreException;
 import dev.runbook.etcd.backup.store.BackupStoreException.FailureKind;
@@ -18,7 +21,17 @@ import software.amazon.awssdk.core.useragent.BusinessMetricFeatureId;
 
 /** Converts the failure of an S3 request into a readable message with a hint. */
 record S3ErrorTranslator(S3Location location, AwsCredentialsProvider credentials, String permission, String objectUrl) {
-    private static final Pattern EXPECTED_REGION = Pattern.compile("expecting '([a-z0-9-]+)'");
+    /** Stands for the permission of the requests of a multipart upload, which depends on the server. */
+    static final String MULTIPART_UPLOAD = "multipart upload";
+
+    static final String SSE_HINT = "enable that encryption on the server, or remove sse from the store URL and encrypt the backups with age";
+
+    private static final Pattern EXPECTED_REGION = Pattern.compile("(?:expecting '|<Region>)([A-Za-z0-9._-]+)");
+
+    /** The messages of Garage for a wrong key. Its code is AccessDenied, as for a missing permission or a full quota. */
+    private static final Pattern WRONG_KEY = Pattern.compile("Forbidden: (Invalid signature|No such key).*");
+
+    private static final Pattern FULL = Pattern.compile("quota(exceeded| is reached| exceeded)|StorageFull|no space left", Pattern.CASE_INSENSITIVE);
     private static final Pattern LOCKED =
             Pattern.compile("object lock|worm|retention|retained|legal hold", Pattern.CASE_INSENSITIVE);
 
@@ -40,31 +53,55 @@ record S3ErrorTranslator(S3Location location, AwsCredentialsProvider credentials
      * Returns the server's error code, such as {@code NoSuchBucket}, or an empty string if the response has no body.
      */
     static String getErrorCode(AwsServiceException error) {
-        return Optional.ofNullable(error.awsErrorDetails())
-                .map(details -> details.errorCode())
-                .orElse("");
+        return WRONG_KEY.matcher(getErrorMessage(error)).matches()
+                ? "InvalidCredentials"
+                : Optional.ofNullable(error.awsErrorDetails()).map(AwsErrorDetails::errorCode).orElse("");
+    }
+
+    private static String getErrorMessage(AwsServiceException error) {
+        return Optional.ofNullable(error.awsErrorDetails()).map(AwsErrorDetails::errorMessage).orElse("");
+    }
+
+    static boolean isNotImplemented(AwsServiceException error) {
+        return error.statusCode() == 501 || getErrorCode(error).equals("NotImplemented");
     }
 
     private BackupStoreException fromErrorResponse(AwsServiceException error) {
         var code = getErrorCode(error);
-        var text = Optional.ofNullable(error.awsErrorDetails())
-                .map(details -> details.errorMessage())
-                .orElse("");
+        // Garage repeats an unknown access key, which is the secret key if the user has swapped the two.
+        var text = WRONG_KEY.matcher(getErrorMessage(error)).replaceFirst("$1");
         var message = objectUrl + ": " + (code.isEmpty() ? "HTTP status " + error.statusCode() : code)
                 + (text.isEmpty() ? "" : ": " + text);
         if (error.statusCode() == 301 || error.statusCode() == 307 || code.equals("AuthorizationHeaderMalformed")) {
-            var region = findRegion(error, text);
+            var region = findRegion(error);
+            if (region.isEmpty() && location.endpoint().isPresent() && code.isEmpty()) {
+                return createWrongEndpointError("redirects to " + findHeader(error, "Location").map(url -> url.replaceFirst("\\?.*", "")).orElse("another address"));
+            }
             return BackupStoreException.forInvalidArgument(
                     "bucket " + location.bucket() + " is in "
                             + region.map(name -> "region " + name).orElse("a different region"),
                     "add region=" + region.orElse("REGION") + " to the store URL");
         }
-        if (permission.equals("s3:DeleteObject")
+        if (permission.startsWith("s3:DeleteObject")
                 && LOCKED.matcher(code + " " + text).find()) {
             return new BackupStoreException(
                     FailureKind.RETAINED, message, "wait until the retention period of the object ends");
         }
+        if (error.statusCode() == 507 || FULL.matcher(code + " " + text).find()) {
+            return new BackupStoreException(
+                    FailureKind.OTHER, message, "free up space on the storage server, or increase the quota");
+        }
+        if (code.startsWith("KMS.") || (error.statusCode() == 403 && text.contains("kms:"))) {
+            return BackupStoreException.forAccessDenied(
+                    message,
+                    "check that the KMS key is enabled, and that " + describeCredentials() + " has kms:GenerateDataKey and kms:Decrypt for it");
+        }
         return switch (code) {
+            case "InvalidObjectState" ->
+                new BackupStoreException(
+                        FailureKind.OTHER,
+                        message,
+                        "the object is in an archive storage class; restore it with `aws s3api restore-object`, then try again");
             case "NoSuchBucket" ->
                 new BackupStoreException(
                         FailureKind.MISSING,
@@ -79,7 +116,7 @@ record S3ErrorTranslator(S3Location location, AwsCredentialsProvider credentials
                         "correct the clock of this machine; run `timedatectl` to check whether it is synchronized");
             case "ExpiredToken", "TokenRefreshRequired", "InvalidToken" ->
                 BackupStoreException.forAccessDenied(message, "get new credentials, then try again");
-            case "InvalidAccessKeyId", "SignatureDoesNotMatch" ->
+            case "InvalidAccessKeyId", "SignatureDoesNotMatch", "InvalidCredentials" ->
                 BackupStoreException.forAccessDenied(
                         message, "check the credentials; the server rejected " + describeCredentials());
             case "BadDigest", "InvalidDigest", "XAmzContentSHA256Mismatch", "IncompleteBody" ->
@@ -91,25 +128,34 @@ record S3ErrorTranslator(S3Location location, AwsCredentialsProvider credentials
 
     private BackupStoreException fromHttpStatus(AwsServiceException error, String message) {
         if (error.statusCode() == 401 || error.statusCode() == 403) {
+            var needed = permission.equals(MULTIPART_UPLOAD)
+                    ? "s3:PutObject, and on SeaweedFS also s3:CreateMultipartUpload, s3:UploadPart and s3:CompleteMultipartUpload,"
+                    : "the " + permission + " permission";
             return BackupStoreException.forAccessDenied(
                     message + " (" + permission + ")",
-                    "grant " + describeCredentials() + " the " + permission + " permission on " + location.bucket()
-                            + "/" + location.prefix() + "*");
+                    "grant " + describeCredentials() + " " + needed + " on " + location.bucket()
+                            + (permission.startsWith("s3:ListBucket") ? "" : "/" + location.prefix() + "*"));
+        }
+        if (isNotImplemented(error) && location.encryption().isPresent()) {
+            return BackupStoreException.forInvalidArgument(message, SSE_HINT);
+        }
+        if (error.statusCode() == 413) {
+            return new BackupStoreException(
+                    FailureKind.OTHER, message, "let the proxy in front of the server accept requests of at least 32 MiB");
+        }
+        if (error.statusCode() == 404 && permission.equals("s3:ListBucket") && getErrorCode(error).isEmpty()) {
+            return createWrongEndpointError("answers with HTTP status 404");
         }
         if (error.statusCode() == 404) {
             return BackupStoreException.forMissingObject(objectUrl + " does not exist");
         }
         if (error.statusCode() == 412 || getErrorCode(error).equals("ConditionalRequestConflict")) {
-            return permission.equals("s3:GetObject")
+            return permission.startsWith("s3:GetObject")
                     ? BackupStoreException.forCorruptData(
                             objectUrl + " was replaced while it was being read", "try again")
                     : BackupStoreException.forExistingObject(objectUrl);
         }
-        if (error.statusCode() == 507 || getErrorCode(error).contains("Quota")) {
-            return new BackupStoreException(
-                    FailureKind.OTHER, message, "free up space on the storage server, or increase the quota");
-        }
-        if (error.statusCode() >= 500 || error.isThrottlingException()) {
+        if ((error.statusCode() >= 500 && !isNotImplemented(error)) || error.isThrottlingException()) {
             return BackupStoreException.forUnreachableStore(
                     message + " (" + CountFormatter.format(countAttempts(error), "attempt") + ")",
                     "check the status of the storage server, then try again");
@@ -122,8 +168,18 @@ record S3ErrorTranslator(S3Location location, AwsCredentialsProvider credentials
         return Math.max(1, Optional.ofNullable(failure.numAttempts()).orElse(1));
     }
 
-    private static Optional<String> findRegion(AwsServiceException error, String text) {
-        var expected = EXPECTED_REGION.matcher(text);
+    private BackupStoreException createWrongEndpointError(String symptom) {
+        return BackupStoreException.forInvalidArgument(
+                location.endpoint().map(Object::toString).orElse("AWS") + " " + symptom + " instead of an S3 response",
+                "set endpoint in the store URL to the scheme, host and port of the S3 API");
+    }
+
+    private static Optional<String> findRegion(AwsServiceException error) {
+        var body = Optional.ofNullable(error.awsErrorDetails())
+                .map(AwsErrorDetails::rawResponse)
+                .map(bytes -> new String(bytes.asByteArray(), StandardCharsets.UTF_8))
+                .orElse("");
+        var expected = EXPECTED_REGION.matcher(getErrorMessage(error) + " " + body);
         return expected.find() ? Optional.of(expected.group(1)) : findHeader(error, "x-amz-bucket-region");
     }
 
@@ -161,6 +217,9 @@ record S3ErrorTranslator(S3Location location, AwsCredentialsProvider credentials
                                     + " is valid for the host name"
                             : "if the server certificate is signed by a private CA, add ca=/path/ca.pem to the store"
                                     + " URL");
+        }
+        if (findCause(failure, XMLStreamException.class).filter(cause -> cause.getNestedException() == null).isPresent()) {
+            return createWrongEndpointError("sends something that is not XML");
         }
         if (findCause(failure, UnknownHostException.class).isPresent()) {
             return BackupStoreException.forUnreachableStore(

@@ -1,5 +1,7 @@
 package dev.runbook.etcd.backup.store.s3;
 
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.services.s3.model.ServerSideEncryption;
 import dev.runbook.etcd.backup.store.BackupStoreException;
 import dev.runbook.etcd.backup.store.BackupStoreException.FailureKind;
 import java.util.ArrayDeque;
@@ -33,6 +35,7 @@ final class S3MultipartUpload implements AutoCloseable {
     private final S3Bucket bucket;
     private final String name;
     private final String uploadId;
+ private final @Nullable ServerSideEncryption encryption;
     private final ExecutorService senders = Executors.newVirtualThreadPerTaskExecutor();
     private final Deque<Future<CompletedPart>> inFlight = new ArrayDeque<>();
     private final List<CompletedPart> sent = new ArrayList<>();
@@ -44,7 +47,7 @@ final class S3MultipartUpload implements AutoCloseable {
         this.name = name;
         var location = bucket.location();
         var response = bucket.sendRequest(
-                "s3:PutObject",
+                S3ErrorTranslator.MULTIPART_UPLOAD,
                 name,
                 s3 -> s3.createMultipartUpload(request -> request.bucket(bucket.name())
                         .key(bucket.toKey(name))
@@ -52,6 +55,7 @@ final class S3MultipartUpload implements AutoCloseable {
                         .serverSideEncryption(location.encryption().orElse(null))
                         .ssekmsKeyId(location.kmsKey().orElse(null))));
         this.uploadId = response.uploadId();
+ this.encryption = response.serverSideEncryption();
     }
 
     /** Returns the size in bytes of the part with the given number. Part numbers start at 1. */
@@ -87,7 +91,7 @@ final class S3MultipartUpload implements AutoCloseable {
             sent.add(awaitPart(inFlight.remove()));
         }
         bucket.sendRequest(
-                "s3:PutObject",
+                S3ErrorTranslator.MULTIPART_UPLOAD,
                 name,
                 s3 -> S3Bucket.sendConditionalWrite(
                         condition -> s3.completeMultipartUpload(request -> request.bucket(bucket.name())
@@ -119,8 +123,7 @@ final class S3MultipartUpload implements AutoCloseable {
                             .key(bucket.toKey(name))
                             .uploadId(uploadId));
         } catch (SdkException e) {
-            // Ignore a failed abort. Leftover parts are not listed as objects, and a bucket lifecycle rule can remove
-            // them.
+            // Ignore a failed abort. Pruning removes the leftover parts.
             interrupted |= e instanceof AbortedException;
         }
         if (interrupted) {
@@ -130,7 +133,7 @@ final class S3MultipartUpload implements AutoCloseable {
 
     private CompletedPart uploadPart(int number, byte[] buffer, int length) throws BackupStoreException {
         var md5 = S3Md5.computeChecksum(buffer, length);
-        var response = bucket.sendUpload(
+        var response = bucket.sendUpload(S3ErrorTranslator.MULTIPART_UPLOAD, 
                 name,
                 buffer,
                 length,
@@ -143,7 +146,8 @@ final class S3MultipartUpload implements AutoCloseable {
                                 .overrideConfiguration(bucket::setTransferTimeout),
                         body));
         md5.verifyAgainstEtag(bucket.formatUrl(name), response.eTag(), response.serverSideEncryption());
-        return CompletedPart.builder().partNumber(number).eTag(response.eTag()).build();
+        bucket.requireEncryption(encryption == null ? response.serverSideEncryption() : encryption);
+ return CompletedPart.builder().partNumber(number).eTag(response.eTag()).build();
     }
 
     private CompletedPart awaitPart(Future<CompletedPart> part) throws BackupStoreException {

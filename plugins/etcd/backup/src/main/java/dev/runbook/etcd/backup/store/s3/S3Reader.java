@@ -1,5 +1,6 @@
 package dev.runbook.etcd.backup.store.s3;
 
+import java.util.Optional;
 import dev.runbook.engine.formats.io.BulkInputStream;
 import dev.runbook.engine.transport.shell.wire.Deadline;
 import dev.runbook.etcd.backup.store.BackupStoreException;
@@ -15,6 +16,7 @@ final class S3Reader extends BulkInputStream {
 
     private final S3Bucket bucket;
     private final String name;
+ private final Optional<String> version;
     private final long size;
     private final String etag;
     private ResponseInputStream<GetObjectResponse> stream;
@@ -22,13 +24,14 @@ final class S3Reader extends BulkInputStream {
     private long progressThreshold = MIN_PROGRESS_BYTES;
     private int disconnects;
 
-    S3Reader(S3Bucket bucket, String name) throws BackupStoreException {
+    S3Reader(S3Bucket bucket, String name, Optional<String> version) throws BackupStoreException {
         this.bucket = bucket;
         this.name = name;
+ this.version = version;
         this.stream = bucket.sendRequest(
-                "s3:GetObject",
+                version.isPresent() ? "s3:GetObjectVersion" : "s3:GetObject",
                 name,
-                s3 -> s3.getObject(request -> request.bucket(bucket.name()).key(bucket.toKey(name))));
+                s3 -> s3.getObject(request -> request.bucket(bucket.name()).key(bucket.toKey(name)).versionId(version.orElse(null))));
         this.size = stream.response().contentLength();
         this.etag = stream.response().eTag();
     }
@@ -67,10 +70,10 @@ final class S3Reader extends BulkInputStream {
                     "check the network, then try again");
         }
         stream = bucket.sendRequest(
-                "s3:GetObject",
+                version.isPresent() ? "s3:GetObjectVersion" : "s3:GetObject",
                 name,
                 s3 -> s3.getObject(request -> request.bucket(bucket.name())
-                        .key(bucket.toKey(name))
+                        .key(bucket.toKey(name)).versionId(version.orElse(null))
                         .range("bytes=" + position + "-")
                         .ifMatch(etag)));
         if (stream.response().contentLength() != size - position) {

@@ -1,5 +1,7 @@
 package dev.runbook.etcd.backup.store.s3;
 
+import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
+import dev.runbook.etcd.backup.store.UnfinishedUpload;
 import dev.runbook.engine.transport.shell.TunnelledHttpClient;
 import dev.runbook.etcd.backup.store.BackupStore;
 import dev.runbook.etcd.backup.store.BackupStore.PresignedUrl;
@@ -40,6 +42,9 @@ import software.amazon.awssdk.services.s3.presigner.S3Presigner;
 public final class S3Store implements BackupStore {
     /** The validity period of a presigned URL. A download must start within this time, but may take longer. */
     private static final Duration PRESIGNED_URL_VALIDITY = Duration.ofMinutes(10);
+
+    /** The object that tests the permission to read. It is created only if its absence does not show the answer. */
+    private static final String PROBE = "runbook-read-test";
 
     private final S3Bucket bucket;
 
@@ -87,10 +92,11 @@ public final class S3Store implements BackupStore {
         var listed = bucket.sendRequest(
                 "s3:ListBucket",
                 "",
-                s3 -> s3.listObjectsV2Paginator(request).contents().stream().toList());
-        int nameStart = bucket.location().prefix().length();
+                s3 -> s3.listObjectsV2Paginator(request).stream()
+                        .flatMap(page -> S3Bucket.requireContinuation(page, page.isTruncated(), page.nextContinuationToken()).contents().stream())
+                        .toList());
         return listed.stream()
-                .map(found -> new StoredObject(found.key().substring(nameStart), found.size(), found.lastModified()))
+                .map(found -> new StoredObject(bucket.toName(found.key()), found.size(), found.lastModified()))
                 .filter(found -> ObjectNameValidator.isValidObjectName(found.name()))
                 .sorted(Comparator.comparing(StoredObject::name))
                 .toList();
@@ -98,7 +104,35 @@ public final class S3Store implements BackupStore {
 
     @Override
     public InputStream read(String name) throws BackupStoreException {
-        return new S3Reader(bucket, ObjectNameValidator.validateObjectName(name));
+        return new S3Reader(bucket, ObjectNameValidator.validateObjectName(name), Optional.empty());
+    }
+
+    @Override
+    public InputStream readVersion(StoredObject object) throws BackupStoreException {
+        return new S3Reader(bucket, ObjectNameValidator.validateObjectName(object.name()), object.version());
+    }
+
+    @Override
+    public void checkReadable() throws IOException {
+        try {
+            read(PROBE).close();
+        } catch (BackupStoreException e) {
+            if (e.kind() == FailureKind.MISSING) {
+                return;
+            }
+            if (e.kind() != FailureKind.DENIED || bucket.listKeysIfPermitted("", 1).isPresent()) {
+                throw e;
+            }
+            // AWS also denies the read of a missing object to a key that may not list the whole bucket.
+            try {
+                put(PROBE, new byte[0]);
+            } catch (BackupStoreException refusal) {
+                if (refusal.kind() != FailureKind.ALREADY_EXISTS) {
+                    throw refusal;
+                }
+            }
+            read(PROBE).close();
+        }
     }
 
     @Override
@@ -134,21 +168,36 @@ public final class S3Store implements BackupStore {
     @Override
     public void delete(String name) throws BackupStoreException {
         ObjectNameValidator.validateObjectName(name);
-        // Check for S3 Object Lock first. In a versioned bucket, deleting a locked object appears to succeed, but S3
-        // only adds a delete marker.
-        var found = bucket.headObject(name);
-        var until = found.map(object -> object.objectLockRetainUntilDate()).filter(Instant.now()::isBefore);
-        var held = found.filter(object -> "ON".equals(object.objectLockLegalHoldStatusAsString()));
-        if (until.isPresent() || held.isPresent()) {
-            throw new BackupStoreException(
-                    FailureKind.RETAINED,
-                    bucket.formatUrl(name) + " is protected by S3 Object Lock"
-                            + until.map(end -> " until " + end).orElse(" because the object has a legal hold"),
-                    until.isPresent()
-                            ? "delete the object after the retention period ends"
-                            : "remove the legal hold from the S3 object before deleting the object");
-        }
-        bucket.deleteObject(name);
+        bucket.requireUnlocked(name, Optional.empty());
+        bucket.deleteObject(name, Optional.empty());
+    }
+
+    @Override
+    public boolean isVersioned(String name) throws BackupStoreException {
+        return bucket.headObject(ObjectNameValidator.validateObjectName(name))
+                .map(HeadObjectResponse::versionId)
+                .filter(version -> !version.equals("null"))
+                .isPresent();
+    }
+
+    @Override
+    public List<StoredObject> listEarlierVersions(String prefix) throws BackupStoreException {
+        return new S3Leftovers(bucket).listEarlierVersions(ObjectNameValidator.validateNamePrefix(prefix));
+    }
+
+    @Override
+    public void deleteEarlierVersions(String name) throws BackupStoreException {
+        new S3Leftovers(bucket).deleteEarlierVersions(ObjectNameValidator.validateObjectName(name));
+    }
+
+    @Override
+    public List<UnfinishedUpload> listUnfinishedUploads() throws BackupStoreException {
+        return new S3Leftovers(bucket).listUnfinishedUploads();
+    }
+
+    @Override
+    public void abortUpload(UnfinishedUpload upload) throws BackupStoreException {
+        new S3Leftovers(bucket).abortUpload(upload);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.runbook.etcd.backup.store.s3;
 
+import java.util.Optional;
 import dev.runbook.engine.formats.io.BulkOutputStream;
 import dev.runbook.etcd.backup.store.BackupStoreException;
 import dev.runbook.etcd.backup.store.BackupStoreException.FailureKind;
@@ -85,7 +86,7 @@ final class S3Upload implements ObjectUpload {
         } catch (BackupStoreException e) {
             // Check whether the object was stored despite the error. If the response to a successful upload is lost,
             // the retry fails because the first attempt has already created the object.
-            if (e.kind() == FailureKind.DAMAGED || !isPublished()) {
+            if (e.kind() == FailureKind.DAMAGED || e.kind() == FailureKind.INVALID || !isPublished()) {
                 throw e;
             }
         }
@@ -104,7 +105,7 @@ final class S3Upload implements ObjectUpload {
     private void uploadInSingleRequest() throws BackupStoreException {
         var location = bucket.location();
         var md5 = S3Md5.computeChecksum(buffer, filled);
-        var response = bucket.sendUpload(
+        var response = bucket.sendUpload("s3:PutObject", 
                 name,
                 buffer,
                 filled,
@@ -120,6 +121,7 @@ final class S3Upload implements ObjectUpload {
                         body)));
         try {
             md5.verifyAgainstEtag(bucket.formatUrl(name), response.eTag(), response.serverSideEncryption());
+ bucket.requireEncryption(response.serverSideEncryption());
         } catch (BackupStoreException e) {
             deleteObjectIfFromThisUpload();
             throw e;
@@ -132,7 +134,7 @@ final class S3Upload implements ObjectUpload {
      */
     private void verifyStoredObject() throws BackupStoreException {
         var stored = bucket.headObject(name);
-        if (stored.isPresent() && !isFromThisUpload(stored.get())) {
+        if (stored.flatMap(S3Upload::findUploadId).filter(other -> !other.equals(id)).isPresent()) {
             throw BackupStoreException.forExistingObject(bucket.formatUrl(name));
         }
         if (stored.isPresent() && stored.get().contentLength() != total) {
@@ -145,15 +147,25 @@ final class S3Upload implements ObjectUpload {
     }
 
     private boolean isFromThisUpload(HeadObjectResponse stored) {
-        // The SDK keeps the case of a metadata name, which servers and proxies may change.
+        return findUploadId(stored).equals(Optional.of(id));
+    }
+
+    /** Servers and proxies may change the case of a metadata name, or drop the metadata. */
+    private static Optional<String> findUploadId(HeadObjectResponse stored) {
         return stored.metadata().entrySet().stream()
-                .anyMatch(entry -> entry.getKey().equalsIgnoreCase(UPLOAD_ID_KEY) && entry.getValue().equals(id));
+                .filter(entry -> entry.getKey().equalsIgnoreCase(UPLOAD_ID_KEY))
+                .map(Map.Entry::getValue)
+                .findFirst();
     }
 
     /** Deletes the object if this upload created it, so that a corrupt object does not remain in the store. */
-    private void deleteObjectIfFromThisUpload() throws BackupStoreException {
-        if (bucket.headObject(name).filter(this::isFromThisUpload).isPresent()) {
-            bucket.deleteObject(name);
+    private void deleteObjectIfFromThisUpload() {
+        try {
+            if (bucket.headObject(name).filter(this::isFromThisUpload).isPresent()) {
+                bucket.deleteObject(name, Optional.empty());
+            }
+        } catch (BackupStoreException e) {
+            // A writer needs no permission to delete. The caller reports the real cause, and pruning removes the object.
         }
     }
 

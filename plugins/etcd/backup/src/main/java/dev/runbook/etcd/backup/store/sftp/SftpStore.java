@@ -1,5 +1,6 @@
 package dev.runbook.etcd.backup.store.sftp;
 
+import dev.runbook.etcd.backup.store.UnfinishedUpload;
 import dev.runbook.engine.formats.io.BulkInputStream;
 import dev.runbook.etcd.backup.store.BackupStore;
 import dev.runbook.etcd.backup.store.BackupStoreException;
@@ -47,7 +48,22 @@ public final class SftpStore implements BackupStore {
 
     @Override
     public List<StoredObject> list(String prefix) throws BackupStoreException {
-        ObjectNameValidator.validateNamePrefix(prefix);
+        return listFiles(ObjectNameValidator.validateNamePrefix(prefix)).stream()
+                .filter(file -> ObjectNameValidator.isValidObjectName(file.name()))
+                .toList();
+    }
+
+    @Override
+    public List<UnfinishedUpload> listUnfinishedUploads() throws BackupStoreException {
+        return listFiles("").stream().flatMap(file -> UnfinishedUpload.fromPartialFile(file).stream()).toList();
+    }
+
+    @Override
+    public void abortUpload(UnfinishedUpload upload) throws BackupStoreException {
+        deleteFile(upload.id());
+    }
+
+    private List<StoredObject> listFiles(String prefix) throws BackupStoreException {
         try {
             var found = new ArrayList<StoredObject>();
             var directory = prefix.substring(0, prefix.lastIndexOf('/') + 1);
@@ -64,12 +80,12 @@ public final class SftpStore implements BackupStore {
     }
 
     /**
-     * Recursively lists the objects in a subdirectory of the store. The directory name is empty or ends with a slash.
+     * Recursively lists the files in a subdirectory of the store. The directory name is empty or ends with a slash.
      */
     private void collectObjects(String directory, List<StoredObject> found) throws IOException {
         try (var listing = connection.getOrOpenEngine().openDir(toRemotePath(directory))) {
             for (var entry : listing.scan(
-                    (RemoteResourceFilter) entry -> ObjectNameValidator.isValidObjectName(entry.getName()))) {
+                    (RemoteResourceFilter) entry -> entry.isRegularFile() ||  ObjectNameValidator.isValidObjectName(entry.getName()))) {
                 var name = directory + entry.getName();
                 if (entry.isDirectory()) {
                     collectObjects(name + "/", found);
@@ -114,8 +130,12 @@ public final class SftpStore implements BackupStore {
 
     @Override
     public void delete(String name) throws BackupStoreException {
+        deleteFile(ObjectNameValidator.validateObjectName(name));
+    }
+
+    private void deleteFile(String name) throws BackupStoreException {
         try {
-            connection.getOrOpenEngine().remove(toRemotePath(ObjectNameValidator.validateObjectName(name)));
+            connection.getOrOpenEngine().remove(toRemotePath(name));
         } catch (IOException e) {
             if (!SftpConnection.isFileNotFoundError(e)) {
                 throw SftpConnection.translateError("cannot delete " + formatObjectUrl(name), e);

@@ -1,5 +1,6 @@
 package dev.runbook.etcd.backup.store.sftp;
 
+import dev.runbook.etcd.backup.store.UnfinishedUpload;
 import dev.runbook.engine.formats.io.BulkOutputStream;
 import dev.runbook.etcd.backup.store.BackupStoreException;
 import dev.runbook.etcd.backup.store.ObjectUpload;
@@ -41,8 +42,7 @@ final class SftpUpload implements ObjectUpload {
         this.objectUrl = objectUrl;
         this.path = path;
         var nameStart = path.lastIndexOf('/') + 1;
-        this.partialPath = path.substring(0, nameStart) + "." + path.substring(nameStart) + ".part-"
-                + UUID.randomUUID().toString().substring(0, 8);
+        this.partialPath = path.substring(0, nameStart) + UnfinishedUpload.generatePartialFileName(path.substring(nameStart));
         this.file = SftpFile.create(connection.getOrOpenEngine(), partialPath);
         this.bytes = new BufferedOutputStream(
                 new ChunkingOutputStream(file.new RemoteFileOutputStream(0, IN_FLIGHT)), CHUNK);

@@ -1,5 +1,8 @@
 package dev.runbook.etcd.backup.store.s3;
 
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+import java.util.List;
+import java.util.HashMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.LocalS3;
@@ -53,6 +56,35 @@ abstract class S3ContractTest extends StoreContractTest {
         try (var store = S3Store.open(server.url("prod").replace("backups", "no-such-bucket"), server.environment())) {
             assertThat(failureKindOf(() -> store.create("one").close())).isEqualTo(FailureKind.MISSING);
             assertThat(failureKindOf(() -> store.list(""))).isEqualTo(FailureKind.MISSING);
+        }
+    }
+
+    @Test
+    void blamesCredentialsForWrongKey() throws Exception {
+        for (var variable : server.environment().keySet()) {
+            var variables = new HashMap<>(server.environment());
+            variables.put(variable, "mistyped-secret");
+            try (var store = S3Store.open(server.url(prefix), variables)) {
+                var failure = catchThrowableOfType(BackupStoreException.class, () -> store.create("one").close());
+                assertThat(failure.hint()).startsWith("check the credentials");
+                assertThat(failure).hasMessageNotContaining("mistyped");
+            }
+        }
+    }
+
+    /** Only SeaweedFS encrypts without further configuration. */
+    @Test
+    void storesNothingWithoutRequestedEncryption() throws Exception {
+        try (var store = S3Store.open(server.url(prefix) + "&sse=AES256", server.environment())) {
+            for (int size : List.of(1, 17 << 20)) {
+                if (product == LocalS3.Product.SEAWEEDFS) {
+                    store.put("size-" + size, new byte[size]);
+                } else {
+                    var failure = catchThrowableOfType(BackupStoreException.class, () -> store.put("one", new byte[size]));
+                    assertThat(failure.hint()).contains("remove sse");
+                    assertThat(store.list("")).isEmpty();
+                }
+            }
         }
     }
 

@@ -113,6 +113,11 @@ class S3FaultsTest {
         "404, NoSuchBucket, It does not exist, MISSING, bucket backups",
         "400, AuthorizationHeaderMalformed, the region 'us-east-1' is wrong; expecting 'eu-west-1', INVALID,"
                 + " region=eu-west-1",
+        "400, AuthorizationHeaderMalformed, scope</Message><Region>garage</Region><Message>, INVALID, region=garage",
+        "403, AccessDenied, Forbidden: Invalid signature, DENIED, check the credentials",
+        "403, AccessDenied, Forbidden: Bucket size quota is reached, OTHER, free up space",
+        "403, AccessDenied, not authorized to perform: kms:GenerateDataKey, DENIED, KMS key",
+        "413, EntityTooLarge, Too large, OTHER, proxy",
         "301, PermanentRedirect, Use another endpoint, INVALID, region=REGION",
         "507, QuotaExceeded, Bucket is full, OTHER, free up space",
         "400, BadDigest, The MD5 did not match, DAMAGED, BadDigest"
@@ -136,6 +141,49 @@ class S3FaultsTest {
             return true;
         });
         assertThat(assertUploadFails(length).kind()).isEqualTo(FailureKind.DAMAGED);
+    }
+
+    @Test
+    void namesPermissionsOfRefusedMultipartUpload() {
+        server.injectFault("POST uploads", 1, FaultyS3.error(403, "AccessDenied", "Access Denied."));
+        var failure = assertUploadFails(LARGE);
+        assertThat(failure).hasMessageContaining("multipart upload");
+        assertThat(failure.hint()).contains("s3:CreateMultipartUpload");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "<ListBucketResult><IsTruncated>true</IsTruncated></ListBucketResult>, truncated the listing",
+        "<html><br></html>, instead of an S3 response"
+    })
+    void rejectsListingThatMayLackObjects(String body, String message) {
+        server.injectFault("GET list-type", 99, exchange -> {
+            FaultyS3.respond(exchange, 200, body);
+            return true;
+        });
+        assertThat(catchThrowableOfType(BackupStoreException.class, () -> store.list(""))).hasMessageContaining(message);
+    }
+
+    /** AWS hides the absence of an object from a key that may not list the bucket. */
+    @Test
+    void acceptsKeyThatMayReadButNotList() throws IOException {
+        var denial = FaultyS3.error(403, "AccessDenied", "No");
+        server.injectFault("GET", 99, exchange -> !server.objects.containsKey(exchange.getRequestURI().getPath().replace("/backups/", "")) && denial.respond(exchange));
+        store.checkReadable();
+
+        server.injectFault("GET", 99, denial);
+        assertThat(catchThrowableOfType(BackupStoreException.class, store::checkReadable).hint()).contains("s3:GetObject");
+    }
+
+    @Test
+    void acceptsUploadWhoseMetadataTheServerDrops() throws Exception {
+        server.injectFault("HEAD", 99, exchange -> {
+            exchange.getResponseHeaders().set("Content-Length", String.valueOf(SMALL));
+            FaultyS3.respond(exchange, 200, "");
+            return true;
+        });
+        upload("new", SMALL);
+        assertStoredIntact(SMALL);
     }
 
     @Test
@@ -163,7 +211,7 @@ class S3FaultsTest {
             var bucket = stalled.bucket();
             assertThat(catchThrowableOfType(
                             BackupStoreException.class,
-                            () -> bucket.sendUpload(
+                            () -> bucket.sendUpload("s3:PutObject", 
                                     "new",
                                     content,
                                     content.length,

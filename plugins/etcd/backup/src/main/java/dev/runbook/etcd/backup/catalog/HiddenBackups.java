@@ -1,0 +1,107 @@
+package dev.runbook.etcd.backup.catalog;
+
+import dev.runbook.engine.crypto.AllowedSigners;
+import dev.runbook.engine.formats.text.CountFormatter;
+import dev.runbook.etcd.backup.BackupName;
+import dev.runbook.etcd.backup.StreamDigest;
+import dev.runbook.etcd.backup.store.BackupStore;
+import dev.runbook.etcd.backup.store.BackupStoreException;
+import dev.runbook.etcd.backup.store.StoredObject;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/**
+ * Finds the backups whose objects were deleted or overwritten, but remain as earlier versions in a versioned bucket.
+ * Backups are never changed, so the oldest version of each object is the original.
+ */
+public record HiddenBackups(BackupStore store, Optional<AllowedSigners> signers, Instant now) {
+    /**
+     * Returns the hidden backups that have a complete snapshot, grouped by cluster. A refusal of the store is only a
+     * note, because it must not block the use of the other backups.
+     */
+    public List<ClusterBackupCatalog> find(String prefix, Instant since, Consumer<String> notes) throws IOException {
+        try {
+            var earlier = store.listEarlierVersions(prefix).stream()
+                    .filter(version -> BackupStoreObject.fromStoredObject(version)
+                            
+                            .filter(object -> !object.backup().taken().isBefore(since))
+                            .isPresent())
+                    .toList();
+            if (earlier.isEmpty()) {
+                return List.of();
+            }
+            // A check result may describe the objects that have replaced the originals.
+            var listed = BackupCatalog.groupByBackup(selectOriginals(earlier, store.list(prefix)).stream()
+                    .filter(object -> !BackupStoreObject.isCheckResult(object)).toList());
+            listed.values().removeIf(objects -> objects.stream()
+                    .allMatch(object -> object.stored().version().isEmpty()));
+            var authenticator = new ManifestAuthenticator(signers, Optional.empty());
+            return BackupCatalog.read(store, authenticator, listed, now).clusters().stream()
+                    .map(cluster -> new ClusterBackupCatalog(
+                            cluster.name(),
+                            cluster.backups().stream()
+                                    .filter(Backup::hasCompleteSnapshot)
+                                    .toList(),
+                            List.of())).filter(cluster -> !cluster.backups().isEmpty()).toList();
+        } catch (BackupStoreException e) {
+            notes.accept("cannot look for deleted backups among the earlier versions of objects: " + e.getMessage()
+                    + "; if the bucket is versioned, " + e.hint());
+            return List.of();
+        }
+    }
+
+    List<Backup> list(String prefix, Instant since, Consumer<String> notes) throws IOException {
+        return find(prefix, since, notes).stream()
+                .flatMap(cluster -> cluster.backups().stream())
+                .toList();
+    }
+
+    /** Reports the hidden backups that are not older than the selected backup, and returns whether there are any. */
+    boolean mention(Optional<Backup> selected, Consumer<String> notes) throws IOException {
+        var hidden = list(
+                selected.map(backup -> backup.resolveObjectName(backup.name().cluster() + "-"))
+                        .orElse(""),
+                selected.map(backup -> backup.name().taken()).orElse(Instant.EPOCH),
+                notes);
+        hidden.stream()
+                .max(Comparator.comparing(Backup::name, BackupName.OLDEST_FIRST))
+                .map(newest -> newest.resolveObjectName(newest.name().baseName()))
+                .ifPresent(newest -> notes.accept("the backup " + newest
+                        + (hidden.size() == 1
+                                ? " was"
+                                : " and " + CountFormatter.format(hidden.size() - 1, "older backup") + " were")
+                        + " deleted or overwritten, but the store has the earlier versions of the objects. To use"
+                        + " those versions, select the backup by name"));
+ return !hidden.isEmpty();
+    }
+
+    /** Returns whether a backup has all its parts with the right content. Downloads the data to find out. */
+    boolean isIntact(Backup backup) throws IOException {
+        if (backup.findProblem().isPresent()) {
+            return false;
+        }
+        for (var part : backup.parts()) {
+            var digest =
+                    StreamDigest.digestAndClose(store.readVersion(part.data().orElseThrow()));
+            if (!digest.sha256()
+                    .equalsIgnoreCase(
+                            part.parsedManifest().orElseThrow().stored().sha256())) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Returns the oldest version of each object, sorted by name. */
+    static List<StoredObject> selectOriginals(List<StoredObject> earlier, List<StoredObject> current) {
+        var originals = new TreeMap<String, StoredObject>();
+        earlier.forEach(object -> originals.putIfAbsent(object.name(), object));
+        current.forEach(object -> originals.putIfAbsent(object.name(), object));
+        return List.copyOf(originals.values());
+    }
+}

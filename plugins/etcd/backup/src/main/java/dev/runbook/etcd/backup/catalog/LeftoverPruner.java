@@ -1,0 +1,171 @@
+package dev.runbook.etcd.backup.catalog;
+
+import java.util.stream.Collectors;
+import dev.runbook.engine.crypto.AllowedSigners;
+import dev.runbook.etcd.backup.catalog.BackupJsonOutput.BackupLeftover;
+import dev.runbook.etcd.backup.catalog.BackupJsonOutput.LeftoverKind;
+import dev.runbook.etcd.backup.retention.RetentionEvaluator;
+import dev.runbook.etcd.backup.retention.RetentionPolicy;
+import dev.runbook.etcd.backup.store.BackupStore;
+import dev.runbook.etcd.backup.store.BackupStoreException;
+import dev.runbook.etcd.backup.store.BackupStoreException.FailureKind;
+import dev.runbook.etcd.backup.store.StoredObject;
+import dev.runbook.etcd.backup.store.UnfinishedUpload;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Reports and prunes the data that uses space although a listing omits it: earlier versions and unfinished uploads.
+ *
+ * @param deletes whether to delete anything, instead of only reporting the decisions
+ */
+public record LeftoverPruner(
+        BackupStore store, boolean deletes, Instant now, Consumer<BackupLeftover> results, Consumer<String> notes) {
+
+    /** Reports the earlier versions of each backup as kept. */
+    public void keepEarlierVersions(String reason) throws BackupStoreException {
+        List<StoredObject> earlier;
+        try {
+            earlier = store.listEarlierVersions("");
+        } catch (BackupStoreException e) {
+            reportDenial("earlier versions of objects", e);
+            return;
+        }
+        BackupCatalog.groupByBackup(earlier)
+                .forEach((backup, objects) -> report(
+                        LeftoverKind.EARLIER_VERSIONS,
+                        backup.name().baseName(),
+                        Optional.of(sumSizes(objects)),
+                        true,
+                        reason));
+    }
+
+    /**
+     * Deletes the earlier versions of the backups that the policy would not keep even if nobody had deleted them. After an
+     * attacker has emptied the bucket, a scheduled pruning must not destroy the last copies.
+     *
+     * @param named the backups to delete even if the policy keeps them
+     * @param pending the objects that a dry run would have turned into earlier versions
+     */
+    public void pruneEarlierVersions(
+            RetentionPolicy policy, List<String> named, Optional<AllowedSigners> signers, List<StoredObject> pending)
+            throws IOException {
+        var earlier = new ArrayList<>(store.listEarlierVersions(""));
+        earlier.addAll(pending);
+        var current = new HashSet<>(store.list(""));
+        pending.forEach(current::remove);
+        var visible = current.stream().map(StoredObject::name).collect(Collectors.toSet());
+        var versions = earlier.stream()
+                .flatMap(version -> BackupStoreObject.fromStoredObject(version).stream())
+                .collect(Collectors.groupingBy(version -> version.stored().name()));
+        var catalog = BackupCatalog.read(
+                store,
+                new ManifestAuthenticator(signers, Optional.of(store.url())),
+                BackupCatalog.groupByBackup(HiddenBackups.selectOriginals(earlier, List.copyOf(current))),
+                now);
+        for (var cluster : catalog.clusters()) {
+            var decisions = new ArrayList<BackupPruner.PruneDecision>();
+            for (var decision : new BackupPruner(cluster).decideWhichBackupsToKeep(policy, named, now)) {
+                boolean isVisible = decision.backup().objects().stream()
+                        .anyMatch(object -> visible.contains(object.name()) && !BackupStoreObject.isCheckResult(object));
+                decisions.add(
+                        isVisible && !decision.kept()
+                                ? new BackupPruner.PruneDecision(decision.backup(), true, "the backup is not deleted")
+                                : decision);
+            }
+            cluster.removed()
+                    .forEach(checks -> decisions.add(new BackupPruner.PruneDecision(checks, false, "check results")));
+            // Backups with the same time may share the objects that have no revision.
+            var needed = new HashSet<String>();
+            decisions.stream()
+                    .filter(BackupPruner.PruneDecision::kept)
+                    .forEach(decision -> decision.backup().objects().forEach(object -> needed.add(object.name())));
+            for (var decision : decisions) {
+                var objects = decision.backup().objects().stream()
+                        .filter(object -> decision.kept() || !needed.contains(object.name()))
+                        .flatMap(object -> versions.getOrDefault(object.name(), List.of()).stream())
+                        .toList();
+                if (!objects.isEmpty()) {
+                    deleteVersions(decision, objects);
+                }
+            }
+        }
+    }
+
+    private void deleteVersions(BackupPruner.PruneDecision decision, List<BackupStoreObject> objects)
+            throws BackupStoreException {
+        var name = decision.backup().name().baseName();
+        var left = new ArrayList<>(objects);
+        left.sort(BackupPruner.DELETION_ORDER);
+        
+        try {
+            while (deletes && !decision.kept() && !left.isEmpty()) {
+                var object = left.getFirst().stored().name();
+                store.deleteEarlierVersions(object);
+                left.removeIf(version -> version.stored().name().equals(object));
+            }
+        } catch (BackupStoreException e) {
+            if (e.kind() != FailureKind.RETAINED) {
+                throw e;
+            }
+            var reason = String.valueOf(e.getMessage());
+            report(LeftoverKind.EARLIER_VERSIONS, name, Optional.of(sumSizes(left)), true, reason);
+            return;
+        }
+        report(LeftoverKind.EARLIER_VERSIONS, name, Optional.of(sumSizes(objects)), decision.kept(), decision.reason());
+    }
+
+    /** Aborts the uploads of backups that have made no progress for a day. Other uploads may be another writer's. */
+    public void pruneUnfinishedUploads() throws BackupStoreException {
+        List<UnfinishedUpload> uploads;
+        try {
+            uploads = store.listUnfinishedUploads();
+        } catch (BackupStoreException e) {
+            reportDenial("unfinished uploads", e);
+            return;
+        }
+        var limit = now.minus(RetentionEvaluator.MAX_UPLOAD_DURATION);
+        for (var upload : uploads) {
+            if (BackupStoreObject.fromStoredObject(new StoredObject(upload.name(), 0, now))
+                    .isEmpty()) {
+                continue;
+            }
+            boolean kept = upload.lastWrite().filter(limit::isAfter).isEmpty();
+            var reason = kept ? "the upload may still be in progress" : "no progress for more than a day";
+            try {
+                if (deletes && !kept) {
+                    store.abortUpload(upload);
+                }
+            } catch (BackupStoreException e) {
+                if (e.kind() != FailureKind.DENIED) {
+                    throw e;
+                }
+                kept = true;
+                reason = e.getMessage() + "; " + e.hint();
+            }
+            report(LeftoverKind.UNFINISHED_UPLOAD, upload.name(), upload.size(), kept, reason);
+        }
+    }
+
+    private void report(LeftoverKind kind, String name, Optional<Long> bytes, boolean kept, String reason) {
+        results.accept(new BackupLeftover(kind, name, bytes, kept, reason, deletes && !kept));
+    }
+
+    private void reportDenial(String subject, BackupStoreException failure) throws BackupStoreException {
+        if (failure.kind() != FailureKind.DENIED) {
+            throw failure;
+        }
+        notes.accept("cannot check whether " + subject + " use space: " + failure.getMessage() + "; " + failure.hint());
+    }
+
+    
+
+    private static long sumSizes(List<BackupStoreObject> objects) {
+        return objects.stream().mapToLong(object -> object.stored().size()).sum();
+    }
+}
