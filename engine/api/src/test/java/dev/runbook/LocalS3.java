@@ -87,11 +87,10 @@ public final class LocalS3 implements AutoCloseable {
     /** Creates a key of MinIO that has only permissions such as {@code GetObject}, and returns its variables. */
     public Map<String, String> createKey(String... actions) throws IOException {
         var name = "key-" + Integer.toHexString(List.of(actions).hashCode());
-        var policy = Files.writeString(
-                directory.resolve(name + ".json"),
-                """
+        var policy = Files.writeString(directory.resolve(name + ".json"), """
                 {"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Action": [%s], "Resource": ["arn:aws:s3:::*"]}]}
-                """.formatted(Stream.of(actions).map("\"s3:%s\""::formatted).collect(joining(", "))));
+                """.formatted(
+                        Stream.of(actions).map("\"s3:%s\""::formatted).collect(joining(", "))));
         run("mc", "admin", "user", "add", "m", name, SECRET_KEY);
         run("mc", "admin", "policy", "create", "m", name, policy.toString());
         run("mc", "admin", "policy", "attach", "m", name, "--user", name);
@@ -123,12 +122,18 @@ public final class LocalS3 implements AutoCloseable {
         return switch (product) {
             case MINIO -> {
                 variables.putAll(Map.of(
-                        "MINIO_ROOT_USER", ACCESS_KEY,
-                        "MINIO_ROOT_PASSWORD", SECRET_KEY,
-                        "MINIO_UPDATE", "off",
-                        "MINIO_BROWSER", "off",
-                        "MC_UPDATE", "off",
-                        "MC_HOST_m", "http://" + ACCESS_KEY + ":" + SECRET_KEY + "@" + address));
+                        "MINIO_ROOT_USER",
+                        ACCESS_KEY,
+                        "MINIO_ROOT_PASSWORD",
+                        SECRET_KEY,
+                        "MINIO_UPDATE",
+                        "off",
+                        "MINIO_BROWSER",
+                        "off",
+                        "MC_UPDATE",
+                        "off",
+                        "MC_HOST_m",
+                        "http://" + ACCESS_KEY + ":" + SECRET_KEY + "@" + address));
                 yield List.of(binaries + "/minio", "server", data.toString(), "--address", address);
             }
             case RCLONE -> {
@@ -153,7 +158,8 @@ public final class LocalS3 implements AutoCloseable {
                     [s3_api]
                     s3_region = "us-east-1"
                     api_bind_addr = "%4$s"
-                    """.formatted(data, LocalPorts.freePort(), SECRET_KEY, address));
+                    """.formatted(
+                                data, LocalPorts.freePort(), SECRET_KEY, address));
                 variables.putAll(Map.of("GARAGE_CONFIG_FILE", file.toString(), "RUST_LOG", "warn"));
                 yield List.of(binaries + "/garage", "server");
             }

@@ -1,6 +1,5 @@
 package dev.runbook.cli.apply;
 
-import dev.runbook.etcd.backup.catalog.BackupDownloadCache;
 import dev.runbook.api.model.Problem;
 import dev.runbook.cli.inventory.FactGatheringProgress;
 import dev.runbook.cli.terminal.ExitCode;
@@ -15,6 +14,7 @@ import dev.runbook.engine.formats.text.CountFormatter;
 import dev.runbook.engine.runtime.plan.Plan;
 import dev.runbook.engine.runtime.plan.UnreachableHostPolicy;
 import dev.runbook.engine.transport.NodeSet;
+import dev.runbook.etcd.backup.catalog.BackupDownloadCache;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -105,11 +105,14 @@ public final class PlanningProgressPrinter implements PlanListener {
             onProblems(refusal.problems());
         }
         long errors = refusal.problems().stream().filter(Problem::isError).count();
-        boolean storeFailed = refusal.problems().stream().anyMatch(problem -> problem.code().equals(BackupDownloadCache.STORE_ACCESS_FAILED));
+        boolean storeFailed = refusal.problems().stream()
+                .anyMatch(problem -> problem.code().equals(BackupDownloadCache.STORE_ACCESS_FAILED));
         return printRunBlockedError(
                 CountFormatter.format(errors, "problem blocks", "problems block") + " the run; nothing was changed"
                         + describeProbeCaveat(),
-                refusal instanceof PlanResult.PreflightFailure || storeFailed ? ExitCode.PREFLIGHT : ExitCode.BAD_INPUT);
+                refusal instanceof PlanResult.PreflightFailure || storeFailed
+                        ? ExitCode.PREFLIGHT
+                        : ExitCode.BAD_INPUT);
     }
 
     /** Prints the errors of a check that follows the planning, and returns the exit status. */

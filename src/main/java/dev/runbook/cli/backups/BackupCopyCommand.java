@@ -11,8 +11,10 @@ import dev.runbook.etcd.backup.catalog.BackupCopier;
 import dev.runbook.etcd.backup.catalog.BackupException;
 import dev.runbook.etcd.backup.catalog.BackupJsonOutput;
 import dev.runbook.etcd.backup.catalog.DownloadProgressReporter;
+import dev.runbook.etcd.backup.catalog.HiddenBackups;
 import dev.runbook.etcd.backup.store.BackupStore;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -73,11 +75,15 @@ final class BackupCopyCommand implements Callable<Integer> {
         var result = ExitCode.DONE;
         try (var source = access.openStore(from)) {
             var copier = new BackupCopier(source, target, new DownloadProgressReporter(terminal::printNote));
-            for (var cluster : BackupCatalog.read(
-                            source,
-                            access.readAllowedSigners(),
-                            environment.clock().instant())
-                    .clusters()) {
+            var hidden = new HiddenBackups(
+                    source, access.readAllowedSigners(), environment.clock().instant());
+            var clusters =
+                    BackupCatalog.read(source, hidden.signers(), hidden.now()).clusters();
+            if (clusters.stream()
+                    .allMatch(cluster -> cluster.findNewestCompleteBackup().isEmpty())) {
+                hidden.mention(Optional.empty(), terminal::printNote);
+            }
+            for (var cluster : clusters) {
                 for (var backup : cluster.backups()) {
                     if (backup.findProblem().isPresent()) {
                         terminal.printNote("skipping " + backup.name().baseName() + ": "

@@ -22,7 +22,8 @@ final class BackupFormatter {
                 backup.determineIntegrityStatus(),
                 backup.findProblem(),
                 backup.parts().stream().map(BackupPart::name).toList(),
-                backup.futureDated(), backup.isHidden());
+                backup.futureDated(),
+                backup.isHidden());
     }
 
     static BackupJsonOutput toJsonLine(BackupCheckResult check) {
@@ -60,7 +61,8 @@ final class BackupFormatter {
     }
 
     static String describeIntegrityStatus(Backup backup) {
-        return (backup.isHidden() ? "deleted or overwritten, only earlier versions remain; " : "") + (backup.futureDated() ? "the backup is dated in the future; " : "")
+        return (backup.isHidden() ? "deleted or overwritten, only earlier versions remain; " : "")
+                + (backup.futureDated() ? "the backup is dated in the future; " : "")
                 + switch (backup.determineIntegrityStatus()) {
                     case INCOMPLETE -> "incomplete: " + backup.findProblem().orElse("");
                     case CHECK_FAILED ->

@@ -1,10 +1,5 @@
 package dev.runbook.cli.backups;
 
-import dev.runbook.etcd.backup.store.BackupStore;
-import dev.runbook.etcd.backup.catalog.BackupJsonOutput.LeftoverKind;
-import dev.runbook.etcd.backup.catalog.BackupJsonOutput.BackupLeftover;
-import dev.runbook.etcd.backup.catalog.LeftoverPruner;
-import dev.runbook.etcd.backup.catalog.Backup;
 import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.options.OptionValues;
 import dev.runbook.cli.terminal.ExitCode;
@@ -12,16 +7,24 @@ import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.formats.text.ByteSizeFormatter;
 import dev.runbook.engine.formats.text.CountFormatter;
+import dev.runbook.etcd.backup.BackupName;
+import dev.runbook.etcd.backup.catalog.Backup;
 import dev.runbook.etcd.backup.catalog.BackupCatalog;
 import dev.runbook.etcd.backup.catalog.BackupJsonOutput;
+import dev.runbook.etcd.backup.catalog.BackupJsonOutput.BackupLeftover;
+import dev.runbook.etcd.backup.catalog.BackupJsonOutput.LeftoverKind;
 import dev.runbook.etcd.backup.catalog.BackupPruner;
+import dev.runbook.etcd.backup.catalog.ClusterBackupCatalog;
+import dev.runbook.etcd.backup.catalog.LeftoverPruner;
 import dev.runbook.etcd.backup.retention.RetentionInterval;
 import dev.runbook.etcd.backup.retention.RetentionPolicy;
+import dev.runbook.etcd.backup.store.BackupStore;
 import dev.runbook.etcd.backup.store.BackupStoreException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -106,8 +109,9 @@ final class BackupPruneCommand implements Callable<Integer> {
 
     @Option(
             names = "--delete-versions",
-            description = "In a versioned bucket, also delete the earlier versions of the backups that the --keep options do not"
-                    + " retain. Without this option, such a bucket only hides deleted backups.")
+            description =
+                    "In a versioned bucket, also delete the earlier versions of the backups that the --keep options do not"
+                            + " retain. Without this option, such a bucket only hides deleted backups.")
     boolean deletesVersions;
 
     @Option(
@@ -135,6 +139,7 @@ final class BackupPruneCommand implements Callable<Integer> {
         var policy = buildPolicy();
         var terminal = access.createTerminal();
         boolean retained = false;
+        boolean hasStarted = false;
         try (var store = access.openStore(url)) {
             // List the backups immediately before pruning, so that no deletion is based on stale data.
             var clusters = BackupCatalog.read(
@@ -142,31 +147,23 @@ final class BackupPruneCommand implements Callable<Integer> {
                             access.readAllowedSigners(),
                             environment.clock().instant())
                     .clusters();
-            var unknown = new ArrayList<>(named);
-            clusters.forEach(cluster -> cluster.listProtected().forEach(name -> unknown.remove(name.baseName())));
-            if (deletesVersions) {
-                // This fails before anything is hidden if the key may not list versions.
-                var versions = store.listEarlierVersions("");
-                unknown.removeIf(name -> versions.stream().anyMatch(version -> version.name().contains(name + "."))
-                        && clusters.stream().flatMap(cluster -> cluster.backups().stream()).noneMatch(backup -> backup.name().baseName().equals(name)));
-            }
-            if (!unknown.isEmpty()) {
-                throw new UsageException(
-                        "--delete " + unknown.getFirst()
-                                + " is not a backup whose writes later backups may lack; run the command without --delete to see those backups");
-            }
+            var names = resolveNames(store, clusters);
+            hasStarted = yes;
             for (var cluster : clusters) {
                 retained |= new BackupPruner(cluster)
                         .prune(
                                 store,
                                 policy,
-                                named,
+                                names,
                                 yes,
                                 (decision, refusals) -> report(terminal, cluster.name(), decision, refusals));
             }
-            pruneLeftovers(terminal, store, policy);
+            pruneLeftovers(terminal, store, policy, names);
         } catch (BackupStoreException e) {
-            if (!yes || (removed.isEmpty() && hidden.isEmpty() && leftovers.stream().noneMatch(BackupLeftover::deleted))) {
+            boolean isUnchanged =
+                    removed.isEmpty() && hidden.isEmpty() && leftovers.stream().noneMatch(BackupLeftover::deleted);
+            // Only a missing permission is known to have stopped the very first deletion.
+            if (!hasStarted || (isUnchanged && e.kind() == BackupStoreException.FailureKind.DENIED)) {
                 throw e;
             }
             terminal.printText(summarize());
@@ -183,11 +180,43 @@ final class BackupPruneCommand implements Callable<Integer> {
         return ExitCode.DONE.number();
     }
 
-    private void pruneLeftovers(Terminal terminal, BackupStore store, RetentionPolicy policy) throws IOException {
-        var pruner = new LeftoverPruner(store, yes, environment.clock().instant(), leftover -> report(terminal, leftover), terminal::printNote);
+    /** Returns the full names of the backups that --delete names. */
+    private List<String> resolveNames(BackupStore store, List<ClusterBackupCatalog> clusters)
+            throws IOException, UsageException {
+        var deletable = new HashSet<BackupName>();
         if (deletesVersions) {
-            var pending = hidden.stream().filter(_ -> !yes).flatMap(backup -> backup.objects().stream()).toList();
-            pruner.pruneEarlierVersions(policy, named, access.readAllowedSigners(), pending);
+            // This fails before anything is hidden if the key may not list versions.
+            deletable.addAll(LeftoverPruner.listBackupsWithEarlierVersions(store));
+            clusters.forEach(cluster -> cluster.backups().forEach(backup -> deletable.remove(backup.name())));
+        }
+        clusters.forEach(cluster -> deletable.addAll(cluster.listProtected()));
+        var names = new ArrayList<String>();
+        for (var text : named) {
+            var matches = BackupName.parse(text).stream()
+                    .flatMap(name -> deletable.stream().filter(name::selects))
+                    .toList();
+            if (matches.size() != 1) {
+                throw new UsageException("--delete " + text
+                        + (matches.isEmpty()
+                                ? " is not a backup whose writes later backups may lack"
+                                : " stands for several backups")
+                        + "; run the command without --delete to see those backups");
+            }
+            names.add(matches.getFirst().baseName());
+        }
+        return names;
+    }
+
+    private void pruneLeftovers(Terminal terminal, BackupStore store, RetentionPolicy policy, List<String> names)
+            throws IOException {
+        var pruner = new LeftoverPruner(
+                store, yes, environment.clock().instant(), leftover -> report(terminal, leftover), terminal::printNote);
+        if (deletesVersions) {
+            var pending = hidden.stream()
+                    .filter(_ -> !yes)
+                    .flatMap(backup -> backup.objects().stream())
+                    .toList();
+            pruner.pruneEarlierVersions(policy, names, access.readAllowedSigners(), pending);
         } else {
             pruner.keepEarlierVersions("--delete-versions was not passed");
         }
@@ -200,7 +229,8 @@ final class BackupPruneCommand implements Callable<Integer> {
         boolean isUpload = leftover.kind() == LeftoverKind.UNFINISHED_UPLOAD;
         if (isUpload || deletesVersions) {
             terminal.printText(List.of((leftover.kept() ? "keep    " : "delete  ")
-                    + (isUpload ? "unfinished upload " : "earlier versions of ") + leftover.name() + "  (" + leftover.reason() + ")"));
+                    + (isUpload ? "unfinished upload " : "earlier versions of ") + leftover.name() + "  ("
+                    + leftover.reason() + ")"));
         }
     }
 
@@ -212,16 +242,21 @@ final class BackupPruneCommand implements Callable<Integer> {
             lines.add(describe(removed) + deleted);
         }
         if (!hidden.isEmpty()) {
-            lines.add(describe(hidden) + (yes ? " hidden" : " would be hidden by --yes")
+            lines.add(describe(hidden)
+                    + (yes ? " hidden" : " would be hidden by --yes")
                     + (deletesVersions ? "" : ", which frees no space, because the bucket keeps earlier versions"));
         }
         for (var kind : LeftoverKind.values()) {
             for (boolean kept : List.of(false, true)) {
-                var group = leftovers.stream().filter(it -> it.kind() == kind && it.kept() == kept).toList();
+                var group = leftovers.stream()
+                        .filter(it -> it.kind() == kind && it.kept() == kept)
+                        .toList();
                 if (!group.isEmpty()) {
                     boolean isUpload = kind == LeftoverKind.UNFINISHED_UPLOAD;
                     var size = group.stream().allMatch(it -> it.bytes().isPresent())
-                            ? ByteSizeFormatter.format(group.stream().mapToLong(it -> it.bytes().orElseThrow()).sum())
+                            ? ByteSizeFormatter.format(group.stream()
+                                    .mapToLong(it -> it.bytes().orElseThrow())
+                                    .sum())
                             : "size unknown";
                     lines.add((isUpload
                                     ? CountFormatter.format(group.size(), "unfinished upload")
@@ -236,7 +271,8 @@ final class BackupPruneCommand implements Callable<Integer> {
 
     private static String describe(List<Backup> backups) {
         return CountFormatter.format(backups.size(), "backup") + " ("
-                + ByteSizeFormatter.format(backups.stream().mapToLong(Backup::size).sum()) + ")";
+                + ByteSizeFormatter.format(
+                        backups.stream().mapToLong(Backup::size).sum()) + ")";
     }
 
     private void report(Terminal terminal, String cluster, BackupPruner.PruneDecision decision, List<String> refusals) {
@@ -253,7 +289,8 @@ final class BackupPruneCommand implements Callable<Integer> {
                 backup.size(),
                 decision.kept(),
                 decision.reason(),
-                yes && isRemoved, yes && decision.hidden(),
+                yes && isRemoved,
+                yes && decision.hidden(),
                 refusals));
         if (!terminal.isJsonEnabled()) {
             terminal.println((decision.kept() ? "keep    " : decision.hidden() ? "hide    " : "delete  ")

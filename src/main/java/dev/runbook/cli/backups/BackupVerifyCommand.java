@@ -1,12 +1,12 @@
 package dev.runbook.cli.backups;
 
-import dev.runbook.cli.terminal.Terminal;
-import dev.runbook.etcd.backup.store.BackupStoreException;
 import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.etcd.backup.BackupCheckResult;
 import dev.runbook.etcd.backup.catalog.BackupVerifier;
+import dev.runbook.etcd.backup.store.BackupStoreException;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.concurrent.Callable;
@@ -108,7 +108,8 @@ final class BackupVerifyCommand implements Callable<Integer> {
             BackupVerifier.saveCheckResult(opened.store(), opened.backup(), check);
             return ExitCode.DONE;
         } catch (BackupStoreException e) {
-            terminal.printNote("runbook: cannot record the result: " + e.getMessage() + "; pass --no-record, or " + e.hint());
+            terminal.printNote(
+                    "runbook: cannot record the result: " + e.getMessage() + "; pass --no-record, or " + e.hint());
             return ExitCode.PREFLIGHT;
         }
     }

@@ -1,14 +1,14 @@
 package dev.runbook.cli.backups;
 
-import dev.runbook.etcd.backup.catalog.HiddenBackups;
-import java.time.Instant;
 import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.snapshot.DisplayFormatter;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.formats.text.ByteSizeFormatter;
 import dev.runbook.etcd.backup.catalog.BackupCatalog;
+import dev.runbook.etcd.backup.catalog.BackupFinder;
 import dev.runbook.etcd.backup.catalog.BackupLocation;
+import dev.runbook.etcd.backup.catalog.HiddenBackups;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,13 +48,18 @@ final class ListCommand implements Callable<Integer> {
         }
         var terminal = access.createTerminal();
         try (var store = access.openStore(url)) {
-            var catalog = BackupCatalog.read(
+            var hidden = new HiddenBackups(
                     store, access.readAllowedSigners(), environment.clock().instant());
+            BackupCatalog catalog;
+            try {
+                catalog = BackupCatalog.read(store, hidden.signers(), hidden.now());
+            } catch (IOException e) {
+                throw BackupFinder.mentionHiddenBackups(hidden, e);
+            }
             catalog.ignoredChecks()
                     .forEach(check -> terminal.printNote("runbook: ignoring backup verification result " + check));
             var clusters = new ArrayList<>(catalog.clusters());
-            clusters.addAll(new HiddenBackups(store, access.readAllowedSigners(), environment.clock().instant())
-                    .find("", Instant.EPOCH, terminal::printNote));
+            clusters.addAll(hidden.find("", _ -> true, terminal::printNote));
             if (clusters.isEmpty()) {
                 terminal.printNote("no backups found in " + store.url());
             }

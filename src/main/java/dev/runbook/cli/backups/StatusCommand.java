@@ -15,6 +15,7 @@ import dev.runbook.etcd.backup.catalog.BackupCatalog;
 import dev.runbook.etcd.backup.catalog.BackupFinder;
 import dev.runbook.etcd.backup.catalog.BackupJsonOutput;
 import dev.runbook.etcd.backup.catalog.ClusterBackupCatalog;
+import dev.runbook.etcd.backup.catalog.HiddenBackups;
 import dev.runbook.etcd.backup.metrics.BackupMetrics;
 import dev.runbook.etcd.backup.metrics.ClusterBackupStatus;
 import java.io.IOException;
@@ -96,6 +97,13 @@ final class StatusCommand implements Callable<Integer> {
             }
             terminal.emitJson(toJsonLine(cluster, tooOld));
             rows.add(toRow(cluster, now));
+        }
+        if (catalog.clusters().stream()
+                .allMatch(cluster -> cluster.findNewestCompleteBackup().isEmpty())) {
+            try (var store = access.openStore(url)) {
+                new HiddenBackups(store, access.readAllowedSigners(), now)
+                        .mention(Optional.empty(), terminal::printNote);
+            }
         }
         if (catalog.clusters().isEmpty()) {
             terminal.printNote("no backups found in " + catalog.url());

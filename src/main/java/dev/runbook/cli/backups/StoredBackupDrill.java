@@ -89,7 +89,8 @@ final class StoredBackupDrill {
                 case FOUND_ERRORS -> "; a trial API server could not read all objects";
                 case NOT_TESTED -> "; only etcd was tested";
             };
-            var recorded = command.recordResult(terminal,
+            var recorded = command.recordResult(
+                    terminal,
                     opened,
                     new BackupCheckResult(
                             BackupCheckResult.FORMAT,
@@ -102,7 +103,7 @@ final class StoredBackupDrill {
                             Optional.of(verification.trialResult())));
             terminal.println(backup.name().baseName() + ": downloaded, restored and verified in " + elapsed.toSeconds()
                     + " s" + remark);
- return recorded;
+            return recorded;
         }
     }
 }

@@ -34,7 +34,7 @@ public record SnapshotArgument(String text) {
             var problem = backups.fetch(local);
             if (problem.isPresent()) {
                 BackupDownloadCache.rethrowStoreFailure(problem.get());
- throw new UsageException(problem.get());
+                throw new UsageException(problem.get());
             }
             var copy = backups.resolveUncompressedPath(local);
             try {

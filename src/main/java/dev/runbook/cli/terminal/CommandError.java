@@ -25,10 +25,7 @@ public record CommandError(String text, ExitCode code) {
                         "check that `kubectl get namespaces` works with the same kubeconfig and context",
                         ExitCode.PREFLIGHT);
             case BackupStoreException store ->
-                withHint(
-                        store,
-                        store.hint(),
-                        store.isCausedByInput() ? ExitCode.BAD_INPUT : ExitCode.PREFLIGHT);
+                withHint(store, store.hint(), store.isCausedByInput() ? ExitCode.BAD_INPUT : ExitCode.PREFLIGHT);
             case UnreachablePointException point -> withHint(point, point.hint(), ExitCode.PREFLIGHT);
             case BackupCryptoException crypto -> withHint(crypto, crypto.hint(), ExitCode.BAD_INPUT);
             case BackupException backup -> withHint(backup, backup.hint(), ExitCode.BAD_INPUT);

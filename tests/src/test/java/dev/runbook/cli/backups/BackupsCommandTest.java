@@ -1,6 +1,5 @@
 package dev.runbook.cli.backups;
 
-import java.nio.file.attribute.FileTime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
@@ -15,6 +14,7 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -173,10 +173,13 @@ class BackupsCommandTest {
         for (var file : List.of(abandoned, foreign)) {
             Files.setLastModifiedTime(file, FileTime.from(now.minus(Duration.ofHours(25))));
         }
-        assertThat(run("prune", prod, "--keep-last", "2").stdout()).contains("1 unfinished upload (2 B) would be deleted");
+        assertThat(run("prune", prod, "--keep-last", "2").stdout())
+                .contains("1 unfinished upload (2 B) would be deleted");
         assertThat(abandoned).exists();
 
-        assertThat(run("prune", prod, "--keep-last", "2", "--yes").expect(ExitCode.DONE).stdout())
+        assertThat(run("prune", prod, "--keep-last", "2", "--yes")
+                        .expect(ExitCode.DONE)
+                        .stdout())
                 .contains("1 unfinished upload (2 B) deleted", "1 unfinished upload (1 B) left in the store");
 
         assertThat(abandoned).doesNotExist();
@@ -188,7 +191,9 @@ class BackupsCommandTest {
         Files.setAttribute(store.directory(), "unix:mode", 0300);
 
         var result = new CliRunner(directory.resolve("state"))
-                .runUnder(List.of("setpriv", "--bounding-set=-dac_override,-dac_read_search"), List.of("backups", "list", prod));
+                .runUnder(
+                        List.of("setpriv", "--bounding-set=-dac_override,-dac_read_search"),
+                        List.of("backups", "list", prod));
 
         assertThat(result.expect(ExitCode.PREFLIGHT).stderr()).contains("permission denied");
     }
@@ -225,6 +230,7 @@ class BackupsCommandTest {
                     .expect(ExitCode.DONE);
 
             assertThat(result.stdout()).contains("delete  " + older, "legal hold", "0 backups (0 B) deleted");
+            assertThat(result.stderr()).contains("cannot check whether earlier versions", "s3:ListBucketVersions");
         } finally {
             server.stop(0);
         }
@@ -236,6 +242,10 @@ class BackupsCommandTest {
             if (exchange.getRequestMethod().equals("HEAD")) {
                 exchange.getResponseHeaders().add("x-amz-object-lock-legal-hold", "ON");
                 exchange.sendResponseHeaders(200, -1);
+                return;
+            }
+            if (String.valueOf(exchange.getRequestURI().getQuery()).contains("versions")) {
+                exchange.sendResponseHeaders(403, -1);
                 return;
             }
             var name = exchange.getRequestURI().getPath().replaceFirst("^/backups(/prod)?/?", "");

@@ -66,18 +66,22 @@ class BucketBackupsTest {
         delete(older);
         assertThat(run("verify", url("")).expect(ExitCode.BAD_INPUT).stderr())
                 .contains(newer + " and 1 older backup were deleted");
+        assertThat(run("status", url("")).stderr()).contains("earlier versions");
         assertThat(run("verify", url("/" + newer)).expect(ExitCode.DONE).stderr())
                 .contains("using the earlier versions");
 
         run("copy", url("/" + newer), url("")).expect(ExitCode.DONE);
         assertThat(run("verify", url("")).expect(ExitCode.DONE).stdout()).contains(newer + ": verified");
+        assertThat(run("list", url("")).stdout()).containsOnlyOnce(newer);
     }
 
     @Test
     void readsOriginalOfOverwrittenBackup() throws IOException {
         fillLockedBucket();
         var name = newer + ".db.zst.age";
-        var garbage = Files.write(directory.resolve("garbage"), new byte[(int) Files.size(samples.directory().resolve(name))]);
+        var garbage = Files.write(
+                directory.resolve("garbage"),
+                new byte[(int) Files.size(samples.directory().resolve(name))]);
         server.run("mc", "cp", garbage.toString(), "m/" + bucket + "/prod/" + name);
 
         assertThat(run("verify", url("")).expect(ExitCode.BAD_INPUT).stderr()).contains("select the backup by name");
@@ -102,6 +106,21 @@ class BucketBackupsTest {
     }
 
     @Test
+    void keepsAndMentionsDeletedBackupWhoseWritesClusterHasLost() throws Exception {
+        server.run("mc", "mb", "--with-versioning", "m/" + bucket);
+        var afterLoss = samples.add(Instant.now().minus(Duration.ofHours(1)), "namespace");
+        fillBucket();
+        delete(newer);
+
+        var latest = run("list", url("/latest"));
+        assertThat(latest.stdout()).contains(afterLoss);
+        assertThat(latest.stderr()).contains(newer + " was deleted");
+        assertThat(prune("--yes", "--delete-versions")).contains("keep    earlier versions of " + newer);
+        prune("--yes", "--delete-versions", "--delete", newer);
+        assertThat(listVersions()).doesNotContain(newer);
+    }
+
+    @Test
     void reportsLockThatKeyCannotSee() throws IOException {
         fillLockedBucket();
         key = server.createKey("GetObject", "ListBucket", "ListBucketVersions", "DeleteObject", "DeleteObjectVersion");
@@ -116,7 +135,9 @@ class BucketBackupsTest {
     void doesNotBlameInputOrBackupForRefusalOfStore() throws IOException {
         server.run("mc", "mb", "m/" + bucket);
         key = server.createKey("PutObject", "ListBucket");
-        assertThat(run("copy", samples.directory().toString(), url("")).expect(ExitCode.PREFLIGHT).stderr())
+        assertThat(run("copy", samples.directory().toString(), url(""))
+                        .expect(ExitCode.PREFLIGHT)
+                        .stderr())
                 .contains("s3:GetObject");
         assertThat(listVersions()).isEmpty();
 

@@ -1,16 +1,16 @@
 package dev.runbook.etcd.backup;
 
-import java.util.Objects;
 import dev.runbook.api.step.RunIdentity;
 import java.nio.charset.StandardCharsets;
-import java.util.UUID;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.regex.Pattern;
 
 /**
@@ -31,14 +31,16 @@ public record BackupName(String cluster, Instant taken, long revision, String wr
      */
     public static final long UNKNOWN_REVISION = -1;
 
-    public static final Comparator<BackupName> OLDEST_FIRST =
-            Comparator.comparing(BackupName::taken).thenComparingLong(BackupName::revision).thenComparing(BackupName::writer);
+    public static final Comparator<BackupName> OLDEST_FIRST = Comparator.comparing(BackupName::taken)
+            .thenComparingLong(BackupName::revision)
+            .thenComparing(BackupName::writer);
 
     private static final DateTimeFormatter TIMESTAMP_FORMAT =
             DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
 
     private static final Pattern CLUSTER = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]*");
-    private static final Pattern STEM = Pattern.compile("(" + CLUSTER + ")-(\\d{8}T\\d{6}Z)-r(?:X|(\\d{1,18}))(?:-([0-9a-f]{8}))?");
+    private static final Pattern STEM =
+            Pattern.compile("(" + CLUSTER + ")-(\\d{8}T\\d{6}Z)-r(?:X|(\\d{1,18}))(?:-([0-9a-f]{8}))?");
 
     public BackupName(String cluster, Instant taken, long revision) {
         this(cluster, taken, revision, "");
@@ -55,7 +57,8 @@ public record BackupName(String cluster, Instant taken, long revision, String wr
     }
 
     private static BackupName generate(String store, Instant taken, String seed) {
-        var writer = StreamDigest.of(seed.getBytes(StandardCharsets.UTF_8)).sha256().substring(0, 8);
+        var writer =
+                StreamDigest.of(seed.getBytes(StandardCharsets.UTF_8)).sha256().substring(0, 8);
         return new BackupName(parseClusterName(store), taken.truncatedTo(ChronoUnit.SECONDS), UNKNOWN_REVISION, writer);
     }
 
@@ -131,7 +134,7 @@ public record BackupName(String cluster, Instant taken, long revision, String wr
                     matcher.group(1),
                     TIMESTAMP_FORMAT.parse(matcher.group(2), Instant::from),
                     matcher.group(3) == null ? UNKNOWN_REVISION : Long.parseLong(matcher.group(3)),
- Objects.requireNonNullElse(matcher.group(4), "")));
+                    Objects.requireNonNullElse(matcher.group(4), "")));
         } catch (DateTimeException e) {
             return Optional.empty();
         }

@@ -1,6 +1,5 @@
 package dev.runbook.etcd.backup.catalog;
 
-import dev.runbook.etcd.backup.store.StoredObject;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toMap;
 
@@ -14,6 +13,7 @@ import dev.runbook.etcd.backup.catalog.BackupStoreObject.ObjectType;
 import dev.runbook.etcd.backup.store.BackupStore;
 import dev.runbook.etcd.backup.store.BackupStoreException;
 import dev.runbook.etcd.backup.store.BackupStoreException.FailureKind;
+import dev.runbook.etcd.backup.store.StoredObject;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -80,7 +80,11 @@ public record BackupCatalog(String url, List<ClusterBackupCatalog> clusters, Lis
      */
     public static BackupCatalog read(BackupStore store, Optional<AllowedSigners> signers, Instant now)
             throws IOException {
-        return read(store, new ManifestAuthenticator(signers, Optional.of(store.url())), listObjectsByBackup(store, ""), now);
+        return read(
+                store,
+                new ManifestAuthenticator(signers, Optional.of(store.url())),
+                listObjectsByBackup(store, ""),
+                now);
     }
 
     static BackupCatalog read(
@@ -159,7 +163,8 @@ public record BackupCatalog(String url, List<ClusterBackupCatalog> clusters, Lis
                                 || object.role() == ObjectType.CHECK
                                 || (object.role() == ObjectType.SIGNATURE
                                         && authenticator.signers().isPresent()))
-                        .map(BackupStoreObject::stored).toList());
+                        .map(BackupStoreObject::stored)
+                        .toList());
         var backups = new ArrayList<Backup>();
         listed.forEach((backup, objects) -> backups.add(new Backup(
                 backup.directory(),
@@ -301,7 +306,8 @@ public record BackupCatalog(String url, List<ClusterBackupCatalog> clusters, Lis
         try (var threads = Executors.newFixedThreadPool(
                 MAX_CONCURRENT_READS, Thread.ofVirtual().factory())) {
             var reads = new LinkedHashMap<String, Future<Optional<byte[]>>>();
-            objects.forEach(object -> reads.put(object.name(), threads.submit(() -> readObjectIfExists(store, object))));
+            objects.forEach(
+                    object -> reads.put(object.name(), threads.submit(() -> readObjectIfExists(store, object))));
             try {
                 var found = new LinkedHashMap<String, byte[]>();
                 for (var read : reads.entrySet()) {

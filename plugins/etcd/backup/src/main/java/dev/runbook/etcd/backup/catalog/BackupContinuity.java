@@ -84,6 +84,19 @@ public final class BackupContinuity {
         return names;
     }
 
+    /** Returns the complete backups whose writes the next one may lack, whatever that one has recorded. */
+    Set<BackupName> listLostByComparison() {
+        var complete = chain.stream().filter(Backup::hasCompleteSnapshot).toList();
+        var names = new HashSet<BackupName>();
+        for (int index = 1; index < complete.size(); index++) {
+            var later = complete.get(index - 1);
+            if (isLost(complete.get(index), toFingerprint(later), listMembers(later))) {
+                names.add(complete.get(index).name());
+            }
+        }
+        return names;
+    }
+
     private static List<BackupManifest.Member> listMembers(Backup backup) {
         return backup.findSnapshotContent().orElseThrow().members();
     }

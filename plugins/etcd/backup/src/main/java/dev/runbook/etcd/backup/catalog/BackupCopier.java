@@ -28,10 +28,9 @@ public final class BackupCopier {
     private final DownloadProgressListener progress;
 
     /** Creates a backup copier and lists the objects that already exist in the destination store. */
-    public BackupCopier(BackupStore from, BackupStore to, DownloadProgressListener progress)
-            throws IOException {
- to.checkReadable();
- this.from = from;
+    public BackupCopier(BackupStore from, BackupStore to, DownloadProgressListener progress) throws IOException {
+        to.checkReadable();
+        this.from = from;
         this.to = to;
         this.destinationSizes =
                 new HashMap<>(to.list("").stream().collect(toMap(StoredObject::name, StoredObject::size)));
@@ -56,7 +55,9 @@ public final class BackupCopier {
                             + backup.findProblem().get(),
                     "copy a different backup; run `runbook backups list STORE` to list the backups");
         }
-        if (!backup.isHidden() && backup.objects().stream().allMatch(object -> destinationSizes.getOrDefault(object.name(), -1L) == object.size())) {
+        if (!backup.isHidden()
+                && backup.objects().stream()
+                        .allMatch(object -> destinationSizes.getOrDefault(object.name(), -1L) == object.size())) {
             return new CopyResult(0, 0);
         }
         int objects = 0;
@@ -109,7 +110,8 @@ public final class BackupCopier {
             }
             upload.publish();
         }
-        if (!transferAndHashObject(to, toCopy(object), OutputStream.nullOutputStream()).equals(sent)) {
+        if (!transferAndHashObject(to, toCopy(object), OutputStream.nullOutputStream())
+                .equals(sent)) {
             // The object stays, because it may be another writer's.
             throw BackupStoreException.forCorruptData(
                     to.url() + "/" + name + " does not match the uploaded data",
@@ -126,7 +128,8 @@ public final class BackupCopier {
         var expectedDigest = expected.isPresent()
                 ? expected.get()
                 : transferAndHashObject(from, object.stored(), OutputStream.nullOutputStream());
-        if (!transferAndHashObject(to, toCopy(object), OutputStream.nullOutputStream()).equals(expectedDigest)) {
+        if (!transferAndHashObject(to, toCopy(object), OutputStream.nullOutputStream())
+                .equals(expectedDigest)) {
             throw new BackupException(
                     to.url() + "/" + object.stored().name() + " already exists and differs from the object in "
                             + from.url() + "; it will not be overwritten",
@@ -136,7 +139,8 @@ public final class BackupCopier {
 
     /** Returns the copy of an object, which is the current version in its store. */
     private static StoredObject toCopy(BackupStoreObject object) {
-        return new StoredObject(object.stored().name(), object.stored().size(), object.stored().modified());
+        return new StoredObject(
+                object.stored().name(), object.stored().size(), object.stored().modified());
     }
 
     private ObjectDigest transferAndHashObject(BackupStore store, StoredObject object, OutputStream target)
@@ -144,7 +148,8 @@ public final class BackupCopier {
         var name = object.name();
         long total = object.size();
         var digest = new StreamDigest();
-        try (var source = digest.wrapStream(store.readVersion(object), bytes -> progress.onProgress(name, bytes, total))) {
+        try (var source =
+                digest.wrapStream(store.readVersion(object), bytes -> progress.onProgress(name, bytes, total))) {
             source.transferTo(target);
             return new ObjectDigest(digest.size(), digest.sha256());
         }

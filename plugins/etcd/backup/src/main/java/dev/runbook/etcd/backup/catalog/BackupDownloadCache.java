@@ -100,7 +100,8 @@ public final class BackupDownloadCache implements RemoteFileResolver, BackupReso
             var manifest = fetch.fetchManifest(found.backup(), location.selectedPartName());
             var object = BackupFetcher.resolveDataObjectName(found.backup(), manifest);
             if (manifest.stored().recipients().isEmpty()
-                    && !found.backup().isHidden() && store.presign(object).isPresent()) {
+                    && !found.backup().isHidden()
+                    && store.presign(object).isPresent()) {
                 origins.put(local, new BackupStoreFile(location.store(), object, Optional.of(downloads)));
             }
             var name = found.backup().name().baseName();
@@ -117,7 +118,8 @@ public final class BackupDownloadCache implements RemoteFileResolver, BackupReso
                 return Optional.of(Problem.onCommandLine(
                         "not-downloaded",
                         "the hosts cannot download backup " + name
-                                + " directly; direct download requires an unencrypted snapshot in S3" + (found.backup().isHidden() ? " that has not been deleted" : ""),
+                                + " directly; direct download requires an unencrypted snapshot in S3"
+                                + (found.backup().isHidden() ? " that has not been deleted" : ""),
                         "omit --no-download, or run this command on a machine with a fast connection to the store"));
             }
             backups.put(local, found.backup());

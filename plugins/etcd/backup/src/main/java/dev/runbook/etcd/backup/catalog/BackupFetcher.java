@@ -16,6 +16,7 @@ import dev.runbook.etcd.backup.bundle.HostFileTarArchive;
 import dev.runbook.etcd.backup.bundle.HostFileTarArchive.InvalidArchiveException;
 import dev.runbook.etcd.backup.catalog.BackupPart.ManifestState;
 import dev.runbook.etcd.backup.store.BackupStore;
+import dev.runbook.etcd.backup.store.BackupStoreException;
 import dev.runbook.etcd.backup.store.directory.FileSystemBackupStore;
 import dev.runbook.etcd.core.bbolt.BboltFile;
 import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
@@ -38,7 +39,7 @@ import java.util.TreeMap;
 
 /**
  * Fetches backup parts, decrypts and decompresses them, and verifies them against their manifests. Every failure is a
- * {@link BackupException}, {@link dev.runbook.etcd.backup.store.BackupStoreException} or {@link BackupCryptoException}, each
+ * {@link BackupException}, {@link BackupStoreException} or {@link BackupCryptoException}, each
  * of which includes a hint for the user.
  */
 public final class BackupFetcher {
@@ -88,7 +89,8 @@ public final class BackupFetcher {
         var manifest = fetchManifest(backup, part);
         long needed = manifest.stored().plainSize();
         if (Files.isDirectory(directory) && Files.getFileStore(directory).getUsableSpace() < needed) {
-            throw new BackupException(
+            throw new BackupStoreException(
+                    BackupStoreException.FailureKind.OTHER,
                     "not enough space in " + directory + ": " + manifest.backup() + " needs " + needed / 1_000_000
                             + " MB",
                     "free up space, or specify a different directory");
@@ -219,7 +221,8 @@ public final class BackupFetcher {
         var name = backup.resolveObjectName(writtenAs.baseName() + "." + partName + ".json");
         var json = BackupCatalog.readMetadataObject(store, backup.findObject(name));
         var signature = part.signed()
-                ? Optional.of(new String(BackupCatalog.readMetadataObject(store, backup.findObject(name + ".sig")), UTF_8))
+                ? Optional.of(
+                        new String(BackupCatalog.readMetadataObject(store, backup.findObject(name + ".sig")), UTF_8))
                 : Optional.<String>empty();
         if (signers.isPresent()) {
             verifySignature(signers.get(), store.url() + "/" + name, json, signature, backup.name());
@@ -264,8 +267,9 @@ public final class BackupFetcher {
         var name = resolveDataObjectName(backup, manifest);
         var encoded = new StreamDigest();
         var decoded = new StreamDigest();
-        try (var source =
-                        encoded.wrapStream(store.readVersion(backup.findObject(name)), bytes -> progress.onProgress(name, bytes, stored.size()));
+        try (var source = encoded.wrapStream(
+                        store.readVersion(backup.findObject(name)),
+                        bytes -> progress.onProgress(name, bytes, stored.size()));
                 var plain = openDecodedStream(backup, manifest, source)) {
             plain.transferTo(decoded.wrapStream(target));
             // Read any bytes that follow the compressed or encrypted data, because the stored object's size and hash

@@ -7,11 +7,13 @@ import dev.runbook.etcd.backup.BackupCheckResult;
 import dev.runbook.etcd.backup.BackupName;
 import dev.runbook.etcd.backup.catalog.BackupLocation.BackupSelector;
 import dev.runbook.etcd.backup.store.BackupStore;
+import dev.runbook.etcd.backup.store.BackupStoreException;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -81,9 +83,15 @@ public final class BackupFinder {
         return switch (choice) {
             case BackupSelector.BackupNameSelector named -> findByName(store, named.name(), signers, now);
             case BackupSelector.LatestBackupSelector(var verified) -> {
-                var found = findNewestBackup(store, verified, signers, now, evidence);
+                var hidden = new HiddenBackups(store, signers, now);
+                SearchResult found;
+                try {
+                    found = findNewestBackup(store, verified, signers, now, evidence);
+                } catch (IOException e) {
+                    throw mentionHiddenBackups(hidden, e);
+                }
                 var notes = new ArrayList<>(found.notes());
-                new HiddenBackups(store, signers, now).mention(Optional.of(found.backup()), notes::add);
+                hidden.mention(Optional.of(found.backup()), notes::add);
                 yield new SearchResult(found.backup(), notes, found.uncontinued());
             }
         };
@@ -92,28 +100,40 @@ public final class BackupFinder {
     private static SearchResult findByName(
             BackupStore store, BackupName name, Optional<AllowedSigners> signers, Instant now) throws IOException {
         var listed = BackupCatalog.listObjectsByBackup(store, name.prefix());
-        var found = selectByName(name, BackupCatalog.read(
-                        store,
-                        new ManifestAuthenticator(signers, Optional.empty()),
-                        listed,
-                        BackupCatalog.findFutureDatedBackups(listed, now),
-                        now,
-                        new ArrayList<>()));
-        var notes = new ArrayList<String>();
         var versions = new HiddenBackups(store, signers, now);
-        boolean isComplete = found.filter(backup -> backup.findProblem().isEmpty()).isPresent();
-        var hidden = selectByName(name, versions.list(name.prefix(), Instant.EPOCH, isComplete ? _ -> {} : notes::add));
-        if (hidden.isPresent() && (found.isEmpty() || !versions.isIntact(found.get()))) {
-            found = hidden;
-            notes.add("backup " + hidden.get().name().baseName()
+        var failures = new ArrayList<String>();
+        var found = selectByName(name, versions.list(name.prefix(), name::selects, failures::add));
+        var notes = new ArrayList<String>();
+        if (found.isPresent() && (!isOverwritten(found.get(), listed.values()) || versions.isIntact(found.get()))) {
+            notes.add("backup " + found.get().name().baseName()
                     + " was deleted or overwritten; using the earlier versions of its objects");
+        } else {
+            found = selectByName(
+                    name,
+                    BackupCatalog.read(
+                            store,
+                            new ManifestAuthenticator(signers, Optional.empty()),
+                            listed,
+                            BackupCatalog.findFutureDatedBackups(listed, now),
+                            now,
+                            new ArrayList<>()));
         }
         var backup = found.orElseThrow(() -> new BackupException(
-                appendNotes("backup " + name.baseName() + " not found in " + store.url(), notes), LIST_HINT));
+                appendNotes("backup " + name.baseName() + " not found in " + store.url(), failures), LIST_HINT));
+        if (backup.findProblem().isPresent()) {
+            notes.addAll(failures);
+        }
         if (backup.futureDated()) {
             notes.add("using backup " + backup.name().baseName() + " as requested, although " + Backup.FUTURE_DATED);
         }
         return new SearchResult(backup, notes);
+    }
+
+    private static boolean isOverwritten(Backup hidden, Collection<List<BackupStoreObject>> current) {
+        return current.stream()
+                .flatMap(List::stream)
+                .anyMatch(object ->
+                        hidden.findObject(object.stored().name()).version().isPresent());
     }
 
     private static Optional<Backup> selectByName(BackupName name, List<Backup> backups) {
@@ -127,12 +147,22 @@ public final class BackupFinder {
         return notes.stream().map(note -> "; " + note).collect(joining("", message, ""));
     }
 
-    /** Creates the error for a store without a usable backup, which mentions the backups among the earlier versions. */
-    private static BackupException createNoBackupError(HiddenBackups hidden, String problem, String hint)
-            throws IOException {
+    /** Adds the backups among the earlier versions to the reason why no current backup can be used. */
+    public static IOException mentionHiddenBackups(HiddenBackups hidden, IOException failure) throws IOException {
         var notes = new ArrayList<String>();
-        boolean found = hidden.mention(Optional.empty(), notes::add);
-        return new BackupException(appendNotes(hidden.store().url() + problem, notes), found ? LIST_HINT : hint);
+        if (failure instanceof BackupException missing && !(failure instanceof UnknownLatestException)) {
+            boolean isEmptied = hidden.mention(Optional.empty(), notes::add)
+                    && BackupCatalog.listObjectsByBackup(hidden.store(), "").isEmpty();
+            return new BackupException(
+                    appendNotes(String.valueOf(failure.getMessage()), notes), isEmptied ? LIST_HINT : missing.hint());
+        }
+        if (failure instanceof BackupStoreException refusal
+                && refusal.kind() != BackupStoreException.FailureKind.UNREACHABLE
+                && hidden.mention(Optional.empty(), notes::add)) {
+            return new BackupStoreException(
+                    refusal.kind(), appendNotes(String.valueOf(failure.getMessage()), notes), refusal.hint());
+        }
+        return failure;
     }
 
     private static SearchResult findNewestBackup(
@@ -186,12 +216,14 @@ public final class BackupFinder {
             skipped.add("skipped the newer backup " + backup.name().baseName() + ": " + skipReason.get());
         }
         if (skipped.isEmpty()) {
-            throw createNoBackupError(new HiddenBackups(store, signers, now), " contains no backups", "check the store URL, including its last directory");
+            throw new BackupException(
+                    store.url() + " contains no backups", "check the store URL, including its last directory");
         }
         if (futureDated.size() == listed.size()) {
             throw createFutureTimestampError(store, now);
         }
-        throw createNoBackupError(new HiddenBackups(store, signers, now), " contains no " + (verified ? "verified" : "complete") + " backup; " + skipped.getFirst(),
+        throw new BackupException(
+                store.url() + " contains no " + (verified ? "verified" : "complete") + " backup; " + skipped.getFirst(),
                 verified ? "run `runbook backups verify STORE` to verify the newest backup" : LIST_HINT);
     }
 
@@ -321,8 +353,11 @@ public final class BackupFinder {
                 .filter(Backup::hasCompleteSnapshot)
                 .toList();
         if (complete.isEmpty()) {
-            throw createNoBackupError(new HiddenBackups(store, signers, now), " contains no backup with a complete snapshot",
-                    "run `runbook backups list STORE` for details");
+            throw mentionHiddenBackups(
+                    new HiddenBackups(store, signers, now),
+                    new BackupException(
+                            store.url() + " contains no backup with a complete snapshot",
+                            "run `runbook backups list STORE` for details"));
         }
         complete.stream()
                 .filter(Backup::futureDated)
@@ -345,7 +380,7 @@ public final class BackupFinder {
                 .listProtected()
                 .forEach(name -> notes.accept(formatLossWarning(usable.getFirst(), name)));
         new HiddenBackups(store, signers, now).mention(usable.stream().findFirst(), notes);
- return usable;
+        return usable;
     }
 
     private static String formatLossWarning(Backup newest, BackupName earlier) {

@@ -32,7 +32,8 @@ public sealed interface BackupJsonOutput extends JsonOutputRecord.PluginJsonOutp
                     + " selected as `latest`.")
             boolean futureDated,
 
-            @Doc("Whether the backup was deleted or overwritten, and exists only as earlier versions of its objects. Such a backup is never selected as `latest`.")
+            @Doc(
+                    "Whether the backup was deleted or overwritten, and exists only as earlier versions of its objects. Such a backup is never selected as `latest`.")
             boolean hidden)
             implements BackupJsonOutput {}
 
@@ -123,7 +124,8 @@ public sealed interface BackupJsonOutput extends JsonOutputRecord.PluginJsonOutp
             @Doc("Whether the backup was deleted and its space was freed. Always false without --yes.")
             boolean deleted,
 
-            @Doc("Whether the backup was only hidden, because the bucket keeps earlier versions. Always false without --yes.")
+            @Doc(
+                    "Whether the backup was only hidden, because the bucket keeps earlier versions. Always false without --yes.")
             boolean hidden,
 
             @Doc("The objects that the store refused to delete, with the reason for each.")
@@ -138,11 +140,18 @@ public sealed interface BackupJsonOutput extends JsonOutputRecord.PluginJsonOutp
     @Doc("The result of pruning for data that uses space in a store, but is not a current object.")
     record BackupLeftover(
             LeftoverKind kind,
-            @Doc("The name of the backup, or of the object that was being uploaded.") String name,
-            @Doc("The size in bytes, if the store reports it.") Optional<Long> bytes,
+
+            @Doc("The name of the backup, or of the object that was being uploaded.")
+            String name,
+
+            @Doc("The size in bytes, if the store reports it.")
+            Optional<Long> bytes,
+
             @Doc("Whether the data stays in the store.") boolean kept,
             String reason,
-            @Doc("Whether the data was deleted. Always false without --yes.") boolean deleted)
+
+            @Doc("Whether the data was deleted. Always false without --yes.")
+            boolean deleted)
             implements BackupJsonOutput {}
 
     @Doc("A part of a backup was downloaded, and its sizes and hashes match its manifest.")

@@ -1,8 +1,5 @@
 package dev.runbook.etcd.backup.catalog;
 
-import java.util.Optional;
-import dev.runbook.etcd.backup.store.StoredObject;
-import java.time.Duration;
 import dev.runbook.etcd.backup.BackupCheckResult;
 import dev.runbook.etcd.backup.BackupName;
 import dev.runbook.etcd.backup.catalog.BackupStoreObject.ObjectType;
@@ -13,12 +10,15 @@ import dev.runbook.etcd.backup.retention.StoredBackup.IntegrityStatus;
 import dev.runbook.etcd.backup.store.BackupStore;
 import dev.runbook.etcd.backup.store.BackupStoreException;
 import dev.runbook.etcd.backup.store.BackupStoreException.FailureKind;
+import dev.runbook.etcd.backup.store.StoredObject;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  */
 public record BackupPruner(ClusterBackupCatalog cluster) {
 
-    static final Comparator<BackupStoreObject> DELETION_ORDER = Comparator.comparing(
+    private static final Comparator<BackupStoreObject> DELETION_ORDER = Comparator.comparing(
                     (BackupStoreObject object) -> object.role() != ObjectType.MANIFEST)
             .thenComparing(object -> !object.part().equals(BackupStoreObject.SNAPSHOT))
             .thenComparing(object -> object.stored().name());
@@ -119,16 +119,19 @@ public record BackupPruner(ClusterBackupCatalog cluster) {
         for (var decision : decideWhichBackupsToKeep(policy, named, Instant.now())) {
             var backup = decision.backup();
             List<String> refusals = List.of();
-            boolean hidden = !decision.kept() && store.isVersioned(backup.objects().getFirst().name());
+            boolean hidden = !decision.kept()
+                    && store.isVersioned(backup.objects().getFirst().name());
             if (deletes && !decision.kept()) {
                 refusals = deleteBackup(store, backup, remaining);
                 if (refusals.isEmpty()) {
                     remaining.remove(backup);
- hidden = hasEarlierVersions(store, backup).orElse(hidden);
+                    hidden = hasEarlierVersions(store, backup).orElse(hidden);
                 }
             }
             refused |= !refusals.isEmpty();
-            results.accept(new PruneDecision(backup, decision.kept(), decision.reason(), hidden && refusals.isEmpty()), refusals);
+            results.accept(
+                    new PruneDecision(backup, decision.kept(), decision.reason(), hidden && refusals.isEmpty()),
+                    refusals);
         }
         if (deletes) {
             for (var leftover : findBackupsWithObsoleteCheckResults()) {
@@ -143,14 +146,19 @@ public record BackupPruner(ClusterBackupCatalog cluster) {
         return !backup.hasCompleteSnapshot()
                 && backup.parts().stream()
                         .flatMap(part -> part.data().stream())
-                        .anyMatch(data -> Duration.between(data.modified(), now).abs().compareTo(RetentionEvaluator.MAX_UPLOAD_DURATION) < 0);
+                        .anyMatch(data -> Duration.between(data.modified(), now)
+                                        .abs()
+                                        .compareTo(RetentionEvaluator.MAX_UPLOAD_DURATION)
+                                < 0);
     }
 
     /** Returns whether a deleted backup remains as earlier versions, or empty if the store does not list them. */
     private static Optional<Boolean> hasEarlierVersions(BackupStore store, Backup backup) {
         var names = backup.objects().stream().map(StoredObject::name).toList();
         try {
-            return Optional.of(store.listEarlierVersions(backup.resolveObjectName(backup.name().prefix())).stream()
+            return Optional.of(store
+                    .listEarlierVersions(backup.resolveObjectName(backup.name().prefix()))
+                    .stream()
                     .anyMatch(version -> names.contains(version.name())));
         } catch (BackupStoreException e) {
             return Optional.empty();

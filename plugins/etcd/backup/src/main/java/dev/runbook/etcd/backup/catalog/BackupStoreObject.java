@@ -25,7 +25,8 @@ record BackupStoreObject(StoredObject stored, String directory, BackupName backu
 
     static final String SNAPSHOT = "db";
 
-    private static final Pattern NAME = Pattern.compile("(?:(.*)/)?([^/]+?-\\d{8}T\\d{6}Z-r(?:X|\\d{1,18})(?:-[0-9a-f]{8})?)\\.([^/]+)");
+    private static final Pattern NAME =
+            Pattern.compile("(?:(.*)/)?([^/]+?-\\d{8}T\\d{6}Z-r(?:X|\\d{1,18})(?:-[0-9a-f]{8})?)\\.([^/]+)");
     private static final Pattern CHECK = Pattern.compile("check-\\d{8}T[\\d.]+Z\\.json");
     private static final Pattern DATA = Pattern.compile("(?:(" + SNAPSHOT + ")|(.+)\\.tar)(?:\\.zst)?(?:\\.age)?");
 
@@ -62,7 +63,9 @@ record BackupStoreObject(StoredObject stored, String directory, BackupName backu
     }
 
     static boolean isCheckResult(StoredObject stored) {
-        return fromStoredObject(stored).filter(object -> object.role() == ObjectType.CHECK).isPresent();
+        return fromStoredObject(stored)
+                .filter(object -> object.role() == ObjectType.CHECK)
+                .isPresent();
     }
 
     /** Returns the object name under which a backup's verification result is stored. */

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Finds the backups whose objects were deleted or overwritten, but remain as earlier versions in a versioned bucket.
@@ -24,22 +25,22 @@ public record HiddenBackups(BackupStore store, Optional<AllowedSigners> signers,
      * Returns the hidden backups that have a complete snapshot, grouped by cluster. A refusal of the store is only a
      * note, because it must not block the use of the other backups.
      */
-    public List<ClusterBackupCatalog> find(String prefix, Instant since, Consumer<String> notes) throws IOException {
+    public List<ClusterBackupCatalog> find(String prefix, Predicate<BackupName> filter, Consumer<String> notes)
+            throws IOException {
         try {
-            var earlier = store.listEarlierVersions(prefix).stream()
-                    .filter(version -> BackupStoreObject.fromStoredObject(version)
-                            
-                            .filter(object -> !object.backup().taken().isBefore(since))
-                            .isPresent())
-                    .toList();
-            if (earlier.isEmpty()) {
+            var earlier = store.listOriginals(prefix);
+            if (BackupCatalog.groupByBackup(earlier).keySet().stream()
+                    .noneMatch(backup -> filter.test(backup.name()))) {
                 return List.of();
             }
             // A check result may describe the objects that have replaced the originals.
             var listed = BackupCatalog.groupByBackup(selectOriginals(earlier, store.list(prefix)).stream()
-                    .filter(object -> !BackupStoreObject.isCheckResult(object)).toList());
-            listed.values().removeIf(objects -> objects.stream()
-                    .allMatch(object -> object.stored().version().isEmpty()));
+                    .filter(object -> !BackupStoreObject.isCheckResult(object))
+                    .toList());
+            listed.values()
+                    .removeIf(objects -> objects.stream()
+                            .allMatch(object -> object.stored().version().isEmpty()));
+            listed.keySet().removeIf(backup -> !filter.test(backup.name()));
             var authenticator = new ManifestAuthenticator(signers, Optional.empty());
             return BackupCatalog.read(store, authenticator, listed, now).clusters().stream()
                     .map(cluster -> new ClusterBackupCatalog(
@@ -47,7 +48,9 @@ public record HiddenBackups(BackupStore store, Optional<AllowedSigners> signers,
                             cluster.backups().stream()
                                     .filter(Backup::hasCompleteSnapshot)
                                     .toList(),
-                            List.of())).filter(cluster -> !cluster.backups().isEmpty()).toList();
+                            List.of()))
+                    .filter(cluster -> !cluster.backups().isEmpty())
+                    .toList();
         } catch (BackupStoreException e) {
             notes.accept("cannot look for deleted backups among the earlier versions of objects: " + e.getMessage()
                     + "; if the bucket is versioned, " + e.hint());
@@ -55,18 +58,23 @@ public record HiddenBackups(BackupStore store, Optional<AllowedSigners> signers,
         }
     }
 
-    List<Backup> list(String prefix, Instant since, Consumer<String> notes) throws IOException {
-        return find(prefix, since, notes).stream()
+    List<Backup> list(String prefix, Predicate<BackupName> filter, Consumer<String> notes) throws IOException {
+        return find(prefix, filter, notes).stream()
                 .flatMap(cluster -> cluster.backups().stream())
                 .toList();
     }
 
-    /** Reports the hidden backups that are not older than the selected backup, and returns whether there are any. */
-    boolean mention(Optional<Backup> selected, Consumer<String> notes) throws IOException {
+    /**
+     * Reports the hidden backups that may have writes which the selected backup lacks, and returns whether there are any.
+     * The backups that an ordinary pruning has hidden are both older and at an earlier revision.
+     */
+    public boolean mention(Optional<Backup> selected, Consumer<String> notes) throws IOException {
         var hidden = list(
                 selected.map(backup -> backup.resolveObjectName(backup.name().cluster() + "-"))
                         .orElse(""),
-                selected.map(backup -> backup.name().taken()).orElse(Instant.EPOCH),
+                name -> selected.isEmpty()
+                        || !name.taken().isBefore(selected.get().name().taken())
+                        || name.revision() > selected.get().revision(),
                 notes);
         hidden.stream()
                 .max(Comparator.comparing(Backup::name, BackupName.OLDEST_FIRST))
@@ -77,21 +85,23 @@ public record HiddenBackups(BackupStore store, Optional<AllowedSigners> signers,
                                 : " and " + CountFormatter.format(hidden.size() - 1, "older backup") + " were")
                         + " deleted or overwritten, but the store has the earlier versions of the objects. To use"
                         + " those versions, select the backup by name"));
- return !hidden.isEmpty();
+        return !hidden.isEmpty();
     }
 
-    /** Returns whether a backup has all its parts with the right content. Downloads the data to find out. */
+    /**
+     * Returns whether the originals of a backup match their manifests, which takes a download. A damaged upload may have been
+     * overwritten on purpose.
+     */
     boolean isIntact(Backup backup) throws IOException {
-        if (backup.findProblem().isPresent()) {
-            return false;
-        }
         for (var part : backup.parts()) {
-            var digest =
-                    StreamDigest.digestAndClose(store.readVersion(part.data().orElseThrow()));
-            if (!digest.sha256()
-                    .equalsIgnoreCase(
-                            part.parsedManifest().orElseThrow().stored().sha256())) {
-                return false;
+            if (part.findProblem().isEmpty()) {
+                var digest = StreamDigest.digestAndClose(
+                        store.readVersion(part.data().orElseThrow()));
+                if (!digest.sha256()
+                        .equalsIgnoreCase(
+                                part.parsedManifest().orElseThrow().stored().sha256())) {
+                    return false;
+                }
             }
         }
         return true;

@@ -1,7 +1,7 @@
 package dev.runbook.etcd.backup.catalog;
 
-import java.util.stream.Collectors;
 import dev.runbook.engine.crypto.AllowedSigners;
+import dev.runbook.etcd.backup.BackupName;
 import dev.runbook.etcd.backup.catalog.BackupJsonOutput.BackupLeftover;
 import dev.runbook.etcd.backup.catalog.BackupJsonOutput.LeftoverKind;
 import dev.runbook.etcd.backup.retention.RetentionEvaluator;
@@ -14,10 +14,12 @@ import dev.runbook.etcd.backup.store.UnfinishedUpload;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * Reports and prunes the data that uses space although a listing omits it: earlier versions and unfinished uploads.
@@ -26,6 +28,12 @@ import java.util.function.Consumer;
  */
 public record LeftoverPruner(
         BackupStore store, boolean deletes, Instant now, Consumer<BackupLeftover> results, Consumer<String> notes) {
+
+    public static List<BackupName> listBackupsWithEarlierVersions(BackupStore store) throws BackupStoreException {
+        return BackupCatalog.groupByBackup(store.listEarlierVersions("")).keySet().stream()
+                .map(BackupCatalog.BackupListEntry::name)
+                .toList();
+    }
 
     /** Reports the earlier versions of each backup as kept. */
     public void keepEarlierVersions(String reason) throws BackupStoreException {
@@ -69,13 +77,23 @@ public record LeftoverPruner(
                 BackupCatalog.groupByBackup(HiddenBackups.selectOriginals(earlier, List.copyOf(current))),
                 now);
         for (var cluster : catalog.clusters()) {
+            // The writer of a later backup could not compare its cluster with a backup that was hidden at that time.
+            var lost = new BackupContinuity(cluster.backups()).listLostByComparison();
+            lost.removeIf(name -> named.contains(name.baseName()));
             var decisions = new ArrayList<BackupPruner.PruneDecision>();
             for (var decision : new BackupPruner(cluster).decideWhichBackupsToKeep(policy, named, now)) {
                 boolean isVisible = decision.backup().objects().stream()
-                        .anyMatch(object -> visible.contains(object.name()) && !BackupStoreObject.isCheckResult(object));
+                        .anyMatch(
+                                object -> visible.contains(object.name()) && !BackupStoreObject.isCheckResult(object));
+                var reason = isVisible
+                        ? "the backup is not deleted"
+                        : "later backups may lack its writes, so only --delete removes it";
                 decisions.add(
-                        isVisible && !decision.kept()
-                                ? new BackupPruner.PruneDecision(decision.backup(), true, "the backup is not deleted")
+                        !decision.kept()
+                                        && (isVisible
+                                                || lost.contains(
+                                                        decision.backup().name()))
+                                ? new BackupPruner.PruneDecision(decision.backup(), true, reason)
                                 : decision);
             }
             cluster.removed()
@@ -100,24 +118,23 @@ public record LeftoverPruner(
     private void deleteVersions(BackupPruner.PruneDecision decision, List<BackupStoreObject> objects)
             throws BackupStoreException {
         var name = decision.backup().name().baseName();
-        var left = new ArrayList<>(objects);
-        left.sort(BackupPruner.DELETION_ORDER);
-        
+        var size = Optional.of(sumSizes(objects));
         try {
-            while (deletes && !decision.kept() && !left.isEmpty()) {
-                var object = left.getFirst().stored().name();
-                store.deleteEarlierVersions(object);
-                left.removeIf(version -> version.stored().name().equals(object));
+            if (deletes && !decision.kept()) {
+                // The data goes first. If it has a lock that the key cannot see, it must keep its manifest.
+                store.deleteEarlierVersions(objects.stream()
+                        .sorted(Comparator.comparing(object -> object.role() != BackupStoreObject.ObjectType.DATA))
+                        .map(object -> object.stored().name())
+                        .distinct()
+                        .toList());
             }
+            report(LeftoverKind.EARLIER_VERSIONS, name, size, decision.kept(), decision.reason());
         } catch (BackupStoreException e) {
             if (e.kind() != FailureKind.RETAINED) {
                 throw e;
             }
-            var reason = String.valueOf(e.getMessage());
-            report(LeftoverKind.EARLIER_VERSIONS, name, Optional.of(sumSizes(left)), true, reason);
-            return;
+            report(LeftoverKind.EARLIER_VERSIONS, name, size, true, String.valueOf(e.getMessage()));
         }
-        report(LeftoverKind.EARLIER_VERSIONS, name, Optional.of(sumSizes(objects)), decision.kept(), decision.reason());
     }
 
     /** Aborts the uploads of backups that have made no progress for a day. Other uploads may be another writer's. */
@@ -131,12 +148,20 @@ public record LeftoverPruner(
         }
         var limit = now.minus(RetentionEvaluator.MAX_UPLOAD_DURATION);
         for (var upload : uploads) {
-            if (BackupStoreObject.fromStoredObject(new StoredObject(upload.name(), 0, now))
-                    .isEmpty()) {
+            var object = BackupStoreObject.fromStoredObject(new StoredObject(upload.name(), 0, now));
+            if (object.isEmpty()) {
                 continue;
             }
-            boolean kept = upload.lastWrite().filter(limit::isAfter).isEmpty();
+            // The name guards against a wrong clock of the server, and the last write protects the copy of an old
+            // backup.
+            boolean kept = object.get().backup().taken().isAfter(limit)
+                    || upload.lastWrite().filter(limit::isAfter).isEmpty();
             var reason = kept ? "the upload may still be in progress" : "no progress for more than a day";
+            if (upload.lastWrite().isEmpty()) {
+                reason = upload.size().isPresent()
+                        ? "the server does not report its age"
+                        : "its age is unknown without the s3:ListMultipartUploadParts permission";
+            }
             try {
                 if (deletes && !kept) {
                     store.abortUpload(upload);
@@ -162,8 +187,6 @@ public record LeftoverPruner(
         }
         notes.accept("cannot check whether " + subject + " use space: " + failure.getMessage() + "; " + failure.hint());
     }
-
-    
 
     private static long sumSizes(List<BackupStoreObject> objects) {
         return objects.stream().mapToLong(object -> object.stored().size()).sum();

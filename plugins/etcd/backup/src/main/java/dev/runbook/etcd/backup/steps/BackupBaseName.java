@@ -19,15 +19,15 @@ final class BackupBaseName {
      * @param explicitName the name that the runbook specifies for the step, if any
      */
     static String computeBaseName(ControlPlaneContext context, String store, Optional<String> explicitName) {
-        return explicitName.orElseGet(() ->
-                BackupName.generateForRun(store, context.run()).baseName());
+        return explicitName.orElseGet(
+                () -> BackupName.generateForRun(store, context.run()).baseName());
     }
 
     static void validateStoreAndName(String store, Optional<String> explicitName) {
         BackupName.validateStoreUrl(store);
         if (explicitName.isPresent() && BackupName.parse(explicitName.get()).isEmpty()) {
             throw new IllegalArgumentException(
-                    "backup_name must have the form CLUSTER-TIME-rREVISION, such as prod-20261218T145500Z-r12345, but"
+                    "backup_name must have the form CLUSTER-TIME-rREVISION[-ID], such as prod-20261218T145500Z-r12345-5f3a9c1e, but"
                             + " got \""
                             + explicitName.get() + "\"");
         }

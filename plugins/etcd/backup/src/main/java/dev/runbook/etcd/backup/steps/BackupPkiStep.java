@@ -42,8 +42,9 @@ public final class BackupPkiStep extends ControlPlaneStep<BackupPkiStep.Paramete
                     + " the controller. The last path segment is the cluster name.")
             String to,
 
-            @Doc("Name of the backup. The default consists of the cluster name, the time of the run, -rX in place of"
- + " the revision, and a random ID. It is the same for every step of a run.")
+            @Doc(
+                    "Full name of the backup, with its ID. The default consists of the cluster name, the time of the run, -rX in place of"
+                            + " the revision, and a random ID. It is the same for every step of a run.")
             Optional<String> backupName,
 
             @Doc("The age public keys (age1...) of the recipients who can decrypt the files. At least one is"

@@ -68,8 +68,13 @@ public interface BackupStore extends AutoCloseable {
         return List.of();
     }
 
-    /** Deletes the earlier versions of an object for good. Fails if the store's retention rules protect one of them. */
-    default void deleteEarlierVersions(String name) throws BackupStoreException {}
+    /** Returns the oldest version of each object that was deleted, or was overwritten with other content. */
+    default List<StoredObject> listOriginals(String prefix) throws BackupStoreException {
+        return List.of();
+    }
+
+    /** Deletes the earlier versions of objects for good, in order. Deletes none if one of them is seen to be locked. */
+    default void deleteEarlierVersions(List<String> names) throws BackupStoreException {}
 
     /** Returns the uploads of all writers that have been neither published nor closed. */
     default List<UnfinishedUpload> listUnfinishedUploads() throws BackupStoreException {

@@ -1,7 +1,7 @@
 package dev.runbook.etcd.backup.store;
 
-import java.util.Optional;
 import java.time.Instant;
+import java.util.Optional;
 
 /**
  * The metadata of an object in a store.

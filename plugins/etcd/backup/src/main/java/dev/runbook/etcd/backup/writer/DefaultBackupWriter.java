@@ -60,7 +60,7 @@ public record DefaultBackupWriter(BackupStoreFactory stores, Clock clock, String
         try (var store = stores.open(target.store());
                 var _ = store.create(target.name() + ".json")) {
             store.checkReadable();
- AgeRecipients.of(target.recipients());
+            AgeRecipients.of(target.recipients());
             if (target.signingKey().isPresent()) {
                 SshSigner.read(target.signingKey().get(), Optional.empty());
             }

@@ -1,6 +1,5 @@
 package dev.runbook.etcd.backup.catalog;
 
-import java.util.List;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -20,6 +19,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Clock;
 import java.time.ZoneOffset;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -87,7 +87,8 @@ class BackupsInStoreTest {
         var one = BackupName.generateForNewBackup("/prod", NEW.taken());
         var other = BackupName.generateForNewBackup("/prod", NEW.taken());
         for (var planned : List.of(one, other)) {
-            samples.publish(SampleBackups.manifest(planned.withRevision(300), samples.putSnapshot(planned), samples.snapshotContent(0)));
+            samples.publish(SampleBackups.manifest(
+                    planned.withRevision(300), samples.putSnapshot(planned), samples.snapshotContent(0)));
         }
 
         for (var planned : List.of(one, other)) {
@@ -95,7 +96,8 @@ class BackupsInStoreTest {
             assertThat(backup.name()).isEqualTo(planned.withRevision(300));
             assertThat(backup.objects()).hasSize(2);
         }
-        assertThat(find(new BackupSelector.BackupNameSelector(NEW, "db")).hasCompleteSnapshot()).isTrue();
+        assertThat(find(new BackupSelector.BackupNameSelector(NEW, "db")).hasCompleteSnapshot())
+                .isTrue();
     }
 
     @Test

@@ -40,7 +40,7 @@ public record BackupWindow(ReplayWindow changes, String snapshot) {
             boolean isLast = candidate.equals(candidates.getLast());
             if (snapshots.read(candidate) instanceof SnapshotReader.SnapshotReadResult.UnusableSnapshot(var problem)) {
                 BackupDownloadCache.rethrowStoreFailure(problem);
- throw new BackupException(problem.summary(), problem.next());
+                throw new BackupException(problem.summary(), problem.next());
             }
             try {
                 var window = logs.findWindow(snapshots.contents(candidate));

@@ -1,8 +1,6 @@
 package dev.runbook.etcd.backup.store.directory;
 
-import java.nio.file.FileAlreadyExistsException;
 import dev.runbook.engine.formats.io.BulkInputStream;
-import dev.runbook.etcd.backup.store.UnfinishedUpload;
 import dev.runbook.engine.formats.io.DurableFile;
 import dev.runbook.etcd.backup.store.BackupStore;
 import dev.runbook.etcd.backup.store.BackupStoreException;
@@ -10,9 +8,11 @@ import dev.runbook.etcd.backup.store.BackupStoreException.FailureKind;
 import dev.runbook.etcd.backup.store.ObjectNameValidator;
 import dev.runbook.etcd.backup.store.ObjectUpload;
 import dev.runbook.etcd.backup.store.StoredObject;
+import dev.runbook.etcd.backup.store.UnfinishedUpload;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.FileVisitOption;
 import java.nio.file.FileVisitResult;
@@ -54,7 +54,9 @@ public final class FileSystemBackupStore implements BackupStore {
 
     @Override
     public List<UnfinishedUpload> listUnfinishedUploads() throws BackupStoreException {
-        return listFiles("").stream().flatMap(file -> UnfinishedUpload.fromPartialFile(file).stream()).toList();
+        return listFiles("").stream()
+                .flatMap(file -> UnfinishedUpload.fromPartialFile(file).stream())
+                .toList();
     }
 
     @Override
@@ -153,7 +155,7 @@ public final class FileSystemBackupStore implements BackupStore {
     private void checkParentExists() throws BackupStoreException {
         var parent = root.resolveSibling(".").normalize();
         // If the directory cannot be examined, the operation itself reports the reason.
- if (Files.notExists(parent) || Files.isRegularFile(parent)) {
+        if (Files.notExists(parent) || Files.isRegularFile(parent)) {
             throw new BackupStoreException(
                     FailureKind.MISSING,
                     "parent directory " + parent + " of store " + root + " does not exist",
@@ -200,8 +202,7 @@ public final class FileSystemBackupStore implements BackupStore {
             @Override
             public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
                 var name = toObjectName(file);
-                if (attributes.isRegularFile()
-                        && name.startsWith(prefix)) {
+                if (attributes.isRegularFile() && name.startsWith(prefix)) {
                     objects.add(new StoredObject(
                             name,
                             attributes.size(),

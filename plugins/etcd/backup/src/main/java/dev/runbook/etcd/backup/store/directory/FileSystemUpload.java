@@ -1,11 +1,11 @@
 package dev.runbook.etcd.backup.store.directory;
 
-import dev.runbook.etcd.backup.store.UnfinishedUpload;
 import dev.runbook.engine.formats.io.BulkOutputStream;
 import dev.runbook.engine.formats.io.DurableFile;
 import dev.runbook.engine.formats.io.OwnerOnly;
 import dev.runbook.etcd.backup.store.BackupStoreException;
 import dev.runbook.etcd.backup.store.ObjectUpload;
+import dev.runbook.etcd.backup.store.UnfinishedUpload;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -15,7 +15,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Set;
-import java.util.UUID;
 
 /** An upload to a local directory. The data is written to a hidden file until the upload is complete. */
 final class FileSystemUpload implements ObjectUpload {
@@ -25,7 +24,8 @@ final class FileSystemUpload implements ObjectUpload {
 
     FileSystemUpload(Path file) throws IOException {
         this.file = file;
-        this.partialFile = file.resolveSibling(UnfinishedUpload.generatePartialFileName(String.valueOf(file.getFileName())));
+        this.partialFile =
+                file.resolveSibling(UnfinishedUpload.generatePartialFileName(String.valueOf(file.getFileName())));
         this.channel = FileChannel.open(
                 partialFile, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), OwnerOnly.FILE);
         // Delete the hidden temporary file when the JVM exits, so that Ctrl-C does not leave behind a partial snapshot,

@@ -1,28 +1,28 @@
 package dev.runbook.etcd.backup.store.s3;
 
-import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
-import java.time.Instant;
-import java.util.Objects;
-import java.util.List;
-import software.amazon.awssdk.services.s3.model.ServerSideEncryption;
-import software.amazon.awssdk.services.s3.model.S3Object;
 import dev.runbook.engine.transport.shell.TaskWatchdog;
 import dev.runbook.engine.transport.shell.TaskWatchdog.TaskStoppedException;
 import dev.runbook.etcd.backup.store.BackupStoreException;
 import java.io.ByteArrayInputStream;
 import java.io.FilterInputStream;
 import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
+import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 import software.amazon.awssdk.services.s3.model.S3Exception;
+import software.amazon.awssdk.services.s3.model.S3Object;
+import software.amazon.awssdk.services.s3.model.ServerSideEncryption;
 
 /** The client and settings shared by all requests to one bucket. */
 record S3Bucket(S3Client client, S3Location location, S3RequestSettings limits, AwsCredentialsProvider credentials) {
@@ -58,14 +58,18 @@ record S3Bucket(S3Client client, S3Location location, S3RequestSettings limits, 
     }
 
     /** Sends a request with a body. A socket has no timeout for writing, so a watchdog notices a server that stops reading. */
-    <T> T sendUpload(String permission, String objectName, byte[] buffer, int length, BiFunction<S3Client, RequestBody, T> request)
+    <T> T sendUpload(
+            String permission,
+            String objectName,
+            byte[] buffer,
+            int length,
+            BiFunction<S3Client, RequestBody, T> request)
             throws BackupStoreException {
         try {
             return TaskWatchdog.runUntilStalled(
                     limits.callTimeout(),
-                    watchdog -> sendRequest(permission,
-                            objectName,
-                            s3 -> request.apply(s3, toRequestBody(buffer, length, watchdog))));
+                    watchdog -> sendRequest(
+                            permission, objectName, s3 -> request.apply(s3, toRequestBody(buffer, length, watchdog))));
         } catch (TaskStoppedException e) {
             throw BackupStoreException.forUnreachableStore(
                     "upload of " + formatUrl(objectName) + " stopped: " + e.getMessage(),
@@ -91,7 +95,8 @@ record S3Bucket(S3Client client, S3Location location, S3RequestSettings limits, 
         sendRequest(
                 version.isPresent() ? "s3:DeleteObjectVersion" : "s3:DeleteObject",
                 name,
-                s3 -> s3.deleteObject(request -> request.bucket(name()).key(toKey(name)).versionId(version.orElse(null))));
+                s3 -> s3.deleteObject(
+                        request -> request.bucket(name()).key(toKey(name)).versionId(version.orElse(null))));
     }
 
     /**
@@ -117,8 +122,8 @@ record S3Bucket(S3Client client, S3Location location, S3RequestSettings limits, 
     void requireEncryption(@Nullable ServerSideEncryption confirmed) throws BackupStoreException {
         if (location.encryption().isPresent() && confirmed == null) {
             throw BackupStoreException.forInvalidArgument(
-                    "the server of " + location.url() + " ignores sse=" + location.encryption().get()
-                            + ", and does not confirm that it encrypts the data",
+                    "the server of " + location.url() + " ignores sse="
+                            + location.encryption().get() + ", and does not confirm that it encrypts the data",
                     S3ErrorTranslator.SSE_HINT);
         }
     }
@@ -147,7 +152,8 @@ record S3Bucket(S3Client client, S3Location location, S3RequestSettings limits, 
             return Optional.of(sendRequest(
                     "s3:GetObject",
                     name,
-                    _ -> client.headObject(request -> request.bucket(name()).key(toKey(name)).versionId(version.orElse(null)))));
+                    _ -> client.headObject(
+                            request -> request.bucket(name()).key(toKey(name)).versionId(version.orElse(null)))));
         } catch (BackupStoreException e) {
             return switch (e.kind()) {
                 case MISSING, DENIED -> Optional.empty();
@@ -173,8 +179,9 @@ record S3Bucket(S3Client client, S3Location location, S3RequestSettings limits, 
     Optional<List<String>> listKeysIfPermitted(String prefix, int limit) throws BackupStoreException {
         return sendRequest("s3:ListBucket", "", _ -> {
             try {
-                var found = client.listObjectsV2(request ->
-                        request.bucket(name()).prefix(prefix.isEmpty() ? null : prefix).maxKeys(limit));
+                var found = client.listObjectsV2(request -> request.bucket(name())
+                        .prefix(prefix.isEmpty() ? null : prefix)
+                        .maxKeys(limit));
                 return Optional.of(found.contents().stream().map(S3Object::key).toList());
             } catch (S3Exception e) {
                 if (S3ErrorTranslator.getErrorCode(e).equals("AccessDenied")) {

@@ -1,8 +1,5 @@
 package dev.runbook.etcd.backup.store.s3;
 
-import javax.xml.stream.XMLStreamException;
-import java.nio.charset.StandardCharsets;
-import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import dev.runbook.engine.formats.text.CountFormatter;
 import dev.runbook.etcd.backup.store.BackupStoreException;
 import dev.runbook.etcd.backup.store.BackupStoreException.FailureKind;
@@ -14,7 +11,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
+import javax.xml.stream.XMLStreamException;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
+import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.useragent.BusinessMetricFeatureId;
@@ -24,14 +23,16 @@ record S3ErrorTranslator(S3Location location, AwsCredentialsProvider credentials
     /** Stands for the permission of the requests of a multipart upload, which depends on the server. */
     static final String MULTIPART_UPLOAD = "multipart upload";
 
-    static final String SSE_HINT = "enable that encryption on the server, or remove sse from the store URL and encrypt the backups with age";
+    static final String SSE_HINT =
+            "enable that encryption on the server, or remove sse from the store URL and encrypt the backups with age";
 
-    private static final Pattern EXPECTED_REGION = Pattern.compile("(?:expecting '|<Region>)([A-Za-z0-9._-]+)");
+    private static final Pattern EXPECTED_REGION = Pattern.compile("expecting '([\\w.-]+)'");
 
     /** The messages of Garage for a wrong key. Its code is AccessDenied, as for a missing permission or a full quota. */
     private static final Pattern WRONG_KEY = Pattern.compile("Forbidden: (Invalid signature|No such key).*");
 
-    private static final Pattern FULL = Pattern.compile("quota(exceeded| is reached| exceeded)|StorageFull|no space left", Pattern.CASE_INSENSITIVE);
+    private static final Pattern FULL = Pattern.compile(
+            "quota(exceeded| is reached| exceeded)|StorageFull|no space left", Pattern.CASE_INSENSITIVE);
     private static final Pattern LOCKED =
             Pattern.compile("object lock|worm|retention|retained|legal hold", Pattern.CASE_INSENSITIVE);
 
@@ -55,11 +56,15 @@ record S3ErrorTranslator(S3Location location, AwsCredentialsProvider credentials
     static String getErrorCode(AwsServiceException error) {
         return WRONG_KEY.matcher(getErrorMessage(error)).matches()
                 ? "InvalidCredentials"
-                : Optional.ofNullable(error.awsErrorDetails()).map(AwsErrorDetails::errorCode).orElse("");
+                : Optional.ofNullable(error.awsErrorDetails())
+                        .map(AwsErrorDetails::errorCode)
+                        .orElse("");
     }
 
     private static String getErrorMessage(AwsServiceException error) {
-        return Optional.ofNullable(error.awsErrorDetails()).map(AwsErrorDetails::errorMessage).orElse("");
+        return Optional.ofNullable(error.awsErrorDetails())
+                .map(AwsErrorDetails::errorMessage)
+                .orElse("");
     }
 
     static boolean isNotImplemented(AwsServiceException error) {
@@ -75,7 +80,10 @@ record S3ErrorTranslator(S3Location location, AwsCredentialsProvider credentials
         if (error.statusCode() == 301 || error.statusCode() == 307 || code.equals("AuthorizationHeaderMalformed")) {
             var region = findRegion(error);
             if (region.isEmpty() && location.endpoint().isPresent() && code.isEmpty()) {
-                return createWrongEndpointError("redirects to " + findHeader(error, "Location").map(url -> url.replaceFirst("\\?.*", "")).orElse("another address"));
+                return createWrongEndpointError("redirects to "
+                        + findHeader(error, "Location")
+                                .map(url -> url.replaceFirst("\\?.*", ""))
+                                .orElse("another address"));
             }
             return BackupStoreException.forInvalidArgument(
                     "bucket " + location.bucket() + " is in "
@@ -83,7 +91,7 @@ record S3ErrorTranslator(S3Location location, AwsCredentialsProvider credentials
                     "add region=" + region.orElse("REGION") + " to the store URL");
         }
         if (permission.startsWith("s3:DeleteObject")
-                && LOCKED.matcher(code + " " + text).find()) {
+                && LOCKED.matcher(code + " " + text.replaceAll("arn:\\S+", "")).find()) {
             return new BackupStoreException(
                     FailureKind.RETAINED, message, "wait until the retention period of the object ends");
         }
@@ -94,7 +102,8 @@ record S3ErrorTranslator(S3Location location, AwsCredentialsProvider credentials
         if (code.startsWith("KMS.") || (error.statusCode() == 403 && text.contains("kms:"))) {
             return BackupStoreException.forAccessDenied(
                     message,
-                    "check that the KMS key is enabled, and that " + describeCredentials() + " has kms:GenerateDataKey and kms:Decrypt for it");
+                    "check that the KMS key is enabled, and that " + describeCredentials()
+                            + " has kms:GenerateDataKey and kms:Decrypt for it");
         }
         return switch (code) {
             case "InvalidObjectState" ->
@@ -141,9 +150,13 @@ record S3ErrorTranslator(S3Location location, AwsCredentialsProvider credentials
         }
         if (error.statusCode() == 413) {
             return new BackupStoreException(
-                    FailureKind.OTHER, message, "let the proxy in front of the server accept requests of at least 32 MiB");
+                    FailureKind.OTHER,
+                    message,
+                    "let the proxy in front of the server accept requests of at least 32 MiB");
         }
-        if (error.statusCode() == 404 && permission.equals("s3:ListBucket") && getErrorCode(error).isEmpty()) {
+        if (error.statusCode() == 404
+                && permission.equals("s3:ListBucket")
+                && getErrorCode(error).isEmpty()) {
             return createWrongEndpointError("answers with HTTP status 404");
         }
         if (error.statusCode() == 404) {
@@ -175,11 +188,7 @@ record S3ErrorTranslator(S3Location location, AwsCredentialsProvider credentials
     }
 
     private static Optional<String> findRegion(AwsServiceException error) {
-        var body = Optional.ofNullable(error.awsErrorDetails())
-                .map(AwsErrorDetails::rawResponse)
-                .map(bytes -> new String(bytes.asByteArray(), StandardCharsets.UTF_8))
-                .orElse("");
-        var expected = EXPECTED_REGION.matcher(getErrorMessage(error) + " " + body);
+        var expected = EXPECTED_REGION.matcher(getErrorMessage(error));
         return expected.find() ? Optional.of(expected.group(1)) : findHeader(error, "x-amz-bucket-region");
     }
 
@@ -218,7 +227,9 @@ record S3ErrorTranslator(S3Location location, AwsCredentialsProvider credentials
                             : "if the server certificate is signed by a private CA, add ca=/path/ca.pem to the store"
                                     + " URL");
         }
-        if (findCause(failure, XMLStreamException.class).filter(cause -> cause.getNestedException() == null).isPresent()) {
+        if (findCause(failure, XMLStreamException.class)
+                .filter(cause -> cause.getNestedException() == null)
+                .isPresent()) {
             return createWrongEndpointError("sends something that is not XML");
         }
         if (findCause(failure, UnknownHostException.class).isPresent()) {

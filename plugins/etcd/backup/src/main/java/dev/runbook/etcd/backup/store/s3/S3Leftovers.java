@@ -10,59 +10,91 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.DeleteMarkerEntry;
 import software.amazon.awssdk.services.s3.model.ListObjectVersionsResponse;
 import software.amazon.awssdk.services.s3.model.MultipartUpload;
+import software.amazon.awssdk.services.s3.model.ObjectVersion;
 import software.amazon.awssdk.services.s3.model.Part;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /** The data of a bucket that a plain listing omits: earlier versions of objects, and unfinished multipart uploads. */
 record S3Leftovers(S3Bucket bucket) {
     List<StoredObject> listEarlierVersions(String prefix) throws BackupStoreException {
-        return toEarlierVersions(listVersions(prefix));
+        return toEarlierVersions(listVersions(prefix)).stream()
+                .map(this::toObject)
+                .toList();
     }
 
-    private List<StoredObject> toEarlierVersions(List<ListObjectVersionsResponse> pages) {
-        var newestFirst = pages.stream()
-                .flatMap(page -> page.versions().stream())
+    List<StoredObject> listOriginals(String prefix) throws BackupStoreException {
+        var pages = listVersions(prefix);
+        var oldest = new TreeMap<String, ObjectVersion>();
+        toEarlierVersions(pages).forEach(version -> oldest.putIfAbsent(version.key(), version));
+        for (var page : pages) {
+            for (var version : page.versions()) {
+                var original = oldest.get(version.key());
+                if (Objects.equals(version.isLatest(), true)
+                        && original != null
+                        && Objects.equals(original.eTag(), version.eTag())) {
+                    oldest.remove(version.key());
+                }
+            }
+        }
+        return oldest.values().stream().map(this::toObject).toList();
+    }
+
+    /** S3 lists the newest version first, which decides between versions of the same second. */
+    private List<ObjectVersion> toEarlierVersions(List<ListObjectVersionsResponse> pages) {
+        return pages.reversed().stream()
+                .flatMap(page -> page.versions().reversed().stream())
                 .filter(version -> Objects.equals(version.isLatest(), false))
-                .map(version -> new StoredObject(
-                        bucket.toName(version.key()),
-                        version.size(),
-                        version.lastModified(),
-                        Optional.of(version.versionId())))
-                .filter(version -> ObjectNameValidator.isValidObjectName(version.name()))
+                .filter(version -> ObjectNameValidator.isValidObjectName(bucket.toName(version.key())))
+                .sorted(Comparator.comparing(ObjectVersion::key).thenComparing(ObjectVersion::lastModified))
                 .toList();
-        return newestFirst.reversed().stream()
-                .sorted(Comparator.comparing(StoredObject::name).thenComparing(StoredObject::modified))
-                .toList();
+    }
+
+    private StoredObject toObject(ObjectVersion version) {
+        return new StoredObject(
+                bucket.toName(version.key()), version.size(), version.lastModified(), Optional.of(version.versionId()));
     }
 
     private List<ListObjectVersionsResponse> listVersions(String prefix) throws BackupStoreException {
-        return listIfImplemented("s3:ListBucketVersions", s3 -> s3
-                .listObjectVersionsPaginator(
-                        request -> request.bucket(bucket.name()).prefix(bucket.toKey(prefix)))
-                .stream()
-                .map(page -> S3Bucket.requireContinuation(page, page.isTruncated(), page.nextKeyMarker())));
+        return listIfImplemented(
+                "s3:ListBucketVersions",
+                s3 -> s3
+                        .listObjectVersionsPaginator(
+                                request -> request.bucket(bucket.name()).prefix(bucket.toKey(prefix)))
+                        .stream()
+                        .map(page -> S3Bucket.requireContinuation(page, page.isTruncated(), page.nextKeyMarker())));
     }
 
-    void deleteEarlierVersions(String name) throws BackupStoreException {
-        var pages = listVersions(name);
-        for (var version : toEarlierVersions(pages)) {
-            if (version.name().equals(name)) {
-                bucket.requireUnlocked(name, version.version());
-                bucket.deleteObject(name, version.version());
-            }
+    void deleteEarlierVersions(List<String> names) throws BackupStoreException {
+        var versions = new ArrayList<StoredObject>();
+        var markers = new ArrayList<DeleteMarkerEntry>();
+        for (var name : names) {
+            var key = bucket.toKey(name);
+            var pages = listVersions(ObjectNameValidator.validateObjectName(name));
+            toEarlierVersions(pages).stream()
+                    .filter(version -> version.key().equals(key))
+                    .map(this::toObject)
+                    .forEach(versions::add);
+            pages.stream()
+                    .flatMap(page -> page.deleteMarkers().stream())
+                    .filter(marker -> marker.key().equals(key))
+                    .forEach(markers::add);
+        }
+        for (var version : versions) {
+            bucket.requireUnlocked(version.name(), version.version());
+        }
+        for (var version : versions) {
+            bucket.deleteObject(version.name(), version.version());
         }
         // The delete markers go last, because a remaining version would otherwise become the current one.
-        for (var page : pages) {
-            for (var marker : page.deleteMarkers()) {
-                if (marker.key().equals(bucket.toKey(name))) {
-                    bucket.deleteObject(name, Optional.of(marker.versionId()));
-                }
-            }
+        for (var marker : markers) {
+            bucket.deleteObject(bucket.toName(marker.key()), Optional.of(marker.versionId()));
         }
     }
 
@@ -87,14 +119,16 @@ record S3Leftovers(S3Bucket bucket) {
     }
 
     private List<MultipartUpload> listUploads(String prefix) throws BackupStoreException {
-        return listIfImplemented("s3:ListBucketMultipartUploads", s3 -> s3
-                .listMultipartUploadsPaginator(
-                        request -> request.bucket(bucket.name()).prefix(prefix))
-                .stream()
-                .flatMap(page ->
-                        S3Bucket.requireContinuation(page, page.isTruncated(), page.nextKeyMarker())
-                                .uploads()
-                                .stream()));
+        return listIfImplemented(
+                "s3:ListBucketMultipartUploads",
+                s3 -> s3
+                        .listMultipartUploadsPaginator(
+                                request -> request.bucket(bucket.name()).prefix(prefix))
+                        .stream()
+                        .flatMap(
+                                page -> S3Bucket.requireContinuation(page, page.isTruncated(), page.nextKeyMarker())
+                                        .uploads()
+                                        .stream()));
     }
 
     private UnfinishedUpload describe(MultipartUpload upload) throws BackupStoreException {
@@ -102,11 +136,14 @@ record S3Leftovers(S3Bucket bucket) {
         // SeaweedFS does not report when an upload began.
         var started = Optional.ofNullable(upload.initiated());
         try {
-            var parts = listIfImplemented("s3:ListMultipartUploadParts", s3 -> s3
-                    .listPartsPaginator(request ->
-                            request.bucket(bucket.name()).key(upload.key()).uploadId(upload.uploadId()))
-                    .parts()
-                    .stream());
+            var parts = listIfImplemented(
+                    "s3:ListMultipartUploadParts",
+                    s3 -> s3
+                            .listPartsPaginator(request -> request.bucket(bucket.name())
+                                    .key(upload.key())
+                                    .uploadId(upload.uploadId()))
+                            .parts()
+                            .stream());
             return new UnfinishedUpload(
                     name,
                     upload.uploadId(),

@@ -1,7 +1,5 @@
 package dev.runbook.etcd.backup.store.s3;
 
-import org.jspecify.annotations.Nullable;
-import software.amazon.awssdk.services.s3.model.ServerSideEncryption;
 import dev.runbook.etcd.backup.store.BackupStoreException;
 import dev.runbook.etcd.backup.store.BackupStoreException.FailureKind;
 import java.util.ArrayDeque;
@@ -14,9 +12,11 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.exception.AbortedException;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
+import software.amazon.awssdk.services.s3.model.ServerSideEncryption;
 
 /** A multipart upload that sends a few parts concurrently. */
 final class S3MultipartUpload implements AutoCloseable {
@@ -35,7 +35,7 @@ final class S3MultipartUpload implements AutoCloseable {
     private final S3Bucket bucket;
     private final String name;
     private final String uploadId;
- private final @Nullable ServerSideEncryption encryption;
+    private final @Nullable ServerSideEncryption encryption;
     private final ExecutorService senders = Executors.newVirtualThreadPerTaskExecutor();
     private final Deque<Future<CompletedPart>> inFlight = new ArrayDeque<>();
     private final List<CompletedPart> sent = new ArrayList<>();
@@ -55,7 +55,7 @@ final class S3MultipartUpload implements AutoCloseable {
                         .serverSideEncryption(location.encryption().orElse(null))
                         .ssekmsKeyId(location.kmsKey().orElse(null))));
         this.uploadId = response.uploadId();
- this.encryption = response.serverSideEncryption();
+        this.encryption = response.serverSideEncryption();
     }
 
     /** Returns the size in bytes of the part with the given number. Part numbers start at 1. */
@@ -133,7 +133,8 @@ final class S3MultipartUpload implements AutoCloseable {
 
     private CompletedPart uploadPart(int number, byte[] buffer, int length) throws BackupStoreException {
         var md5 = S3Md5.computeChecksum(buffer, length);
-        var response = bucket.sendUpload(S3ErrorTranslator.MULTIPART_UPLOAD, 
+        var response = bucket.sendUpload(
+                S3ErrorTranslator.MULTIPART_UPLOAD,
                 name,
                 buffer,
                 length,
@@ -147,7 +148,7 @@ final class S3MultipartUpload implements AutoCloseable {
                         body));
         md5.verifyAgainstEtag(bucket.formatUrl(name), response.eTag(), response.serverSideEncryption());
         bucket.requireEncryption(encryption == null ? response.serverSideEncryption() : encryption);
- return CompletedPart.builder().partNumber(number).eTag(response.eTag()).build();
+        return CompletedPart.builder().partNumber(number).eTag(response.eTag()).build();
     }
 
     private CompletedPart awaitPart(Future<CompletedPart> part) throws BackupStoreException {

@@ -1,11 +1,12 @@
 package dev.runbook.etcd.backup.store.s3;
 
-import java.util.Optional;
 import dev.runbook.engine.formats.io.BulkInputStream;
 import dev.runbook.engine.transport.shell.wire.Deadline;
 import dev.runbook.etcd.backup.store.BackupStoreException;
 import dev.runbook.etcd.backup.store.BackupStoreException.FailureKind;
 import java.io.IOException;
+import java.util.Objects;
+import java.util.Optional;
 import software.amazon.awssdk.core.ResponseInputStream;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 
@@ -14,9 +15,12 @@ final class S3Reader extends BulkInputStream {
     /** The number of bytes that must be downloaded over one connection before the count of failed attempts is reset. */
     private static final long MIN_PROGRESS_BYTES = 1 << 20;
 
+    /** The size of an object that a proxy sends in chunks. The HTTP client notices if such a response is cut off. */
+    private static final long UNKNOWN_SIZE = Long.MAX_VALUE;
+
     private final S3Bucket bucket;
     private final String name;
- private final Optional<String> version;
+    private final Optional<String> version;
     private final long size;
     private final String etag;
     private ResponseInputStream<GetObjectResponse> stream;
@@ -27,12 +31,13 @@ final class S3Reader extends BulkInputStream {
     S3Reader(S3Bucket bucket, String name, Optional<String> version) throws BackupStoreException {
         this.bucket = bucket;
         this.name = name;
- this.version = version;
+        this.version = version;
         this.stream = bucket.sendRequest(
                 version.isPresent() ? "s3:GetObjectVersion" : "s3:GetObject",
                 name,
-                s3 -> s3.getObject(request -> request.bucket(bucket.name()).key(bucket.toKey(name)).versionId(version.orElse(null))));
-        this.size = stream.response().contentLength();
+                s3 -> s3.getObject(request ->
+                        request.bucket(bucket.name()).key(bucket.toKey(name)).versionId(version.orElse(null))));
+        this.size = Objects.requireNonNullElse(stream.response().contentLength(), UNKNOWN_SIZE);
         this.etag = stream.response().eTag();
     }
 
@@ -50,6 +55,9 @@ final class S3Reader extends BulkInputStream {
                     position += read;
                     return read;
                 }
+                if (size == UNKNOWN_SIZE) {
+                    return -1;
+                }
                 reason = "the connection was closed by the S3 server";
             } catch (IOException e) {
                 reason = String.valueOf(e.getMessage());
@@ -65,18 +73,20 @@ final class S3Reader extends BulkInputStream {
         progressThreshold = position + MIN_PROGRESS_BYTES;
         if (disconnects >= bucket.limits().attempts() || stall.isExpired()) {
             throw BackupStoreException.forUnreachableStore(
-                    "download of " + bucket.formatUrl(name) + " stopped after " + position + " of " + size + " bytes ("
-                            + disconnects + " consecutive failures): " + reason,
+                    "download of " + bucket.formatUrl(name) + " stopped after " + position
+                            + (size == UNKNOWN_SIZE ? "" : " of " + size) + " bytes (" + disconnects
+                            + " consecutive failures): " + reason,
                     "check the network, then try again");
         }
         stream = bucket.sendRequest(
                 version.isPresent() ? "s3:GetObjectVersion" : "s3:GetObject",
                 name,
                 s3 -> s3.getObject(request -> request.bucket(bucket.name())
-                        .key(bucket.toKey(name)).versionId(version.orElse(null))
+                        .key(bucket.toKey(name))
+                        .versionId(version.orElse(null))
                         .range("bytes=" + position + "-")
                         .ifMatch(etag)));
-        if (stream.response().contentLength() != size - position) {
+        if (!Objects.equals(stream.response().contentLength(), size - position)) {
             throw new BackupStoreException(
                     FailureKind.OTHER,
                     "the server did not resume the download of " + bucket.formatUrl(name)

@@ -1,7 +1,5 @@
 package dev.runbook.etcd.backup.store.s3;
 
-import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
-import dev.runbook.etcd.backup.store.UnfinishedUpload;
 import dev.runbook.engine.transport.shell.TunnelledHttpClient;
 import dev.runbook.etcd.backup.store.BackupStore;
 import dev.runbook.etcd.backup.store.BackupStore.PresignedUrl;
@@ -10,6 +8,7 @@ import dev.runbook.etcd.backup.store.BackupStoreException.FailureKind;
 import dev.runbook.etcd.backup.store.ObjectNameValidator;
 import dev.runbook.etcd.backup.store.ObjectUpload;
 import dev.runbook.etcd.backup.store.StoredObject;
+import dev.runbook.etcd.backup.store.UnfinishedUpload;
 import dev.runbook.etcd.core.client.PemCertificates;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,7 +17,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +33,7 @@ import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.retries.api.BackoffStrategy;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3Configuration;
+import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
 import software.amazon.awssdk.services.s3.presigner.S3Presigner;
 
@@ -93,7 +92,10 @@ public final class S3Store implements BackupStore {
                 "s3:ListBucket",
                 "",
                 s3 -> s3.listObjectsV2Paginator(request).stream()
-                        .flatMap(page -> S3Bucket.requireContinuation(page, page.isTruncated(), page.nextContinuationToken()).contents().stream())
+                        .flatMap(page ->
+                                S3Bucket.requireContinuation(page, page.isTruncated(), page.nextContinuationToken())
+                                        .contents()
+                                        .stream())
                         .toList());
         return listed.stream()
                 .map(found -> new StoredObject(bucket.toName(found.key()), found.size(), found.lastModified()))
@@ -120,7 +122,8 @@ public final class S3Store implements BackupStore {
             if (e.kind() == FailureKind.MISSING) {
                 return;
             }
-            if (e.kind() != FailureKind.DENIED || bucket.listKeysIfPermitted("", 1).isPresent()) {
+            if (e.kind() != FailureKind.DENIED
+                    || bucket.listKeysIfPermitted("", 1).isPresent()) {
                 throw e;
             }
             // AWS also denies the read of a missing object to a key that may not list the whole bucket.
@@ -186,8 +189,13 @@ public final class S3Store implements BackupStore {
     }
 
     @Override
-    public void deleteEarlierVersions(String name) throws BackupStoreException {
-        new S3Leftovers(bucket).deleteEarlierVersions(ObjectNameValidator.validateObjectName(name));
+    public List<StoredObject> listOriginals(String prefix) throws BackupStoreException {
+        return new S3Leftovers(bucket).listOriginals(ObjectNameValidator.validateNamePrefix(prefix));
+    }
+
+    @Override
+    public void deleteEarlierVersions(List<String> names) throws BackupStoreException {
+        new S3Leftovers(bucket).deleteEarlierVersions(names);
     }
 
     @Override
@@ -261,6 +269,7 @@ public final class S3Store implements BackupStore {
                 .build();
         var overrides =
                 ClientOverrideConfiguration.builder().retryStrategy(retries).apiCallTimeout(limits.callTimeout());
+        overrides.addExecutionInterceptor(new ExpectedRegionInterceptor());
         location.profile().ifPresent(overrides::defaultProfileName);
         return overrides.build();
     }

@@ -1,6 +1,5 @@
 package dev.runbook.etcd.backup.store.s3;
 
-import java.util.Optional;
 import dev.runbook.engine.formats.io.BulkOutputStream;
 import dev.runbook.etcd.backup.store.BackupStoreException;
 import dev.runbook.etcd.backup.store.BackupStoreException.FailureKind;
@@ -8,6 +7,7 @@ import dev.runbook.etcd.backup.store.ObjectUpload;
 import java.io.OutputStream;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
@@ -105,7 +105,8 @@ final class S3Upload implements ObjectUpload {
     private void uploadInSingleRequest() throws BackupStoreException {
         var location = bucket.location();
         var md5 = S3Md5.computeChecksum(buffer, filled);
-        var response = bucket.sendUpload("s3:PutObject", 
+        var response = bucket.sendUpload(
+                "s3:PutObject",
                 name,
                 buffer,
                 filled,
@@ -121,7 +122,7 @@ final class S3Upload implements ObjectUpload {
                         body)));
         try {
             md5.verifyAgainstEtag(bucket.formatUrl(name), response.eTag(), response.serverSideEncryption());
- bucket.requireEncryption(response.serverSideEncryption());
+            bucket.requireEncryption(response.serverSideEncryption());
         } catch (BackupStoreException e) {
             deleteObjectIfFromThisUpload();
             throw e;
@@ -134,7 +135,9 @@ final class S3Upload implements ObjectUpload {
      */
     private void verifyStoredObject() throws BackupStoreException {
         var stored = bucket.headObject(name);
-        if (stored.flatMap(S3Upload::findUploadId).filter(other -> !other.equals(id)).isPresent()) {
+        if (stored.flatMap(S3Upload::findUploadId)
+                .filter(other -> !other.equals(id))
+                .isPresent()) {
             throw BackupStoreException.forExistingObject(bucket.formatUrl(name));
         }
         if (stored.isPresent() && stored.get().contentLength() != total) {
@@ -165,7 +168,8 @@ final class S3Upload implements ObjectUpload {
                 bucket.deleteObject(name, Optional.empty());
             }
         } catch (BackupStoreException e) {
-            // A writer needs no permission to delete. The caller reports the real cause, and pruning removes the object.
+            // A writer needs no permission to delete. The caller reports the real cause, and pruning removes the
+            // object.
         }
     }
 

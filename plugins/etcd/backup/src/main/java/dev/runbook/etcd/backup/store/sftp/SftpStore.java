@@ -1,6 +1,5 @@
 package dev.runbook.etcd.backup.store.sftp;
 
-import dev.runbook.etcd.backup.store.UnfinishedUpload;
 import dev.runbook.engine.formats.io.BulkInputStream;
 import dev.runbook.etcd.backup.store.BackupStore;
 import dev.runbook.etcd.backup.store.BackupStoreException;
@@ -8,6 +7,7 @@ import dev.runbook.etcd.backup.store.BackupStoreException.FailureKind;
 import dev.runbook.etcd.backup.store.ObjectNameValidator;
 import dev.runbook.etcd.backup.store.ObjectUpload;
 import dev.runbook.etcd.backup.store.StoredObject;
+import dev.runbook.etcd.backup.store.UnfinishedUpload;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -55,7 +55,9 @@ public final class SftpStore implements BackupStore {
 
     @Override
     public List<UnfinishedUpload> listUnfinishedUploads() throws BackupStoreException {
-        return listFiles("").stream().flatMap(file -> UnfinishedUpload.fromPartialFile(file).stream()).toList();
+        return listFiles("").stream()
+                .flatMap(file -> UnfinishedUpload.fromPartialFile(file).stream())
+                .toList();
     }
 
     @Override
@@ -84,8 +86,8 @@ public final class SftpStore implements BackupStore {
      */
     private void collectObjects(String directory, List<StoredObject> found) throws IOException {
         try (var listing = connection.getOrOpenEngine().openDir(toRemotePath(directory))) {
-            for (var entry : listing.scan(
-                    (RemoteResourceFilter) entry -> entry.isRegularFile() ||  ObjectNameValidator.isValidObjectName(entry.getName()))) {
+            for (var entry : listing.scan((RemoteResourceFilter)
+                    entry -> entry.isRegularFile() || ObjectNameValidator.isValidObjectName(entry.getName()))) {
                 var name = directory + entry.getName();
                 if (entry.isDirectory()) {
                     collectObjects(name + "/", found);

@@ -1,14 +1,13 @@
 package dev.runbook.etcd.backup.store.sftp;
 
-import dev.runbook.etcd.backup.store.UnfinishedUpload;
 import dev.runbook.engine.formats.io.BulkOutputStream;
 import dev.runbook.etcd.backup.store.BackupStoreException;
 import dev.runbook.etcd.backup.store.ObjectUpload;
+import dev.runbook.etcd.backup.store.UnfinishedUpload;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.EnumSet;
-import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import net.schmizz.sshj.common.IOUtils;
 import net.schmizz.sshj.sftp.FileAttributes;
@@ -42,7 +41,8 @@ final class SftpUpload implements ObjectUpload {
         this.objectUrl = objectUrl;
         this.path = path;
         var nameStart = path.lastIndexOf('/') + 1;
-        this.partialPath = path.substring(0, nameStart) + UnfinishedUpload.generatePartialFileName(path.substring(nameStart));
+        this.partialPath =
+                path.substring(0, nameStart) + UnfinishedUpload.generatePartialFileName(path.substring(nameStart));
         this.file = SftpFile.create(connection.getOrOpenEngine(), partialPath);
         this.bytes = new BufferedOutputStream(
                 new ChunkingOutputStream(file.new RemoteFileOutputStream(0, IN_FLIGHT)), CHUNK);

@@ -1,9 +1,7 @@
 package dev.runbook.etcd.backup.store.s3;
 
-import static org.assertj.core.api.Assertions.catchThrowableOfType;
-import java.util.List;
-import java.util.HashMap;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.runbook.LocalS3;
 import dev.runbook.etcd.backup.store.BackupStore;
@@ -14,6 +12,8 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
@@ -65,7 +65,8 @@ abstract class S3ContractTest extends StoreContractTest {
             var variables = new HashMap<>(server.environment());
             variables.put(variable, "mistyped-secret");
             try (var store = S3Store.open(server.url(prefix), variables)) {
-                var failure = catchThrowableOfType(BackupStoreException.class, () -> store.create("one").close());
+                var failure = catchThrowableOfType(
+                        BackupStoreException.class, () -> store.create("one").close());
                 assertThat(failure.hint()).startsWith("check the credentials");
                 assertThat(failure).hasMessageNotContaining("mistyped");
             }
@@ -80,7 +81,8 @@ abstract class S3ContractTest extends StoreContractTest {
                 if (product == LocalS3.Product.SEAWEEDFS) {
                     store.put("size-" + size, new byte[size]);
                 } else {
-                    var failure = catchThrowableOfType(BackupStoreException.class, () -> store.put("one", new byte[size]));
+                    var failure =
+                            catchThrowableOfType(BackupStoreException.class, () -> store.put("one", new byte[size]));
                     assertThat(failure.hint()).contains("remove sse");
                     assertThat(store.list("")).isEmpty();
                 }

@@ -113,7 +113,6 @@ class S3FaultsTest {
         "404, NoSuchBucket, It does not exist, MISSING, bucket backups",
         "400, AuthorizationHeaderMalformed, the region 'us-east-1' is wrong; expecting 'eu-west-1', INVALID,"
                 + " region=eu-west-1",
-        "400, AuthorizationHeaderMalformed, scope</Message><Region>garage</Region><Message>, INVALID, region=garage",
         "403, AccessDenied, Forbidden: Invalid signature, DENIED, check the credentials",
         "403, AccessDenied, Forbidden: Bucket size quota is reached, OTHER, free up space",
         "403, AccessDenied, not authorized to perform: kms:GenerateDataKey, DENIED, KMS key",
@@ -144,6 +143,18 @@ class S3FaultsTest {
     }
 
     @Test
+    void namesRegionThatGarageExpects() {
+        server.injectFault("GET", 1, exchange -> {
+            FaultyS3.respond(
+                    exchange,
+                    400,
+                    "<Error><Code>AuthorizationHeaderMalformed</Code><Message>scope</Message><Region>garage</Region></Error>");
+            return true;
+        });
+        assertThat(assertUploadFails(SMALL).hint()).contains("region=garage");
+    }
+
+    @Test
     void namesPermissionsOfRefusedMultipartUpload() {
         server.injectFault("POST uploads", 1, FaultyS3.error(403, "AccessDenied", "Access Denied."));
         var failure = assertUploadFails(LARGE);
@@ -161,18 +172,26 @@ class S3FaultsTest {
             FaultyS3.respond(exchange, 200, body);
             return true;
         });
-        assertThat(catchThrowableOfType(BackupStoreException.class, () -> store.list(""))).hasMessageContaining(message);
+        assertThat(catchThrowableOfType(BackupStoreException.class, () -> store.list("")))
+                .hasMessageContaining(message);
     }
 
     /** AWS hides the absence of an object from a key that may not list the bucket. */
     @Test
     void acceptsKeyThatMayReadButNotList() throws IOException {
         var denial = FaultyS3.error(403, "AccessDenied", "No");
-        server.injectFault("GET", 99, exchange -> !server.objects.containsKey(exchange.getRequestURI().getPath().replace("/backups/", "")) && denial.respond(exchange));
+        server.injectFault(
+                "GET",
+                99,
+                exchange -> !server.objects.containsKey(
+                                exchange.getRequestURI().getPath().replace("/backups/", ""))
+                        && denial.respond(exchange));
         store.checkReadable();
 
         server.injectFault("GET", 99, denial);
-        assertThat(catchThrowableOfType(BackupStoreException.class, store::checkReadable).hint()).contains("s3:GetObject");
+        assertThat(catchThrowableOfType(BackupStoreException.class, store::checkReadable)
+                        .hint())
+                .contains("s3:GetObject");
     }
 
     @Test
@@ -211,7 +230,8 @@ class S3FaultsTest {
             var bucket = stalled.bucket();
             assertThat(catchThrowableOfType(
                             BackupStoreException.class,
-                            () -> bucket.sendUpload("s3:PutObject", 
+                            () -> bucket.sendUpload(
+                                    "s3:PutObject",
                                     "new",
                                     content,
                                     content.length,
