@@ -290,8 +290,9 @@ class HintsTest {
                 // Not runbook variables: kube_node is an inventory group, and vip_interface is a kube-vip setting.
                 "kube_node",
                 "vip_interface",
-                // Not a runbook variable: kms_key is a query parameter in S3 store URLs.
+                // Query parameters in S3 store URLs.
                 "kms_key",
+                "path_style",
                 // Variables of Ansible tasks.
                 "runbook_undo",
                 "runbook_checkpoint",
