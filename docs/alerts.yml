@@ -22,6 +22,16 @@ groups:
           summary: No cluster is reporting backup metrics
           description: Check that the metrics file is written, and that node_exporter reads its directory.
 
+      # Only a store with a shipped log has this metric, so the second condition covers a log that has been deleted.
+      # The threshold assumes that the metrics are written every five minutes.
+      - alert: RunbookRecoverablePointTooOld
+        expr: >-
+          time() - (runbook_backup_recoverable_timestamp_seconds or max_over_time(runbook_backup_recoverable_timestamp_seconds[7d])) > 15 * 60
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.cluster }}: the newest point that the store can restore is {{ $value | humanizeDuration }} old"
+          description: Check the log of `runbook backups ship`. `runbook backups list STORE` shows gaps and damaged pieces.
+
       # The second condition covers metrics that were written on the machine with the wrong clock.
       - alert: RunbookBackupDatedInFuture
         expr: runbook_backup_future_dated > 0 or runbook_backup_latest_timestamp_seconds > time() + 300

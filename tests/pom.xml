@@ -156,6 +156,12 @@
         </dependency>
         <dependency>
           <groupId>dev.runbook</groupId>
+          <artifactId>runbook-etcd-core</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>dev.runbook</groupId>
           <artifactId>runbook-etcd-doctor</artifactId>
           <type>test-jar</type>
           <scope>test</scope>

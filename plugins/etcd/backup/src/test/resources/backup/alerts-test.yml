@@ -102,3 +102,21 @@ tests:
               description: Check the clock of the machine that creates the backups, then delete that backup from the store.
       - {eval_time: 2h, alertname: RunbookBackupDatedInFuture}
       - {eval_time: 3h, alertname: RunbookBackupDatedInFuture, exp_alerts: *future}
+
+  - name: A shipper that has died is reported, and so is a log that has been deleted
+    interval: 5m
+    input_series:
+      - series: runbook_backup_recoverable_timestamp_seconds{cluster="died"}
+        values: 0+300x12 3600x24
+      - series: runbook_backup_recoverable_timestamp_seconds{cluster="deleted"}
+        values: 0+300x12 stale
+      - series: runbook_backup_recoverable_timestamp_seconds{cluster="healthy"}
+        values: 0+300x36
+    promql_expr_test:
+      - expr: count by (cluster) (ALERTS{alertname="RunbookRecoverablePointTooOld"})
+        eval_time: 1h
+      - expr: count by (cluster) (ALERTS{alertname="RunbookRecoverablePointTooOld"})
+        eval_time: 2h
+        exp_samples:
+          - {labels: '{cluster="died"}', value: 1}
+          - {labels: '{cluster="deleted"}', value: 1}

@@ -92,6 +92,12 @@ final class BackupPruneCommand implements Callable<Integer> {
     String within;
 
     @Option(
+            names = "--keep-log",
+            paramLabel = "DURATION",
+            description = "Keep the shipped log for this duration before the newest backup, as far as its backups are kept (default: 7d).")
+    String logRetention = "7d";
+
+    @Option(
             names = "--max-total-gb",
             paramLabel = "N",
             description =
@@ -137,6 +143,7 @@ final class BackupPruneCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, UsageException {
         var policy = buildPolicy();
+ var logPeriod = OptionValues.parseDuration("--keep-log", logRetention, "7d or 12h");
         var terminal = access.createTerminal();
         boolean retained = false;
         boolean hasStarted = false;
@@ -150,13 +157,15 @@ final class BackupPruneCommand implements Callable<Integer> {
             var names = resolveNames(store, clusters);
             hasStarted = yes;
             for (var cluster : clusters) {
-                retained |= new BackupPruner(cluster)
-                        .prune(
-                                store,
-                                policy,
-                                names,
-                                yes,
-                                (decision, refusals) -> report(terminal, cluster.name(), decision, refusals));
+                var log = ShippedLogReport.read(terminal, access, store, cluster);
+                var kept = new ArrayList<Backup>();
+                retained |= new BackupPruner(cluster).prune(store, policy, names, yes, (decision, refusals) -> {
+                    report(terminal, cluster.name(), decision, refusals);
+                    if (decision.kept() || !refusals.isEmpty()) {
+                        kept.add(decision.backup());
+                    }
+                });
+                retained |= log.prune(kept, logPeriod, yes);
             }
             pruneLeftovers(terminal, store, policy, names);
         } catch (BackupStoreException e) {

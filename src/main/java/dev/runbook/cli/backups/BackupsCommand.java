@@ -15,7 +15,7 @@ import picocli.CommandLine.Spec;
         },
         subcommands = {
             BackupCreateCommand.class,
-            BackupCopyCommand.class,
+            ShipCommand.class, BackupCopyCommand.class,
             StatusCommand.class,
             ListCommand.class,
             BackupFetchCommand.class,

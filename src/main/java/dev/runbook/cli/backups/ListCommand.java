@@ -79,6 +79,9 @@ final class ListCommand implements Callable<Integer> {
                 rows.addFirst(List.of("CLUSTER", "BACKUP", "SIZE", "STATE"));
                 terminal.printLines(DisplayFormatter.alignColumns(rows));
             }
+            for (var cluster : catalog.clusters()) {
+                ShippedLogReport.read(terminal, access, store, cluster).printPeriods();
+            }
         }
         return ExitCode.DONE.number();
     }

@@ -1,5 +1,6 @@
 package dev.runbook.cli.backups;
 
+import dev.runbook.etcd.backup.catalog.StoredLog;
 import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.options.OptionValues;
 import dev.runbook.cli.snapshot.DisplayFormatter;
@@ -38,6 +39,9 @@ import picocli.CommandLine.Parameters;
                 "Shows the age of the newest complete backup of each cluster, and the time since the last verification"
                         + " and restore drill. Does not decrypt anything.")
 final class StatusCommand implements Callable<Integer> {
+    /** The metrics are written every few minutes, so only the newest pieces of a shipped log are read back. */
+    private static final long CHECKED_LOG_BYTES = 4 << 20;
+
     @Parameters(paramLabel = "STORE", description = BackupAccessOptions.STORE_DESCRIPTION)
     String url = "";
 
@@ -75,8 +79,14 @@ final class StatusCommand implements Callable<Integer> {
         var terminal = access.createTerminal();
         var now = environment.clock().instant();
         BackupCatalog catalog;
+        var statuses = new ArrayList<ClusterBackupStatus>();
         try (var store = access.openStore(url)) {
             catalog = BackupCatalog.read(store, access.readAllowedSigners(), now);
+            for (var cluster : metrics == null ? List.<ClusterBackupCatalog>of() : catalog.clusters()) {
+                var log = StoredLog.read(store, cluster, access.readAllowedSigners(), now);
+                log.checkNewestPieces(store, CHECKED_LOG_BYTES);
+                statuses.add(toClusterBackupStatus(cluster, log));
+            }
         }
         catalog.ignoredChecks()
                 .forEach(check -> terminal.printNote("runbook: ignoring backup verification result " + check));
@@ -114,9 +124,7 @@ final class StatusCommand implements Callable<Integer> {
         if (metrics != null) {
             AtomicFile.writePublic(
                     metrics,
-                    BackupMetrics.render(catalog.clusters().stream()
-                            .map(StatusCommand::toClusterBackupStatus)
-                            .toList()));
+                    BackupMetrics.render(statuses));
         }
         if (staleClusters.isEmpty()) {
             return ExitCode.DONE.number();
@@ -163,13 +171,13 @@ final class StatusCommand implements Callable<Integer> {
                         .toList());
     }
 
-    private static ClusterBackupStatus toClusterBackupStatus(ClusterBackupCatalog cluster) {
+    private static ClusterBackupStatus toClusterBackupStatus(ClusterBackupCatalog cluster, StoredLog log) {
         return new ClusterBackupStatus(
                 cluster.name(),
                 cluster.findNewestCompleteBackup()
                         .map(backup -> new ClusterBackupStatus.LatestBackup(
                                 backup.name().withRevision(backup.revision()), backup.size())),
                 cluster.listCheckResults(),
-                cluster.listFutureDatedBackups().size());
+                cluster.listFutureDatedBackups().size(), log.isEmpty() ? Optional.empty() : Optional.of(log.findNewestPoint()));
     }
 }

@@ -1,5 +1,13 @@
 package dev.runbook.cli.backups;
 
+import dev.runbook.etcd.backup.catalog.StoredLog;
+import dev.runbook.engine.formats.io.TemporaryDirectory;
+import dev.runbook.etcd.backup.catalog.BackupLocation;
+import dev.runbook.engine.controller.store.RunIdentityGenerator;
+import dev.runbook.etcd.backup.catalog.Backup;
+import dev.runbook.cli.inventory.BackupStoreConnector;
+import dev.runbook.etcd.backup.catalog.BackupDownloadCache;
+import java.nio.file.Path;
 import dev.runbook.cli.apply.ApplyWorkflow;
 import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.options.InventoryOptions;
@@ -51,6 +59,54 @@ final class StoredBackupDrill {
         return reporting.runAndWriteReports(() -> runDrill(command, reporting, clock));
     }
 
+    /** Returns the point to which the shipped log must lead. The log of an older backup may have expired in part. */
+    private Optional<String> findEndOfLog(BackupVerifyCommand command, BackupHandle opened) throws IOException {
+        var log = StoredLog.read(opened.store(), command.access.readAllowedSigners(), environment.clock().instant());
+        var name = opened.backup().name();
+        if (!log.isEmpty() && log.findNewestBase().filter(newest -> newest.name().equals(name)).isPresent()) {
+            return Optional.of("latest");
+        }
+        return log.findPeriod(opened.backup()).map(period -> Long.toString(period.window().lastRevision()));
+    }
+
+    /** Replays the shipped log onto a backup. The logs on the hosts would hide a fault in the store. */
+    private ExitCode replay(
+            BackupVerifyCommand command,
+            ReportCollector reporting,
+            Backup backup,
+            String until,
+            TemporaryDirectory directory,
+            Path file)
+            throws IOException, UsageException {
+        var connections = command.access.connections;
+        var backups = new BackupDownloadCache(
+                reporting.terminal()::printNote,
+                new BackupStoreConnector(command.access.keys, connections),
+                directory,
+                /* downloads= */ true);
+        backups.useOnlyShippedLog();
+        var inputs = new ArrayList<>(values);
+        inputs.removeIf(value -> !value.startsWith("work_dir=") && !value.startsWith("allow="));
+        var store = BackupLocation.parse(command.location).store();
+        var location = backup.formatLocationIn(
+                store.contains("://") ? store : environment.resolve(Path.of(store)).toAbsolutePath().toString());
+        inputs.addAll(List.of("snapshot=" + location, "until=" + until, "to=" + file));
+        var runs = new StateDirectory(environment).openRunStore();
+        return new ApplyWorkflow(ReportCollector.none(reporting.terminal(), environment.clock()), runs)
+                .applyPrerequisite(
+                        RunbookTargetOptions.buildRequest(
+                                        environment,
+                                        new ShippedFileLocator(environment).resolveRunbook("replay"),
+                                        inventory.requireInventories(),
+                                        inputs,
+                                        Optional.empty(),
+                                        List.of())
+                                .with(backups),
+                        RunIdentityGenerator.createRunIdentity(runs, environment.clock()),
+                        connections,
+                        new ApplyWorkflow.ApplySettings(true, false, false));
+    }
+
     private ExitCode runDrill(BackupVerifyCommand command, ReportCollector reporting, Clock clock)
             throws IOException, UsageException {
         var terminal = reporting.terminal();
@@ -60,7 +116,15 @@ final class StoredBackupDrill {
             var backup = opened.backup();
             var startTime = clock.instant();
             var file = directory.path().resolve(backup.name().baseName() + ".db");
-            command.access.createFetcher(opened.store(), terminal).fetchToFile(backup, BackupTarget.SNAPSHOT, file);
+            var until = findEndOfLog(command, opened);
+            if (until.isEmpty()) {
+                command.access.createFetcher(opened.store(), terminal).fetchToFile(backup, BackupTarget.SNAPSHOT, file);
+            } else {
+                var replayed = replay(command, reporting, backup, until.get(), directory, file);
+                if (replayed != ExitCode.DONE) {
+                    return replayed;
+                }
+            }
             var inputs = new ArrayList<>(values);
             inputs.add("snapshot=" + file);
             var code = new ApplyWorkflow(reporting, new StateDirectory(environment).openRunStore())
@@ -84,13 +148,13 @@ final class StoredBackupDrill {
             var elapsed = Duration.between(startTime, clock.instant()).truncatedTo(ChronoUnit.MILLIS);
             var verification = new VerificationSummary();
             reporting.events().forEach(verification::processEvent);
-            var remark = switch (verification.trialResult()) {
-                case PASSED -> "";
-                case FOUND_ERRORS -> "; a trial API server could not read all objects";
-                case NOT_TESTED -> "; only etcd was tested";
-            };
-            var recorded = command.recordResult(
-                    terminal,
+            var remark = (until.isPresent() ? "; the shipped log was replayed" : "")
+                    + switch (verification.trialResult()) {
+                        case PASSED -> "";
+                        case FOUND_ERRORS -> "; a trial API server could not read all objects";
+                        case NOT_TESTED -> "; only etcd was tested";
+                    };
+            var recorded = command.recordResult(terminal,
                     opened,
                     new BackupCheckResult(
                             BackupCheckResult.FORMAT,

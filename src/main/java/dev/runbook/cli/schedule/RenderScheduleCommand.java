@@ -1,5 +1,7 @@
 package dev.runbook.cli.schedule;
 
+import dev.runbook.etcd.backup.BackupName;
+import java.util.Objects;
 import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.options.RunbookTargetOptions;
 import dev.runbook.cli.options.ShippedFileLocator;
@@ -63,6 +65,12 @@ final class RenderScheduleCommand implements Callable<Integer> {
     @Nullable
     Path clusters;
 
+    @Option(
+            names = "--ship",
+            description = "With --systemd, render the service for `runbook backups ship` instead. Omit the runbook and --at,"
+                    + " and pass the inputs of backup-offsite.")
+    boolean ships;
+
     /** The scheduler that starts the runs. Exactly one must be selected. */
     static final class SchedulerType {
         @Option(names = "--systemd", required = true, description = "Render a systemd service and timer.")
@@ -92,6 +100,9 @@ final class RenderScheduleCommand implements Callable<Integer> {
                             : "--image and --clusters require --kubernetes; for systemd or cron, render a separate"
                                     + " schedule for each inventory");
         }
+        if (ships && (!scheduler.systemd || schedule.hasTimes())) {
+            throw new UsageException("--ship renders a service that runs all the time; pass --systemd, and omit --at");
+        }
         var terminal = schedule.createTerminal();
         var clusterInventories = clusters == null ? List.<Path>of() : listInventories(clusters);
         var loaded = loadAndValidateRunbook(terminal, clusterInventories);
@@ -102,7 +113,7 @@ final class RenderScheduleCommand implements Callable<Integer> {
             var paths = clusterInventories.stream()
                     .map(new ScheduledCommandLine(environment)::toAbsolutePath)
                     .toList();
-            schedule.writeFiles(terminal, renderScheduleFiles(buildScheduledRun(loaded.get()), paths));
+            schedule.writeFiles(terminal, ships ? renderShipper(loaded.get()) : renderScheduleFiles(buildScheduledRun(loaded.get()), paths));
         } catch (InvalidScheduleException e) {
             throw new UsageException(String.valueOf(e.getMessage()));
         }
@@ -111,8 +122,8 @@ final class RenderScheduleCommand implements Callable<Integer> {
 
     /** Validates the runbook for every cluster, as the scheduled runs will. Returns empty on any error. */
     private Optional<RunbookLoadResult.LoadedRunbook> loadAndValidateRunbook(
-            Terminal terminal, List<Path> clusterInventories) {
-        var request = target.buildRequest();
+            Terminal terminal, List<Path> clusterInventories) throws UsageException {
+        var request = ships ? target.buildRequest(new ShippedFileLocator(environment).resolveRunbook("backup-offsite")) : target.buildRequest();
         Optional<RunbookLoadResult.LoadedRunbook> last = Optional.empty();
         for (int index = 0; index < Math.max(1, clusterInventories.size()); index++) {
             var inventories = new ArrayList<>(target.inventories());
@@ -159,6 +170,24 @@ final class RenderScheduleCommand implements Callable<Integer> {
                 scheduler.systemd ? schedule.validateSystemdCalendarExpression() : schedule.times(),
                 schedule.zone(),
                 schedule.runTimeout());
+    }
+
+    private Map<String, String> renderShipper(RunbookLoadResult.LoadedRunbook backup)
+            throws UsageException, InvalidScheduleException {
+        var commandLine = new ScheduledCommandLine(environment);
+        var store = String.valueOf(backup.inputs().get("to"));
+        var words = new ArrayList<>(List.of(
+                commandLine.toAbsolutePath(new ShippedFileLocator(environment).findLauncher()), "backups", "ship", store));
+        target.inventories().forEach(path -> words.addAll(List.of("-i", commandLine.toAbsolutePath(path))));
+        if (backup.inputs().get("encrypt_to") instanceof List<?> recipients) {
+            recipients.forEach(key -> words.addAll(List.of("--encrypt-to", String.valueOf(key))));
+        }
+        var key = Objects.toString(backup.inputs().get("sign_with"), "");
+        if (!key.isEmpty()) {
+            words.addAll(List.of("--sign-with", key));
+        }
+        var name = ScheduledCommandLine.buildScheduleName("ship-" + BackupName.parseClusterName(store));
+        return SystemdTimerRenderer.renderShipper(schedule.resolveName(name), words);
     }
 
     private Map<String, String> renderScheduleFiles(ScheduledRun run, List<String> clusterInventories)

@@ -27,7 +27,6 @@ final class ScheduleOptions {
 
     @Option(
             names = "--at",
-            required = true,
             paramLabel = "TIMES",
             description =
                     "The schedule. For systemd, use an OnCalendar= expression, such as 'Mon..Fri 02:30' or daily. For"
@@ -76,7 +75,14 @@ final class ScheduleOptions {
         this.environment = environment;
     }
 
-    String times() {
+    boolean hasTimes() {
+        return !times.isBlank();
+    }
+
+    String times() throws UsageException {
+        if (!hasTimes()) {
+            throw new UsageException("no schedule specified; pass --at TIMES, such as --at daily for systemd or --at @daily");
+        }
         return times.strip();
     }
 

@@ -1,5 +1,6 @@
 package dev.runbook.cli.members;
 
+import dev.runbook.cli.testing.CliProcess;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.exceptionfactory.jagged.x25519.X25519KeyPairGenerator;
@@ -73,6 +74,18 @@ public final class SiteMigrationFixture implements AutoCloseable {
                                 "-e",
                                 "sign_with=" + signer.privateKey()))
                 .expect(ExitCode.DONE);
+    }
+
+    /** Starts to ship the log of the original cluster, from another controller than the one that restores. */
+    CliProcess startShipper() {
+        var arguments = new ArrayList<>(List.of("backups", "ship", storeUrl(), "--encrypt-to", recipient));
+        arguments.addAll(List.of("--sign-with", signer.privateKey().toString()));
+        arguments.addAll(ControlPlane.stacked(oldSite).connectionArguments(LoginAccount.ROOT));
+        return new CliRunner(directory.resolve("shipper")).start(directory, storage.environment(), arguments);
+    }
+
+    String storeUrl() {
+        return storage.url("prod");
     }
 
     static List<String> listKeys(TestCluster fleet, TestClusterNode node, String prefix) {

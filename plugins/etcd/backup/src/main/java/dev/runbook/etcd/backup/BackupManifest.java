@@ -65,6 +65,7 @@ public record BackupManifest(
      * @param writes the sampled writes, or empty in a manifest from before this field existed
      * @param lacksWritesOf the earlier backups whose writes this backup may lack, or empty if they were not compared
      * @param side the side of a split cluster, or the only side. It is empty in a manifest from before this field existed.
+     * @param raftIndex the last Raft entry that the snapshot has applied, or empty in such a manifest
      */
     @StoredName("Snapshot")
     public record Snapshot(
@@ -77,8 +78,8 @@ public record BackupManifest(
             SortedMap<String, Long> objects,
             Optional<List<SampledWrite>> writes,
             Optional<List<String>> lacksWritesOf,
-            Optional<BackupSide> side)
-            implements BackupContent {
+            Optional<BackupSide> side,
+ Optional<Long> raftIndex) implements BackupContent {
         public Snapshot {
             members = List.copyOf(members);
             objects = new TreeMap<>(objects);

@@ -1,5 +1,7 @@
 package dev.runbook.etcd.backup.catalog;
 
+import dev.runbook.etcd.core.history.RecoveryTarget;
+import dev.runbook.etcd.cluster.wal.ShippedLog;
 import dev.runbook.api.model.BackupStoreFile;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.RemoteFileResolver;
@@ -52,7 +54,14 @@ public final class BackupDownloadCache implements RemoteFileResolver, BackupReso
 
     private final Map<Path, SortedMap<String, byte[]>> hostArchives = new HashMap<>();
 
+    /** The backups that the results of replays stand for. */
+    private final Map<Path, Path> replays = new HashMap<>();
+
+    /** The shipped logs by the URL of their store. */
+    private final Map<String, StoredLog> logs = new HashMap<>();
+
     private final boolean downloads;
+    private boolean usesOnlyShippedLog;
 
     /**
      * Creates a backup cache in the temporary directory. Snapshots are downloaded only if {@code downloads} is true.
@@ -84,8 +93,7 @@ public final class BackupDownloadCache implements RemoteFileResolver, BackupReso
     public synchronized Optional<Problem> fetch(Path local) {
         var text = backupUrls.get(local);
         if (text == null) {
-            return Files.isRegularFile(local)
-                    ? access.checkUnsignedFile(local).or(() -> decompress(local))
+            return Files.isRegularFile(local) && !replays.containsKey(local) ? access.checkUnsignedFile(local).or(() -> decompress(local))
                     : Optional.empty();
         }
         if (Files.exists(local) || manifestFacts.containsKey(local)) {
@@ -195,24 +203,59 @@ public final class BackupDownloadCache implements RemoteFileResolver, BackupReso
     }
 
     @Override
-    public List<StoredSnapshot> listSnapshots(Path local) throws IOException {
+    public synchronized List<StoredSnapshot> listSnapshots(Path local) throws IOException {
         var url = describeOrigin(local.toAbsolutePath());
         try (var store = access.openStore(url)) {
-            return BackupFinder.listRestorableBackups(store, access.readAllowedSigners(), Instant.now(), access, notes)
-                    .stream()
-                    .map(backup -> new StoredSnapshot(
-                            resolveLocalPath(backup.formatLocationIn(url)).orElseThrow(),
-                            backup.name().taken(),
-                            backup.findSnapshotContent()
-                                    .map(BackupManifest.Snapshot::revision)
-                                    .orElse(0L),
-                            backup.findSnapshotContent()
-                                    .map(BackupManifest.Snapshot::clusterId)
-                                    .orElse("")))
-                    .toList();
+            var snapshots = new ArrayList<StoredSnapshot>();
+            for (var backup :
+                    BackupFinder.listRestorableBackups(store, access.readAllowedSigners(), Instant.now(), access, notes)) {
+                var path = resolveLocalPath(backup.formatLocationIn(url)).orElseThrow();
+                backups.putIfAbsent(path, backup);
+                snapshots.add(new StoredSnapshot(
+                        path,
+                        backup.name().taken(),
+                        backup.findSnapshotContent().map(BackupManifest.Snapshot::revision).orElse(0L),
+                        StoredLog.getClusterId(backup),
+                        backup.hostFileParts().stream().anyMatch(part -> part.findProblem().isEmpty())));
+            }
+            return snapshots;
         } catch (IOException e) {
             throw appendHint(e);
         }
+    }
+
+    @Override
+    public synchronized Optional<ShippedLog> findShippedLog(Path local, RecoveryTarget target) throws IOException {
+        var backup = backups.get(local);
+        if (backup == null) {
+            return Optional.empty();
+        }
+        var url = BackupLocation.parse(Objects.requireNonNull(backupUrls.get(local))).store();
+        var log = logs.get(url);
+        if (log == null) {
+            try (var store = access.openStore(url)) {
+                log = StoredLog.read(store, access.readAllowedSigners(), Instant.now());
+            } catch (IOException e) {
+                throw appendHint(e);
+            }
+            logs.put(url, log);
+        }
+        return log.isEmpty() ? Optional.empty() : Optional.of(new ShippedLogReader(access, url, log, backup, target));
+    }
+
+    /** Makes replays ignore the logs on the hosts. */
+    public synchronized void useOnlyShippedLog() {
+        usesOnlyShippedLog = true;
+    }
+
+    @Override
+    public synchronized boolean shouldUseOnlyShippedLog() {
+        return usesOnlyShippedLog;
+    }
+
+    @Override
+    public synchronized void recordReplay(Path result, Path backup) {
+        replays.put(result, backup);
     }
 
     @Override
@@ -229,7 +272,7 @@ public final class BackupDownloadCache implements RemoteFileResolver, BackupReso
     public synchronized SortedMap<String, byte[]> readHostArchives(Path local) throws IOException {
         var archives = hostArchives.get(local);
         if (archives == null) {
-            archives = fetchHostArchives(local);
+            archives = replays.containsKey(local) ? readHostArchives(replays.get(local)) : fetchHostArchives(local);
             hostArchives.put(local, archives);
         }
         return archives;
@@ -264,7 +307,7 @@ public final class BackupDownloadCache implements RemoteFileResolver, BackupReso
                 return new SignatureStatus.UnverifiedSignature();
             }
             // Only local files need a signature check here. Backups from a store are verified when they are downloaded.
-            if (!backupUrls.containsKey(local)) {
+            if (!backupUrls.containsKey(replays.getOrDefault(local, local))) {
                 BackupFetcher.verifyFetchedArchive(signers.get(), local);
             }
             return new SignatureStatus.ValidSignature();

@@ -37,6 +37,26 @@ public sealed interface BackupJsonOutput extends JsonOutputRecord.PluginJsonOutp
             boolean hidden)
             implements BackupJsonOutput {}
 
+    @Doc("A period in which a backup and the shipped log can restore every revision.")
+    record RecoverablePeriod(
+            String cluster,
+            @Doc("The backup with which the period begins.") String backup,
+            long firstRevision,
+            long lastRevision,
+            Instant start,
+            @Doc("The time before which the period has every acknowledged write.") Instant end)
+            implements BackupJsonOutput {}
+
+    @Doc("The result of pruning the shipped log of a cluster.")
+    record LogPruned(
+            String cluster,
+            @Doc("The number of pieces that no remaining backup needs.") int expired,
+            @Doc("The number of pieces that a verified larger piece replaces.") int superseded,
+            long bytes,
+            @Doc("Whether the pieces were deleted. Always false without --yes.") boolean deleted,
+            @Doc("The number of those pieces that the store refused to delete.") int retained)
+            implements BackupJsonOutput {}
+
     @Doc("A completely uploaded part of a backup, as described by its manifest.")
     record BackupPart(
             String backup,

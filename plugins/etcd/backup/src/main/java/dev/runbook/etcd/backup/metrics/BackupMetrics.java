@@ -56,6 +56,10 @@ public final class BackupMetrics {
                 "Stored size of the newest complete backup in bytes.",
                 cluster -> cluster.latest().map(LatestBackup::size));
         addGauge(
+                "recoverable_timestamp_seconds",
+                "Unix timestamp up to which the newest backup and the shipped log can restore every write.",
+                cluster -> cluster.newestPoint().map(Instant::getEpochSecond));
+        addGauge(
                 "future_dated",
                 "Number of backups with a timestamp in the future. All other metrics ignore these backups.",
                 cluster -> Optional.of(cluster.futureDatedCount()));

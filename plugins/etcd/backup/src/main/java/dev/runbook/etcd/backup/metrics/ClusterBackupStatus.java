@@ -1,5 +1,6 @@
 package dev.runbook.etcd.backup.metrics;
 
+import java.time.Instant;
 import dev.runbook.etcd.backup.BackupCheckResult;
 import dev.runbook.etcd.backup.BackupName;
 import java.util.Comparator;
@@ -12,9 +13,10 @@ import java.util.Optional;
  * @param latest the newest complete backup, or empty if there is none
  * @param checks all known check results, in any order
  * @param futureDatedCount the number of backups that are ignored because they are dated in the future
+ * @param newestPoint the time up to which the store can restore every write, or empty if it has no shipped log
  */
 public record ClusterBackupStatus(
-        String cluster, Optional<LatestBackup> latest, List<BackupCheckResult> checks, int futureDatedCount) {
+        String cluster, Optional<LatestBackup> latest, List<BackupCheckResult> checks, int futureDatedCount, Optional<Instant> newestPoint) {
     public ClusterBackupStatus {
         checks = List.copyOf(checks);
     }

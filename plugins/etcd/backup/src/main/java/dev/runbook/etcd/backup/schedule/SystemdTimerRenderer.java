@@ -1,5 +1,6 @@
 package dev.runbook.etcd.backup.schedule;
 
+import java.util.stream.Stream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +17,37 @@ public final class SystemdTimerRenderer {
 
     /** Returns the contents of the unit files, keyed by file name. */
     public static Map<String, String> render(ScheduledRun run) throws InvalidScheduleException {
-        for (var file : run.listFiles()) {
+        requireVisibleFiles(run.listFiles());
+        return Map.of(run.name() + ".service", renderService(run), run.name() + ".timer", renderTimer(run));
+    }
+
+    /** Returns the service that runs {@code backups ship}, keyed by file name. The words begin with the binary. */
+    public static Map<String, String> renderShipper(String name, List<String> words) throws InvalidScheduleException {
+        requireVisibleFiles(words);
+        if (words.stream().anyMatch(word -> word.chars().anyMatch(Character::isISOControl))) {
+            throw new InvalidScheduleException("the arguments of a service cannot contain control characters");
+        }
+        var install = """
+            # Install: cp %1$s.service /etc/systemd/system/
+            #          systemctl daemon-reload && systemctl enable --now %1$s.service
+            # Test:    journalctl -f -u %1$s
+            """.formatted(name);
+        var start = """
+            Type=exec
+            ExecStart=%s
+            Restart=always
+            RestartSec=10
+            # Java exits with this status after SIGTERM.
+            SuccessExitStatus=143
+            """.formatted(formatCommand(words));
+        return Map.of(
+                name + ".service",
+                renderService(name, "Ship the log of etcd to a store", install, start)
+                        + "\n[Install]\nWantedBy=multi-user.target\n");
+    }
+
+    private static void requireVisibleFiles(List<String> files) throws InvalidScheduleException {
+        for (var file : files) {
             if (HIDDEN.matcher(file).matches()) {
                 throw new InvalidScheduleException(file
                         + " cannot be read by the service, which has no access to home directories or /tmp;"
@@ -24,38 +55,49 @@ public final class SystemdTimerRenderer {
                         + " path");
             }
         }
-        return Map.of(run.name() + ".service", renderService(run), run.name() + ".timer", renderTimer(run));
+    }
+
+    private static String renderService(ScheduledRun run) throws InvalidScheduleException {
+        var words = new ArrayList<>(List.of(run.binary()));
+        words.addAll(run.buildArguments(UnaryOperator.identity()));
+        var install = """
+            # Install: cp %1$s.service %1$s.timer /etc/systemd/system/
+            #          systemctl daemon-reload && systemctl enable --now %1$s.timer
+            # Test:    systemctl start %1$s.service; journalctl -u %1$s
+            """.formatted(run.name());
+        var start = """
+            Type=oneshot
+            ExecStart=%s
+            TimeoutStartSec=%d
+            # Allow time for a rollback when the service is stopped during a run.
+            TimeoutStopSec=5min
+            """.formatted(formatCommand(words), run.timeout().toSeconds());
+        return renderService(run.name(), run.title(), install, start);
+    }
+
+    private static String formatCommand(List<String> words) {
+        return Stream.concat(words.stream(), ScheduledRun.buildSshOptions("\0").stream())
+                .map(SystemdTimerRenderer::quoteArgument)
+                .collect(Collectors.joining(" "))
+                .replace("\0", "${CREDENTIALS_DIRECTORY}");
     }
 
     /**
      * Renders the service unit. MemoryDenyWriteExecute must stay off because the JVM compiles code at run time.
      * ProtectSystem is not set to strict so that backups can be written to any directory that the user owns.
      */
-    private static String renderService(ScheduledRun run) throws InvalidScheduleException {
-        var words = new ArrayList<>(List.of(run.binary()));
-        words.addAll(run.buildArguments(UnaryOperator.identity()));
-        words.addAll(ScheduledRun.buildSshOptions("\0"));
-        var command = words.stream()
-                .map(SystemdTimerRenderer::quoteArgument)
-                .collect(Collectors.joining(" "))
-                .replace("\0", "${CREDENTIALS_DIRECTORY}");
+    private static String renderService(String name, String title, String install, String start) {
         return """
             # Setup:   useradd --system --home-dir /var/lib/runbook --create-home --shell /usr/sbin/nologin runbook
             #          install -m 600 KEY /etc/runbook/ssh-key; install -m 644 KNOWN_HOSTS /etc/runbook/known_hosts
-            # Install: cp %1$s.service %1$s.timer /etc/systemd/system/
-            #          systemctl daemon-reload && systemctl enable --now %1$s.timer
-            # Test:    systemctl start %1$s.service; journalctl -u %1$s
+            %4$s
             [Unit]
             Description=%2$s
             Wants=network-online.target
             After=network-online.target
 
             [Service]
-            Type=oneshot
-            ExecStart=%3$s
-            TimeoutStartSec=%4$d
-            # Allow time for a rollback when the service is stopped during a run.
-            TimeoutStopSec=5min
+            %3$s
             SyslogIdentifier=%1$s
 
             User=runbook
@@ -92,10 +134,7 @@ public final class SystemdTimerRenderer {
             SystemCallErrorNumber=EPERM
             SystemCallFilter=@system-service
             """.formatted(
-                        run.name(),
-                        run.title().replace("%", "%%"),
-                        command,
-                        run.timeout().toSeconds(),
+                        name, title.replace("%", "%%"), start.strip(), install.strip(),
                         ScheduledRun.STATE_DIRECTORY,
                         ScheduledRun.CONFIG_DIRECTORY,
                         ScheduledRun.KEY,

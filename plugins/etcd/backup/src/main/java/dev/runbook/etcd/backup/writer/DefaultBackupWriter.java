@@ -86,7 +86,7 @@ public record DefaultBackupWriter(BackupStoreFactory stores, Clock clock, String
             var stored = writeBackupPart(store, target, "", plain -> {
                 var streamed = source.stream(new RevisionScanningOutputStream(plain, revision));
                 long latest = findLatestRevision(revision, target);
-                metadata.start(latest);
+                metadata.start(latest, revision.findConsistentIndex());
                 return new WrittenData(streamed.size(), streamed.sha256(), insertRevision(target, latest));
             });
             var snapshot = metadata.awaitResult();

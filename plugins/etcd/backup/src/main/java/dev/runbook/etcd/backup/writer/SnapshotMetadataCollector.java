@@ -26,6 +26,7 @@ final class SnapshotMetadataCollector implements AutoCloseable {
     private final Thread thread;
     private volatile boolean closed;
     private volatile long snapshotRevision;
+    private volatile long snapshotIndex;
 
     SnapshotMetadataCollector(BackupWriter.SnapshotStreamSource source, Optional<BackupContinuity> earlier)
             throws NodeUnreachableException, MemberUnreachableException {
@@ -37,7 +38,8 @@ final class SnapshotMetadataCollector implements AutoCloseable {
         this.thread = Thread.ofVirtual().name("facts").unstarted(task);
     }
 
-    void start(long revision) {
+    void start(long revision, long index) {
+ snapshotIndex = index;
         snapshotRevision = revision;
         thread.start();
     }
@@ -94,7 +96,7 @@ final class SnapshotMetadataCollector implements AutoCloseable {
                         listed,
                         other -> tryQueryMember(source, member -> MemberComparison.readFingerprint(member, other))
                                 .orElseGet(() -> DataFingerprint.ofRevision(status.clusterId(), revision)))),
-                source.side());
+                source.side(), Optional.of(snapshotIndex));
     }
 
     @FunctionalInterface

@@ -56,6 +56,15 @@ record ArchivedLog(
         return selected;
     }
 
+    /** Returns the last two segments, or more if those begin after an index. The last one may have no entry yet. */
+    List<ArchivedFile.Segment> selectLastSegments(long index) {
+        int first = Math.max(0, segments.size() - 2);
+        while (first > 0 && segments.get(first).firstIndex() > index) {
+            first--;
+        }
+        return segments.subList(first, segments.size());
+    }
+
     /** Returns the index up to which the marks show that finished segments continue the given index without a gap. */
     long findCertainReach(long index) {
         long reach = index;

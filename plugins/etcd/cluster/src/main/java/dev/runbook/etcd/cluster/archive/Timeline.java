@@ -1,5 +1,6 @@
 package dev.runbook.etcd.cluster.archive;
 
+import dev.runbook.etcd.core.history.MemberLog;
 import dev.runbook.etcd.cluster.lineage.CurrentCluster;
 import dev.runbook.etcd.cluster.lineage.Lineage;
 import dev.runbook.etcd.cluster.lineage.ObservedMember;
@@ -235,14 +236,7 @@ public final class Timeline {
         return marks.getLast().time();
     }
 
-    /** Returns the ID of the member from which one of the {@link #snapshots} was taken. */
-    public long getMemberId(ArchivedFile.Snapshot snapshot) {
-        var log = logs.stream()
-                .filter(each -> each.snapshots().contains(snapshot))
-                .findFirst()
-                .orElseThrow();
-        return log.marks().getFirst().memberId();
-    }
+    
 
     /** Returns the snapshots of all members, oldest first. */
     public List<ArchivedFile.Snapshot> snapshots() {
@@ -313,6 +307,39 @@ public final class Timeline {
             untried.remove(log);
         }
         return Optional.ofNullable(joined);
+    }
+
+    /**
+     * Returns the last log of each host, including the entries that no record marks as committed. The last acknowledged
+     * write is among those, and {@code ReplayWindowFinder} decides by the ends of all logs which of them count.
+     *
+     * @param committed supplies the entries before the last segments of a host
+     */
+    public List<MemberLog> listEnds(Optional<String> copy, MemberLog.Reader committed, SegmentLoader loader) {
+        var ends = new ArrayList<MemberLog>();
+        for (var host : hosts()) {
+            var log = listNewestFirst(logs, host).getFirst();
+            ends.add(new MemberLog(
+                    host,
+                    log.directory(),
+                    copy,
+                    log.marks().getFirst().memberId(),
+                    clusterId(),
+                    OptionalLong.empty(),
+                    index -> {
+                        var head = committed.readFrom(index);
+                        var loaded = new ArrayList<WriteAheadLog.Segment>();
+                        for (var segment : log.selectLastSegments(head.lastSpan().lastIndex())) {
+                            loaded.add(loader.load(segment));
+                        }
+                        if (loaded.isEmpty()) {
+                            throw new IOException("it has no segment");
+                        }
+                        var tail = new WriteAheadLog(loaded);
+                        return head.continueWith(tail).orElse(tail);
+                    }));
+        }
+        return ends;
     }
 
     private static Optional<WriteAheadLog> readPart(

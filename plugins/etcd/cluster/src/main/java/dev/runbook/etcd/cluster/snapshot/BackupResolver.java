@@ -1,5 +1,7 @@
 package dev.runbook.etcd.cluster.snapshot;
 
+import dev.runbook.etcd.core.history.RecoveryTarget;
+import dev.runbook.etcd.cluster.wal.ShippedLog;
 import dev.runbook.api.model.BackupStoreFile;
 import dev.runbook.api.step.RemoteFileResolver;
 import dev.runbook.etcd.cluster.lineage.Lineage;
@@ -72,7 +74,20 @@ public interface BackupResolver {
     }
 
     /** A backup in a store, which is downloaded to {@code local} when that path is first read. */
-    record StoredSnapshot(Path local, Instant taken, long revision, String clusterId) {}
+    record StoredSnapshot(Path local, Instant taken, long revision, String clusterId, boolean hasHostFiles) {}
+
+    /** Returns the log after a backup that has been listed or read, or empty if its store has no shipped log. */
+    default Optional<ShippedLog> findShippedLog(Path local, RecoveryTarget target) throws IOException {
+        return Optional.empty();
+    }
+
+    /** Returns whether a replay must ignore the logs on the hosts, because it is to test the store. */
+    default boolean shouldUseOnlyShippedLog() {
+        return false;
+    }
+
+    /** Lets the result of a replay stand for a backup, whose host files and signature it then has. */
+    default void recordReplay(Path result, Path backup) {}
 
     /** Returns whether a path stands for a whole backup store, as opposed to one backup or file. */
     default boolean isStore(Path local) {

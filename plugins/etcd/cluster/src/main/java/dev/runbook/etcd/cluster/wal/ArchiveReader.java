@@ -279,18 +279,55 @@ public final class ArchiveReader {
         var end = timeline.findIndexAfter(target);
         var logs = new ArrayList<MemberLog>(end.isPresent() ? List.of() : liveLogs);
         // Beyond the last mark, the archive is used only if no member continues the snapshot.
-        boolean isReplaced = end.isEmpty() || !isCurrent(timeline);
-        logs.add(new MemberLog(
-                origin.host(),
-                ClusterArchive.DIRECTORY,
-                isReplaced ? Optional.of("archive") : Optional.empty(),
-                timeline.getMemberId(origin),
-                timeline.clusterId(),
-                OptionalLong.empty(),
-                index -> timeline.read(index, end.orElse(Long.MAX_VALUE), this::download, failures::add)
-                        .orElseThrow(() ->
-                                new IOException("no member has archived the entries after Raft index " + index))));
+        boolean isReplaced = end.isEmpty() ? !hasLastWrites(timeline) : !isCurrent(timeline);
+        logs.addAll(listLogs(timeline, origin.host(), Optional.of("archive").filter(_ -> isReplaced), end));
         return ReplayWindowFinder.find(snapshot, logs, memberCount);
+    }
+
+    /** Returns the committed entries up to an index. Without an index, also returns the end of each member's log. */
+    private List<MemberLog> listLogs(Timeline timeline, String host, Optional<String> copy, OptionalLong end) {
+        var read = new HashMap<Long, Optional<WriteAheadLog>>();
+        MemberLog.Reader committed = index -> read.computeIfAbsent(
+                        index, _ -> timeline.read(index, end.orElse(Long.MAX_VALUE), this::download, failures::add))
+                .orElseThrow(() -> new IOException("no member has archived the entries after Raft index " + index));
+        var logs = new ArrayList<>(
+                List.of(MemberLog.ofCommittedEntries(host, ClusterArchive.DIRECTORY, copy, timeline.clusterId(), committed)));
+        if (end.isEmpty()) {
+            logs.addAll(timeline.listEnds(copy, committed, this::download));
+        }
+        return logs;
+    }
+
+    /** Returns whether the members have lost their logs, so that a timeline has the last writes that are left. */
+    private boolean hasLastWrites(Timeline timeline) {
+        return memberCount > 0 && liveLogs.isEmpty() && timeline.isInUse() && timeline.standing() == Standing.CURRENT;
+    }
+
+    /** Returns the archived logs that stand in for those which the members have lost. */
+    List<MemberLog> listLostLogs() {
+        var logs = new ArrayList<MemberLog>();
+        for (var timeline : archive.timelines()) {
+            if (hasLastWrites(timeline)) {
+                // The snapshot may be older than the archive, or from another cluster.
+                logs.addAll(timeline.listEnds(
+                        Optional.empty(),
+                        index -> timeline.read(index, Long.MAX_VALUE, this::download, failures::add)
+                                .orElseGet(() -> new WriteAheadLog(List.of())),
+                        this::download));
+            }
+        }
+        return logs;
+    }
+
+    /** Returns the committed entries in the segments around an index, for each history with the given cluster ID. */
+    public List<WriteAheadLog> readCommittedEntries(long clusterId, long index) {
+        var logs = new ArrayList<WriteAheadLog>();
+        for (var timeline : archive.timelines()) {
+            if (timeline.clusterId() == clusterId) {
+                timeline.read(index - 1, index + 1, this::download, failures::add).ifPresent(logs::add);
+            }
+        }
+        return logs;
     }
 
     private boolean isCurrent(Timeline timeline) {
@@ -316,14 +353,7 @@ public final class ArchiveReader {
 
     /** Returns a log that takes the entries which a member has purged or missed from the archive. */
     MemberLog extend(MemberLog log) {
-        return new MemberLog(
-                log.host(),
-                log.directory(),
-                log.copy(),
-                log.memberId(),
-                log.clusterId(),
-                log.leaderRevision(),
-                index -> prependArchive(log.reader().readFrom(index), index));
+        return log.withReader(index -> prependArchive(log.reader().readFrom(index), index));
     }
 
     private WriteAheadLog prependArchive(WriteAheadLog log, long afterIndex) {

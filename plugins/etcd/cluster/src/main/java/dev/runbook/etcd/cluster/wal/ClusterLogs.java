@@ -127,13 +127,33 @@ public final class ClusterLogs {
 
     public ReplayWindow findWindow(SnapshotContents snapshot)
             throws UnreachablePointException, InvalidSnapshotException {
-        return ReplayWindowFinder.find(
-                snapshot,
-                logs.keySet().stream()
-                        .sorted(Comparator.comparing(log -> log.copy().isPresent()))
-                        .map(archiveReader::extend)
-                        .toList(),
-                countMembers());
+        return findWindow(snapshot, Optional.empty());
+    }
+
+    /** Finds the log that continues a backup furthest, among those on the hosts and the one in the backup's store. */
+    public ReplayWindow findWindow(SnapshotContents snapshot, Optional<ShippedLog> shipped)
+            throws UnreachablePointException, InvalidSnapshotException {
+        var inUse = new ArrayList<>(archiveReader.listLostLogs());
+        var copies = new ArrayList<MemberLog>();
+        logs.keySet().forEach(log -> (log.copy().isEmpty() ? inUse : copies).add(archiveReader.extend(log)));
+        if (shipped.isPresent()) {
+            var store = shipped.get();
+            inUse.replaceAll(log -> prependShippedLog(store, log));
+            copies.replaceAll(log -> prependShippedLog(store, log));
+            var copy = Optional.of("shipped").filter(_ -> answer.isReplaced("", Long.toHexString(store.clusterId()), ""));
+            (copy.isEmpty() ? inUse : copies).add(store.toMemberLog(copy));
+        }
+        inUse.addAll(copies);
+        return ReplayWindowFinder.find(snapshot, inUse, countMembers());
+    }
+
+    private static MemberLog prependShippedLog(ShippedLog shipped, MemberLog log) {
+        return log.withReader(index -> {
+            var own = log.reader().readFrom(index);
+            return own.lastSpan().firstIndex() > index + 1 && own.clusterId() == shipped.clusterId()
+                    ? shipped.readFrom(index).continueWith(own).orElse(own)
+                    : own;
+        });
     }
 
     /** Reconstructs the history of the running cluster from its database and the longest log. */

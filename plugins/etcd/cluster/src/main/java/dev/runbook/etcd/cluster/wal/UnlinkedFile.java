@@ -10,10 +10,10 @@ import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
 
 /** A temporary file for data that contains Secrets. The file has no name, so not even a killed process leaves it behind. */
-final class UnlinkedFile implements AutoCloseable {
+public final class UnlinkedFile implements AutoCloseable {
     private final FileChannel channel;
 
-    UnlinkedFile() throws IOException {
+    public UnlinkedFile() throws IOException {
         var path = Files.createTempFile("runbook", null);
         try {
             channel = FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE);
@@ -22,16 +22,16 @@ final class UnlinkedFile implements AutoCloseable {
         }
     }
 
-    FileChannel channel() {
+    public FileChannel channel() {
         return channel;
     }
 
-    OutputStream output() {
+    public OutputStream output() {
         return Channels.newOutputStream(channel);
     }
 
     /** Returns the content, which stays valid after the file is closed. */
-    MemorySegment map() throws IOException {
+    public MemorySegment map() throws IOException {
         return channel.map(FileChannel.MapMode.READ_ONLY, 0, channel.size(), Arena.ofAuto());
     }
 

@@ -195,6 +195,23 @@ public final class StreamingLastKeyFinder {
         throw new InvalidSnapshotException(name, new MissingBucketReason(MappedMemoryReader.decodeUtf8(bucket)));
     }
 
+    /** Returns a value in a bucket that is small enough to be stored within the root page. */
+    public Optional<MemorySegment> findInlineValue(String bucketName, String key) {
+        return root.flatMap(page -> findValue(page, bucketName))
+                .filter(value -> value.byteSize() > 2 * ELEMENT && MappedMemoryReader.readLittleEndian64(value, 0) == 0)
+                .flatMap(value -> findValue(value.asSlice(ELEMENT), key));
+    }
+
+    private static Optional<MemorySegment> findValue(MemorySegment bytes, String key) {
+        var page = BboltPage.read(bytes, 0, 0);
+        for (int index = 0; index < page.count() && !page.branch(); index++) {
+            if (MappedMemoryReader.compare(page.key(index), MemorySegment.ofArray(key.getBytes(UTF_8))) == 0) {
+                return Optional.of(page.value(index));
+            }
+        }
+        return Optional.empty();
+    }
+
     private OptionalLong findLastKeyInInlinePage(MemorySegment bytes, long owner) {
         var page = BboltPage.read(bytes, owner, 0);
         return page.count() == 0

@@ -26,7 +26,22 @@ public record MemberLog(
         WriteAheadLog readFrom(long index) throws IOException;
     }
 
+    /** Describes committed entries that are not the log of one member, so their end says nothing about later writes. */
+    public static MemberLog ofCommittedEntries(
+            String host, String directory, Optional<String> copy, long clusterId, Reader reader) {
+        return new MemberLog(host, directory, copy, 0, clusterId, OptionalLong.empty(), reader);
+    }
+
+    public boolean isOfMember() {
+        return memberId != 0;
+    }
+
+    public MemberLog withReader(Reader other) {
+        return new MemberLog(host, directory, copy, memberId, clusterId, leaderRevision, other);
+    }
+
+    /** Returns the location of the log. A log in a store has no host. */
     public String name() {
-        return host + ":" + directory;
+        return host.isEmpty() ? directory : host + ":" + directory;
     }
 }

@@ -71,23 +71,30 @@ public final class ReplayWindowFinder {
                         + " log");
     }
 
-    /** A snapshot does not record its cluster ID, but the IDs of the members depend on the cluster token too. */
+    /**
+     * A snapshot does not record its cluster ID, but the IDs of the members depend on the cluster token too. A log of no
+     * member was stored together with the snapshot.
+     */
     private boolean hasSameMembers(List<MemberLog> cluster) {
         var members = snapshot.summary().members().stream().map(Member::id).toList();
         return !members.isEmpty()
                 && cluster.stream()
-                        .anyMatch(log -> members.contains(new MemberId(log.memberId()))
+                        .anyMatch(log -> !log.isOfMember() || members.contains(new MemberId(log.memberId()))
                                 || ClusterId.of(members).value() == log.clusterId());
     }
 
     private Optional<ReplayWindow> findInCluster(List<MemberLog> cluster) throws InvalidSnapshotException {
         var logs = new ArrayList<WriteAheadLog>();
+        var logsOfMembers = new ArrayList<WriteAheadLog>();
         var candidates = new ArrayList<Candidate>();
         for (var source : cluster.stream()
                 .sorted(Comparator.comparing(log -> log.leaderRevision().isEmpty()))
                 .toList()) {
             try {
                 logs.add(source.reader().readFrom(appliedIndex));
+                if (source.isOfMember()) {
+                    logsOfMembers.add(logs.getLast());
+                }
                 var candidate = match(source, logs.getLast());
                 candidate.ifPresent(candidates::add);
                 // The leader has every committed entry, so the other logs need not be downloaded.
@@ -110,7 +117,7 @@ public final class ReplayWindowFinder {
                 .map(candidate -> withoutReplacedEntries(candidate, newest))
                 .max(Comparator.comparingLong(Candidate::endIndex).thenComparing(Candidate::isUnbroken))
                 .orElseThrow();
-        var window = createWindow(best, classifyEnd(best, logs));
+        var window = createWindow(best, classifyEnd(best, logs, logsOfMembers));
         // The logs of running members were read at different times, so only the leader's revision is a valid measure.
         var required = cluster.stream()
                 .flatMapToLong(log -> log.leaderRevision().stream())
@@ -131,18 +138,19 @@ public final class ReplayWindowFinder {
                         Math.clamp(log.committedIndex(), appliedIndex, candidate.endIndex()));
     }
 
-    private ReplayWindow.End classifyEnd(Candidate best, List<WriteAheadLog> logs) {
+    private ReplayWindow.End classifyEnd(Candidate best, List<WriteAheadLog> logs, List<WriteAheadLog> logsOfMembers) {
         if (!best.isUnbroken() || logs.stream().anyMatch(log -> log.committedIndex() > best.endIndex())) {
             return ReplayWindow.End.INCOMPLETE;
         }
         // An acknowledged write is in a majority of the logs, so any half of the logs includes one that has the write.
-        long covered = logs.stream()
+        long covered = logsOfMembers.stream()
                 .filter(log -> !log.hasDamagedEnd() && BY_END.compare(log, best.log()) <= 0)
                 .count();
         if (2 * covered >= memberCount && best.endIndex() == best.entries().lastIndex()) {
             return ReplayWindow.End.COMPLETE;
         }
-        return logs.stream().anyMatch(log -> BY_END.compare(log, best.log()) > 0)
+        // A log with a later term that ends before the snapshot is that of a member which has started again without data.
+        return logs.stream().anyMatch(log -> log.lastSpan().lastIndex() >= appliedIndex && BY_END.compare(log, best.log()) > 0)
                 ? ReplayWindow.End.INCOMPLETE
                 : ReplayWindow.End.UNCONFIRMED;
     }

@@ -25,4 +25,12 @@ public final class StreamingRevisionScanner {
     public long findLatestRevision(Path name) throws InvalidSnapshotException {
         return keys.findLastKey(name).orElse(0);
     }
+
+    /** Returns the last Raft entry that the snapshot has applied, after {@link #findLatestRevision} has succeeded. */
+    public long findConsistentIndex() {
+        return keys.findInlineValue("meta", "consistent_index")
+                .filter(value -> value.byteSize() == Long.BYTES)
+                .map(value -> value.asByteBuffer().getLong())
+                .orElse(0L);
+    }
 }

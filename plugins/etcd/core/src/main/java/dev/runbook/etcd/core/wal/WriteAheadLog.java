@@ -246,6 +246,10 @@ public final class WriteAheadLog {
             return entry.getLong(1) == 0 ? entry.getBytes(4) : MemorySegment.NULL;
         }
 
+        public RaftEntry getRaftEntry(long index) {
+            return new RaftEntry(getEntry(index));
+        }
+
         public WalRequest getRequest(long index) {
             return WalRequest.parse(getPayload(index));
         }

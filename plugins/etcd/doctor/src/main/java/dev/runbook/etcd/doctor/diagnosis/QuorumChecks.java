@@ -267,6 +267,15 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
                             found.location(),
                             found.keyOptions())));
         }
+        var shipped = backup.flatMap(LatestBackup::shipped)
+                .flatMap(LatestBackup.ShippedPeriods::continuation)
+                .filter(window -> window.lastRevision() > survivor.map(RecoverySource::revision).orElse(0L));
+        if (steps.isEmpty() && shipped.isPresent()) {
+            steps.add(buildReplayStep(
+                    "Replay the shipped log, which ends at " + shipped.get().end() + ", onto the latest backup.",
+                    backup.orElseThrow().location(),
+                    backup.orElseThrow().keyOptions()));
+        }
         if (survivors.isEmpty()) {
             steps.addAll(new ArchiveChecks(cluster, commands).buildRestoreSteps(known, RESTORE_DOWNTIME));
         }

@@ -35,6 +35,10 @@ record WalChecks(ClusterView cluster) {
     List<String> listNotes() {
         var notes = new ArrayList<String>();
         findLongestLog().ifPresent(log -> notes.add(describe(log)));
+        cluster.evidence().backup().flatMap(LatestBackup::shipped).ifPresent(shipped -> {
+            shipped.windows().forEach(window -> notes.add("The shipped log can recover " + window.describe() + "."));
+            shipped.warnings().forEach(warning -> notes.add("In the store, " + Cause.toEvidence(warning) + "."));
+        });
         if (hasLog()
                 && cluster.evidence()
                         .backup()

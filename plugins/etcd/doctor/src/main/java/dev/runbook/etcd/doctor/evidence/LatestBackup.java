@@ -1,5 +1,7 @@
 package dev.runbook.etcd.doctor.evidence;
 
+import dev.runbook.etcd.backup.catalog.StoredLog;
+import dev.runbook.etcd.cluster.archive.RecoverableWindow;
 import dev.runbook.engine.crypto.AgeDecryptionKeys;
 import dev.runbook.etcd.backup.BackupManifest;
 import dev.runbook.etcd.backup.actions.BackupTarget;
@@ -30,6 +32,7 @@ import java.util.function.Consumer;
  * @param cluster the comparable evidence from the running cluster, if a member has a leader
  * @param peerUrls the peer URLs of the members when the backup was taken
  * @param keyOptions the command-line options that provide the keys to decrypt and verify the backup
+ * @param shipped empty if the store has no shipped log
  */
 public record LatestBackup(
         String location,
@@ -37,7 +40,17 @@ public record LatestBackup(
         DataFingerprint data,
         Optional<DataFingerprint> cluster,
         List<String> peerUrls,
-        List<String> keyOptions) {
+        List<String> keyOptions,
+        Optional<ShippedPeriods> shipped) {
+    /**
+     * What the shipped log in the backup's store can recover.
+     *
+     * @param windows all periods, oldest first
+     * @param continuation the period that begins with this backup
+     */
+    public record ShippedPeriods(
+            List<RecoverableWindow> windows, Optional<RecoverableWindow> continuation, List<String> warnings) {}
+
     public LatestBackup {
         peerUrls = List.copyOf(peerUrls);
         keyOptions = List.copyOf(keyOptions);
@@ -60,11 +73,13 @@ public record LatestBackup(
             if (found.backup().isEncrypted() && access.readAgeIdentities().equals(AgeDecryptionKeys.NONE)) {
                 keyOptions.addAll(List.of("--identity", "KEY_FILE"));
             }
-            var all = new ArrayList<>(List.of(of(location.store(), found.backup(), keyOptions)));
+            var log = StoredLog.read(store, access.readAllowedSigners(), Instant.now());
+            log.checkNewestPieces(store, StoredLog.CHECKED_BYTES);
+            var all = new ArrayList<>(List.of(of(location.store(), found.backup(), keyOptions).withLog(log, found.backup())));
             for (var name : found.uncontinued()) {
                 var selector = new BackupLocation.BackupSelector.BackupNameSelector(name, BackupTarget.SNAPSHOT);
                 var earlier = BackupFinder.findBackup(store, selector, access.readAllowedSigners(), Instant.now());
-                all.add(of(location.store(), earlier.backup(), keyOptions));
+                all.add(of(location.store(), earlier.backup(), keyOptions).withLog(log, earlier.backup()));
             }
             return all;
         }
@@ -85,8 +100,15 @@ public record LatestBackup(
                 snapshot.stream()
                         .flatMap(content -> content.members().stream())
                         .flatMap(member -> member.peerUrls().stream())
-                        .toList(),
-                keyOptions);
+                        .toList(), keyOptions, Optional.empty());
+    }
+
+    private LatestBackup withLog(StoredLog log, Backup backup) {
+        var periods = new ShippedPeriods(
+                log.listPeriods().stream().map(StoredLog.Period::window).toList(),
+                log.findPeriod(backup).map(StoredLog.Period::window),
+                log.listWarnings());
+        return log.isEmpty() ? this : new LatestBackup(location, taken, data, cluster, peerUrls, keyOptions, Optional.of(periods));
     }
 
     public RecoverySource toSource() {
@@ -94,7 +116,7 @@ public record LatestBackup(
     }
 
     public LatestBackup withCluster(Optional<DataFingerprint> observed) {
-        return new LatestBackup(location, taken, data, observed, peerUrls, keyOptions);
+        return new LatestBackup(location, taken, data, observed, peerUrls, keyOptions, shipped);
     }
 
     public boolean isMissingFromCluster() {

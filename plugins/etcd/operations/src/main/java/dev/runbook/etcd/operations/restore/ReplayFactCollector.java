@@ -1,5 +1,11 @@
 package dev.runbook.etcd.operations.restore;
 
+import java.io.ByteArrayInputStream;
+import java.util.Collections;
+import dev.runbook.etcd.backup.bundle.HostFileTarArchive;
+import dev.runbook.etcd.cluster.facts.PeerUrls;
+import dev.runbook.etcd.core.history.ReplayWindowFinder;
+import java.time.Instant;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.ControllerFileAccess;
@@ -48,12 +54,15 @@ final class ReplayFactCollector {
     private final CachingSnapshotReader snapshots;
     private final List<String> notes = new ArrayList<>();
     private final List<Problem> problems = new ArrayList<>();
+    private final BackupResolver backups;
+    private Optional<String> image = Optional.empty();
 
     private ReplayFactCollector(NodeSet fleet, ClusterFacts cluster, ControllerFileAccess files) {
         this.fleet = fleet;
         this.cluster = cluster;
         this.files = files;
         this.snapshots = CachingSnapshotReader.of(files);
+ this.backups = BackupResolver.of(files.remote());
     }
 
     static ReplayFacts collect(
@@ -104,37 +113,93 @@ final class ReplayFactCollector {
             return prepareReplay(
                     point.snapshot(), point.origin().describe(), point.window(), point.index(), logs.failures());
         }
-        for (var candidates =
-                        listSnapshots(request.snapshot().get(), request.until()).iterator();
-                ; ) {
-            var snapshot = candidates.next();
-            if (snapshots.read(snapshot) instanceof SnapshotReader.SnapshotReadResult.UnusableSnapshot(var problem)) {
-                throw new UnreachablePointException(
-                        UnreachablePointException.Reason.NO_MATCHING_LOG, problem.summary(), problem.next());
-            }
+        var candidates = new ArrayList<>(listSnapshots(request.snapshot().get(), request.until()));
+        while (true) {
             try {
-                var window = logs.findWindow(snapshots.contents(snapshot));
-                long index = window.locate(request.until());
-                checkSource(window, request.until());
-                return prepareReplay(snapshot, snapshots.describeOrigin(snapshot), window, index, logs.failures());
+                return replayOnto(candidates, request, logs);
             } catch (UnreachablePointException e) {
+                candidates.removeFirst();
                 // The time of a backup is that of the controller at the start of its run, so the data is a little
-                // newer.
-                if (e.reason() != UnreachablePointException.Reason.BEFORE_SNAPSHOT || !candidates.hasNext()) {
+                // newer. For a revision, an older backup may belong to another history that has the revision.
+                while (e.reason() != UnreachablePointException.Reason.BEFORE_SNAPSHOT
+                        && !candidates.isEmpty()
+                        && !isShipped(candidates.getFirst().local(), request.until())) {
+                    candidates.removeFirst();
+                }
+                if (candidates.isEmpty()) {
                     throw e;
                 }
             }
         }
     }
 
+    private boolean isShipped(Path backup, RecoveryTarget target) throws IOException {
+        return target instanceof RecoveryTarget.Revision(var revision)
+                && backups.findShippedLog(backup, target)
+                        .filter(log -> log.hasRevision(revision))
+                        .isPresent();
+    }
+
+    /** Replays onto the first of some backups. The host files come from the first backup that has any. */
+    private ReplayFacts.Replay replayOnto(
+            List<BackupResolver.StoredSnapshot> candidates, ReplayRequest request, ClusterLogs logs)
+            throws UnreachablePointException, IOException, InvalidSnapshotException {
+        var snapshot = candidates.getFirst().local();
+        if (snapshots.read(snapshot) instanceof SnapshotReader.SnapshotReadResult.UnusableSnapshot(var problem)) {
+            throw new UnreachablePointException(
+                    UnreachablePointException.Reason.NO_MATCHING_LOG, problem.summary(), problem.next());
+        }
+        var shipped = backups.findShippedLog(snapshot, request.until());
+        var window = shipped.isPresent() && backups.shouldUseOnlyShippedLog()
+                ? ReplayWindowFinder.find(
+                        snapshots.contents(snapshot), List.of(shipped.get().toMemberLog(Optional.empty())), 1)
+                : logs.findWindow(snapshots.contents(snapshot), shipped);
+        long index = window.locate(request.until());
+        var failures = new ArrayList<>(logs.failures());
+        var hostFiles = candidates.stream()
+                .filter(BackupResolver.StoredSnapshot::hasHostFiles)
+                .findFirst()
+                .map(BackupResolver.StoredSnapshot::local)
+                .orElse(snapshot);
+        if (shipped.isPresent()) {
+            var checks = new ShippedLogChecks(shipped.get(), window);
+            if (request.until() instanceof RecoveryTarget.Latest) {
+                checks.checkEnd(index).ifPresent(problems::add);
+            }
+            var archives = readHostArchives(hostFiles);
+            checks.checkKeys(archives, snapshots.describeOrigin(hostFiles), index).ifPresent(problems::add);
+            image = cluster.members().isEmpty() ? ShippedLogChecks.findEtcdImage(archives) : Optional.empty();
+            
+            failures.addAll(shipped.get().failures());
+        }
+        checkSource(window, request.until());
+        backups.recordReplay(files.resolvePath(request.to()).toAbsolutePath(), hostFiles);
+        return prepareReplay(snapshot, snapshots.describeOrigin(snapshot), window, index, failures);
+    }
+
+    /** Hosts that have a member need no host files. */
+    private List<HostFileTarArchive> readHostArchives(Path backup) throws IOException {
+        var archives = new ArrayList<HostFileTarArchive>();
+        try {
+            for (var tar : backups.readHostArchives(backup).values()) {
+                archives.add(HostFileTarArchive.read(new ByteArrayInputStream(tar)));
+            }
+        } catch (IOException e) {
+            if (cluster.members().isEmpty()) {
+                throw e;
+            }
+            notes.add("the host files of the backup cannot be read: " + e.getMessage());
+        }
+        return archives;
+    }
+
     /**
      * Returns the snapshots that may precede the target, newest first, and those of replaced clusters last. If none does, the
      * oldest gives the error.
      */
-    private List<Path> listSnapshots(Path location, RecoveryTarget target) throws IOException {
-        var backups = BackupResolver.of(files.remote());
+    private List<BackupResolver.StoredSnapshot> listSnapshots(Path location, RecoveryTarget target) throws IOException {
         if (!backups.isStore(location)) {
-            return List.of(location);
+            return List.of(new BackupResolver.StoredSnapshot(location, Instant.EPOCH, 0, "", true));
         }
         var all = backups.listSnapshots(location);
         var answer = cluster.findCurrent();
@@ -145,9 +210,9 @@ final class ReplayFactCollector {
                     case RecoveryTarget.Latest _, RecoveryTarget.TimeWithoutOffset _ -> true;
                 })
                 .sorted(Comparator.comparing(backup -> answer.isReplaced("", backup.clusterId(), "")))
-                .map(BackupResolver.StoredSnapshot::local)
+                
                 .toList();
-        return earlier.isEmpty() ? List.of(all.getLast().local()) : earlier;
+        return earlier.isEmpty() ? List.of(all.getLast()) : earlier;
     }
 
     private void checkSource(ReplayWindow window, RecoveryTarget target) {
@@ -161,8 +226,7 @@ final class ReplayFactCollector {
                                     + " snapshot")
                     .asWarning());
         }
-        if (target instanceof RecoveryTarget.Latest
-                && streamServingHosts(window).findAny().isPresent()) {
+        if (target instanceof RecoveryTarget.Latest && !backups.shouldUseOnlyShippedLog() && streamServingHosts(window).findAny().isPresent()) {
             problems.add(Problem.onCommandLine(
                     ReplayFacts.SERVING_CODE,
                     "the cluster still has a leader, so `latest` lacks every write that the cluster acknowledges after revision "
@@ -170,7 +234,7 @@ final class ReplayFactCollector {
                     "to keep every write, stop etcd on every member and repeat the command. For a static pod, stop the kubelet and then the container, and leave the manifest in place. To accept the loss of all later writes, pass -e until="
                             + window.lastRevision()));
         }
-        if (target instanceof RecoveryTarget.Latest && window.end() == ReplayWindow.End.UNCONFIRMED) {
+        if (target instanceof RecoveryTarget.Latest && window.end() == ReplayWindow.End.UNCONFIRMED && !ShippedLogChecks.isShipped(window)) {
             problems.add(Problem.onCommandLine(
                             "too-few-logs",
                             "fewer than half of the members have a readable log, so writes that never reached "
@@ -203,7 +267,7 @@ final class ReplayFactCollector {
                             + revision,
                     "use another snapshot of this cluster");
         }
-        var peerUrls = cluster.of(window.source().host()).member().orElseThrow().peerUrls();
+        var peerUrls = ShippedLogChecks.isShipped(window) ? selectPeerUrls(snapshot) : cluster.of(window.source().host()).member().orElseThrow().peerUrls();
         var log = files.remote().writePrivateFile("replay.wal", new byte[0]);
         window.writeReplayLog(
                 index, MemberId.of(peerUrls.stream().map(PeerUrl::new).toList(), ReplayFacts.TOKEN), log);
@@ -216,7 +280,20 @@ final class ReplayFactCollector {
                 notes.stream()
                         .map(note -> ControlCharacterEscaper.escapeLine(note, OutputStyle.PLAIN))
                         .toList(),
-                List.copyOf(problems));
+                List.copyOf(problems), image);
+    }
+
+    /** Returns the peer URLs of a member in a snapshot, preferably of one that is on the hosts. */
+    private List<String> selectPeerUrls(Path snapshot) throws InvalidSnapshotException {
+        var stored = PeerUrls.listValid(snapshots.contents(snapshot).summary().members().stream()
+                .flatMap(member -> member.peerUrls().stream())
+                .toList());
+        for (var member : cluster.members()) {
+            if (!Collections.disjoint(PeerUrls.normalize(member.peerUrls()), stored)) {
+                return member.peerUrls();
+            }
+        }
+        return stored.isEmpty() ? List.of("http://localhost:2380") : stored.subList(0, 1);
     }
 
     /** The changes on both sides of a point, apart from Leases and Events. */
@@ -271,6 +348,8 @@ final class ReplayFactCollector {
                 .filter(host -> !answer.isObsolete(host.host()))
                 .filter(host -> host.findMemberStatusIfLeaderKnown()
                         .filter(status -> status.clusterId().equals(clusterId))
+                        // Reinstalled hosts found an empty cluster with the old ID.
+                        .filter(status -> !ShippedLogChecks.isShipped(window) || status.revision() >= window.firstRevision())
                         .isPresent());
     }
 

@@ -1,5 +1,6 @@
 package dev.runbook.etcd.operations.restore;
 
+import java.util.Optional;
 import dev.runbook.api.facts.PluginFacts;
 import dev.runbook.api.model.Problem;
 import java.nio.file.Path;
@@ -29,6 +30,7 @@ record ReplayFacts(Map<ReplayRequest, Replay> replays) implements PluginFacts {
      *     a restore recognizes the result as a snapshot of this cluster.
      * @param digest the predicted checksum of the keys and leases at the revision
      * @param notes the description of the point for the plan
+     * @param image the etcd image in the host files of the backup, if no host has a member
      */
     record Replay(
             Path snapshot,
@@ -37,5 +39,6 @@ record ReplayFacts(Map<ReplayRequest, Replay> replays) implements PluginFacts {
             long revision,
             long digest,
             List<String> notes,
-            List<Problem> problems) {}
+            List<Problem> problems,
+ Optional<String> image) {}
 }

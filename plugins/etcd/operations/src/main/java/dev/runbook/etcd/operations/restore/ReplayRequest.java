@@ -6,4 +6,4 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /** Requests the log entries that lead from a snapshot, or from a backup in a store, to a point in time. Without a snapshot, the archive provides one. */
-record ReplayRequest(Optional<Path> snapshot, RecoveryTarget until) implements FactRequest.PluginRequest {}
+record ReplayRequest(Optional<Path> snapshot, RecoveryTarget until, String to) implements FactRequest.PluginRequest {}

@@ -1,5 +1,7 @@
 package dev.runbook.etcd.operations.restore;
 
+import dev.runbook.etcd.backup.bundle.RestoredFileValidator;
+import dev.runbook.etcd.core.config.startup.EtcdVersion;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.FileAction;
 import dev.runbook.api.action.TransferAction;
@@ -74,7 +76,7 @@ public final class ReplayStep extends ControlPlaneStep<ReplayStep.Parameters> {
         }
 
         private Optional<ReplayRequest> toRequest() {
-            return RecoveryTarget.parse(point).map(target -> new ReplayRequest(snapshot, target));
+            return RecoveryTarget.parse(point).map(target -> new ReplayRequest(snapshot, target, to));
         }
     }
 
@@ -143,9 +145,15 @@ public final class ReplayStep extends ControlPlaneStep<ReplayStep.Parameters> {
                     "run the step on real hosts, with parameters that do not depend on other steps"));
         }
         var host = LeastDisruptiveHostSelector.choosePreferredHost(
-                context.stepHosts(), name -> computeHostScore(context.cluster().of(name)));
+                context.stepHosts(), name -> computeHostScore(context.cluster().of(name), replay.get()));
         if (host.isEmpty()) {
-            return StepPlan.PlanningFailure.createFailure(RestorePreflightErrors.createMissingToolProblem(context));
+            return StepPlan.PlanningFailure.createFailure(
+                    context.cluster().members().isEmpty()
+                            ? Problem.onCommandLine(
+                                    "no-restore-tool",
+                                    "no host can replay the log, because none has etcd's binaries, or containerd and the etcd image in the host files of the backup",
+                                    "use a backup that has the host files of a kubeadm cluster, or install etcd and its client binaries on a host")
+                            : RestorePreflightErrors.createMissingToolProblem(context));
         }
         if (!host.get().equals(context.host())) {
             return StepPlan.PlannedActions.builder()
@@ -160,21 +168,42 @@ public final class ReplayStep extends ControlPlaneStep<ReplayStep.Parameters> {
         };
     }
 
-    private static int computeHostScore(HostFacts host) {
-        return findRestoreTool(host).isPresent() && EtcdServerBinary.find(host).isPresent()
+    private static int computeHostScore(HostFacts host, ReplayFacts.Replay replay) {
+        return findRestoreTool(host, replay).isPresent() && findServer(host, replay).isPresent()
                 ? Math.max(1, LeastDisruptiveHostSelector.computeHostPriority(host))
                 : LeastDisruptiveHostSelector.NONE;
     }
 
-    private static Optional<SnapshotRestoreBinary> findRestoreTool(HostFacts host) {
-        return host.member().flatMap(member -> SnapshotRestoreBinary.find(host, member));
+    private static Optional<SnapshotRestoreBinary> findRestoreTool(HostFacts host, ReplayFacts.Replay replay) {
+        return host.member().isPresent()
+                ? SnapshotRestoreBinary.find(host, host.member().get())
+                : findVersion(host, replay).flatMap(version -> SnapshotRestoreBinary.find(host, replay.image(), version));
+    }
+
+    private static Optional<SnapshotRestoreBinary> findServer(HostFacts host, ReplayFacts.Replay replay) {
+        return host.member().isPresent()
+                ? EtcdServerBinary.find(host)
+                : findVersion(host, replay)
+                        .flatMap(version -> SnapshotRestoreBinary.find(host, replay.image(), "etcd", version));
+    }
+
+    private static Optional<EtcdVersion> findVersion(HostFacts withoutMember, ReplayFacts.Replay replay) {
+        return replay.image()
+                .flatMap(EtcdVersion::parseFullVersionFromImageTag)
+                .or(() -> EtcdServerBinary.detectVersion(withoutMember));
     }
 
     private record ReplayPlanner(
             Parameters parameters, ControlPlaneContext context, ReplayFacts.Replay replay, SnapshotFacts snapshot) {
         StepPlan plan() {
-            var tool = findRestoreTool(context.facts()).orElseThrow();
+            var tool = findRestoreTool(context.facts(), replay).orElseThrow();
+            var server = findServer(context.facts(), replay).orElseThrow();
             var problems = new ArrayList<>(replay.problems());
+            if (replay.image().isPresent()
+                    && !(tool.tool() instanceof EtcdTool.HostBinary && server.tool() instanceof EtcdTool.HostBinary)) {
+                RestoredFileValidator.checkSignature(context.files(), replay.snapshot(), parameters.allow())
+                        .ifPresent(problems::add);
+            }
             RestorePreflightErrors.checkSnapshotVersion(context.host(), snapshot, tool.version())
                     .filter(Problem::isError)
                     .ifPresent(problems::add);
@@ -189,7 +218,7 @@ public final class ReplayStep extends ControlPlaneStep<ReplayStep.Parameters> {
                     .toList();
             return refused.isEmpty()
                     ? StepPlan.PlannedActions.builder()
-                            .actions(listActions(tool))
+                            .actions(listActions(tool, server))
                             .notes(replay.notes())
                             .warnings(problems.stream().map(Problem::asWarning).toList())
                             .build()
@@ -205,9 +234,9 @@ public final class ReplayStep extends ControlPlaneStep<ReplayStep.Parameters> {
                     : parameters.allow().contains(code);
         }
 
-        private List<Action> listActions(SnapshotRestoreBinary tool) {
+        private List<Action> listActions(SnapshotRestoreBinary tool, SnapshotRestoreBinary server) {
             var log = context.files().read(replay.log()).orElseThrow();
-            var server = EtcdServerBinary.find(context.facts()).orElseThrow();
+            
             var scratch = new RemoteTemporaryDirectory(
                     parameters.workDir(), context.run().id());
             long memory = snapshot.size() + MEMORY_PER_LOG_BYTE * log.size() + TemporaryMemberResources.MEMORY;

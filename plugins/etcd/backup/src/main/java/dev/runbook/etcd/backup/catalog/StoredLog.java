@@ -1,0 +1,416 @@
+package dev.runbook.etcd.backup.catalog;
+
+import java.util.TreeMap;
+import dev.runbook.etcd.backup.BackupCheckResult;
+import java.util.Optional;
+import dev.runbook.etcd.backup.BackupManifest;
+import java.io.IOException;
+import java.util.NavigableMap;
+import java.util.ArrayDeque;
+import java.util.HashSet;
+import java.time.temporal.ChronoUnit;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.io.OutputStream;
+import java.util.Comparator;
+import dev.runbook.etcd.core.wal.LogGapException;
+import dev.runbook.etcd.cluster.archive.RecoverableWindow;
+import dev.runbook.engine.crypto.AllowedSigners;
+import java.util.ArrayList;
+import java.util.Set;
+import java.util.LinkedHashSet;
+import dev.runbook.etcd.backup.store.BackupStoreException;
+import dev.runbook.engine.crypto.BackupCryptoException;
+import dev.runbook.etcd.cluster.archive.Timeline;
+import dev.runbook.engine.formats.text.CountFormatter;
+import java.util.List;
+import dev.runbook.engine.transport.NodeSet;
+import java.util.Collections;
+import java.util.Map;
+import dev.runbook.etcd.backup.store.BackupStore;
+import dev.runbook.etcd.backup.catalog.LogPiece.History;
+import dev.runbook.etcd.backup.store.StoredObject;
+import java.time.Duration;
+
+/**
+ * The shipped log of one cluster, as one listing of the store shows it. The periods that are reported, the restores and
+ * the pruning all follow the pieces by the rules of this class. Not thread-safe.
+ */
+public final class StoredLog {
+    /** The bytes of the newest pieces that an interactive command, or the shipper's hourly check, reads back. */
+    public static final long CHECKED_BYTES = 64 << 20;
+
+    /** The entries before a backup with which a restore tests that the log leads up to that backup. */
+    static final int LEADING_ENTRIES = 1000;
+
+    /** The allowed skew between the clocks of the shipper, of the machine that takes backups, and of this machine. */
+    private static final Duration CLOCK_TOLERANCE = Duration.ofMinutes(5);
+
+    /** A request counts as at least this many bytes. */
+    private static final long MIN_CHECKED_BYTES = 64 << 10;
+
+    private static final int CONCURRENT_READS = 16;
+
+    /**
+     * The points that one backup and the log after it can restore.
+     *
+     * @param lastIndex the last entry that the pieces reach without a gap
+     */
+    public record Period(Backup base, RecoverableWindow window, long lastIndex) {}
+
+    private final String directory;
+    private final List<Backup> backups;
+    private final BackupSides sides;
+    private final Optional<AllowedSigners> signers;
+    private final Instant latestTime;
+    private final NavigableMap<History, List<LogPiece>> histories =
+            new TreeMap<>(Comparator.comparing(History::start).thenComparing(History::clusterId));
+    
+    /** The reason for each piece, which is empty if the piece was deleted after it was listed. */
+    private final Map<LogPiece, String> unusable = new LinkedHashMap<>();
+
+    private final Set<LogPiece> verified = new HashSet<>();
+    private int unchecked;
+
+    private StoredLog(String directory, List<Backup> backups, Optional<AllowedSigners> signers, Instant now) {
+        this.directory = directory.isEmpty() ? "" : directory + "/";
+        this.backups = backups.stream().filter(backup -> !backup.futureDated()).toList();
+        this.sides = new BackupSides(backups, List.of());
+        this.signers = signers;
+        latestTime = now.plus(CLOCK_TOLERANCE);
+    }
+
+    /** Reads the backups and lists the log in the directory of one cluster. */
+    public static StoredLog read(BackupStore store, Optional<AllowedSigners> signers, Instant now) throws IOException {
+        var log = new StoredLog("", BackupSides.readBackups(store, signers, now), signers, now);
+        log.list(store);
+        return log;
+    }
+
+    /** Lists the log of a cluster whose backups have been read. */
+    public static StoredLog read(
+            BackupStore store, ClusterBackupCatalog cluster, Optional<AllowedSigners> signers, Instant now)
+            throws IOException {
+        var directory = cluster.backups().isEmpty() ? "" : cluster.backups().getFirst().directory();
+        var log = new StoredLog(directory, cluster.backups(), signers, now);
+        if (!cluster.backups().isEmpty()) {
+            log.list(store);
+        }
+        return log;
+    }
+
+    /** Adds the pieces that are in the store now. A piece that has gone still shows how far its history went. */
+    private void list(BackupStore store) throws IOException {
+        var gone = new HashSet<LogPiece>();
+        histories.values().forEach(gone::addAll);
+        for (var object : store.list(directory + LogPiece.DIRECTORY)) {
+            var piece = LogPiece.parse(object.name().substring(directory.length())).orElse(null);
+            if (piece != null && !gone.remove(piece)) {
+                histories.computeIfAbsent(piece.history(), _ -> new ArrayList<>()).add(piece);
+                if (object.size() < piece.size()) {
+                    unusable.put(piece, "it is truncated");
+                }
+            }
+        }
+        gone.forEach(piece -> unusable.putIfAbsent(piece, ""));
+        histories.values().forEach(pieces -> pieces.sort(LogPiece.BY_RANGE));
+    }
+
+    public boolean isEmpty() {
+        return histories.isEmpty();
+    }
+
+    /** Returns the backups, newest first. */
+    public List<Backup> backups() {
+        return backups;
+    }
+
+    public BackupSides sides() {
+        return sides;
+    }
+
+    /** Returns the pieces of each history, ordered by their ranges. The history that began first comes first. */
+    NavigableMap<History, List<LogPiece>> histories() {
+        return Collections.unmodifiableNavigableMap(histories);
+    }
+
+    String resolveName(LogPiece piece) {
+        return directory + piece.name();
+    }
+
+    /** Returns the piece of the last history that reaches furthest, which a shipper continues. */
+    public Optional<LogPiece> findLastPiece() {
+        return histories.descendingMap().entrySet().stream()
+                .filter(history -> !history.getKey().start().isAfter(latestTime))
+                .findFirst()
+                .map(history -> findLast(history.getValue()));
+    }
+
+    static LogPiece findLast(List<LogPiece> pieces) {
+        return Collections.max(
+                pieces, Comparator.comparingLong((LogPiece piece) -> piece.end().index()).thenComparing(LogPiece::time));
+    }
+
+    /** Returns the backup with which a restore of the latest write begins. */
+    public Optional<Backup> findNewestBase() {
+        return backups.stream()
+                .filter(backup -> sides.isCurrent(backup) && findIndex(backup).isPresent())
+                .findFirst();
+    }
+
+    /** Returns the last entry that a complete snapshot has applied. Backups of earlier versions do not record it. */
+    public static Optional<Long> findIndex(Backup backup) {
+        return backup.findSnapshotContent()
+                .filter(_ -> backup.hasCompleteSnapshot())
+                .flatMap(BackupManifest.Snapshot::raftIndex);
+    }
+
+    static String getClusterId(Backup backup) {
+        return backup.findSnapshotContent().map(BackupManifest.Snapshot::clusterId).orElse("");
+    }
+
+    /**
+     * Returns the histories that were being shipped when a backup was taken. There are several if shippers have started
+     * at the same time. A restore confirms by the content that the log leads up to the backup.
+     */
+    List<History> listHistoriesOf(Backup backup) {
+        var taken = backup.name().taken();
+        var found = new ArrayList<History>();
+        var tolerance = CLOCK_TOLERANCE;
+        for (var history : histories.descendingMap().entrySet()) {
+            if (history.getKey().clusterId().equals(getClusterId(backup))
+                    && !history.getKey().start().isAfter(taken)) {
+                if (!findLast(history.getValue()).time().plus(tolerance).isBefore(taken)
+                        || history.getKey().start().equals(taken)) {
+                    found.add(history.getKey());
+                }
+                tolerance = Duration.ZERO;
+            }
+        }
+        return found;
+    }
+
+    /** Returns the pieces in the histories of a backup, including those that are unusable, ordered by their ranges. */
+    List<LogPiece> listPiecesOf(Backup backup) {
+        var pieces = new ArrayList<LogPiece>();
+        listHistoriesOf(backup).forEach(history -> pieces.addAll(histories.getOrDefault(history, List.of())));
+        pieces.sort(LogPiece.BY_RANGE);
+        return pieces;
+    }
+
+    /** Returns the start of a history that began after a backup, unless that history is of an obsolete side. */
+    Optional<Instant> findHistoryAfter(Backup backup) {
+        for (var history : histories.descendingKeySet()) {
+            if (history.start().isAfter(backup.name().taken())
+                    && backups.stream()
+                            .noneMatch(base -> base.name().taken().equals(history.start()) && !sides.isCurrent(base))) {
+                return Optional.of(history.start());
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Returns few usable pieces that continue an entry up to the first gap. They may overlap. */
+    List<LogPiece> listChain(Backup base, long index) {
+        var chain = new ArrayList<LogPiece>();
+        var remaining = new ArrayDeque<>(listPiecesOf(base));
+        long reach = index;
+        while (true) {
+            LogPiece next = null;
+            while (!remaining.isEmpty() && remaining.getFirst().start().index() <= reach) {
+                var piece = remaining.removeFirst();
+                if (piece.end().index() > (next == null ? reach : next.end().index()) && !unusable.containsKey(piece)) {
+                    next = piece;
+                }
+            }
+            if (next == null) {
+                return chain;
+            }
+            chain.add(next);
+            reach = next.end().index();
+        }
+    }
+
+    /** Returns the usable piece with the latest time among those that end within a range of entries. */
+    Optional<LogPiece> findNewestPiece(Backup base, long firstIndex, long lastIndex) {
+        return listPiecesOf(base).stream()
+                .filter(piece -> piece.end().index() >= firstIndex && piece.end().index() <= lastIndex)
+                .filter(piece -> !unusable.containsKey(piece) && !piece.time().isAfter(latestTime))
+                .max(Comparator.comparing(LogPiece::time));
+    }
+
+    /** Returns the pieces on which the period of a backup rests: the chain, and then the piece that dates its end. */
+    private List<LogPiece> listNeededPieces(Backup base) {
+        if (findIndex(base).isEmpty()) {
+            return List.of();
+        }
+        long index = findIndex(base).get();
+        var pieces = listChain(base, index);
+        findNewestPiece(base, index, pieces.isEmpty() ? index : pieces.getLast().end().index())
+                .filter(newest -> !pieces.contains(newest))
+                .ifPresent(pieces::add);
+        return pieces;
+    }
+
+    /** Returns the period that begins with a backup, or empty if no piece continues the backup. */
+    public Optional<Period> findPeriod(Backup base) {
+        var pieces = listNeededPieces(base);
+        if (pieces.isEmpty()) {
+            return Optional.empty();
+        }
+        long index = 0;
+        long revision = base.revision();
+        var end = base.name().taken();
+        for (var piece : pieces) {
+            index = Math.max(index, piece.end().index());
+            revision = Math.max(revision, piece.revision());
+            end = piece.time().isAfter(end) && !piece.time().isAfter(latestTime) ? piece.time() : end;
+        }
+        var start = base.snapshot().flatMap(BackupPart::parsedManifest).orElseThrow().taken();
+        var standing = sides.isCurrent(base) ? Timeline.Standing.OTHER : Timeline.Standing.OBSOLETE;
+        return Optional.of(new Period(
+                base,
+                new RecoverableWindow(
+                        base.revision(),
+                        revision,
+                        start.truncatedTo(ChronoUnit.SECONDS),
+                        end.truncatedTo(ChronoUnit.SECONDS),
+                        getClusterId(base),
+                        standing),
+                index));
+    }
+
+    /** Returns the periods without a gap, oldest first. */
+    public List<Period> listPeriods() {
+        var periods = new ArrayList<Period>();
+        for (var backup : backups.reversed()) {
+            boolean isWithinPeriod = periods.stream()
+                    .anyMatch(period -> findIndex(backup).orElse(0L) <= period.lastIndex()
+                            && listHistoriesOf(period.base()).containsAll(listHistoriesOf(backup)));
+            if (!isWithinPeriod && backup.lastCheck().map(BackupCheckResult::passed).orElse(true)) {
+                findPeriod(backup).ifPresent(periods::add);
+            }
+        }
+        return periods;
+    }
+
+    /** Returns a time before which the newest backup and its log have every acknowledged write, or the epoch. */
+    public Instant findNewestPoint() {
+        return findNewestBase()
+                .map(base -> findPeriod(base).map(period -> period.window().end()).orElse(base.name().taken()))
+                .orElse(Instant.EPOCH);
+    }
+
+    /** Returns why the store cannot restore the last entry that it shows, or empty if it can. */
+    public Optional<String> findGap() {
+        var base = findNewestBase().orElse(null);
+        if (base == null || findHistoryAfter(base).isPresent()) {
+            return Optional.of("the backup with which the newest log begins is missing or incomplete")
+                    .filter(_ -> !isEmpty());
+        }
+        var period = findPeriod(base);
+        long reach = period.map(Period::lastIndex).orElse(findIndex(base).orElseThrow());
+        return Optional.of("the log has a gap after revision "
+                        + period.map(found -> found.window().lastRevision()).orElse(base.revision()))
+                .filter(_ -> listPiecesOf(base).stream().anyMatch(piece -> piece.end().index() > reach));
+    }
+
+    /** Reads back the newest pieces of the periods, up to a number of bytes. A damaged piece then counts as missing. */
+    public void checkNewestPieces(BackupStore store, long maxBytes) throws IOException {
+        long remaining = maxBytes;
+        int failures;
+        do {
+            failures = unusable.size();
+            var needed = new LinkedHashSet<LogPiece>();
+            findNewestBase().ifPresent(base -> needed.addAll(listNeededPieces(base).reversed()));
+            listPeriods().reversed().forEach(period -> needed.addAll(listNeededPieces(period.base()).reversed()));
+            needed.removeAll(verified);
+            var selected = new ArrayList<LogPiece>();
+            for (var piece : needed) {
+                long cost = Math.max(MIN_CHECKED_BYTES, piece.size());
+                if (cost <= remaining) {
+                    remaining -= cost;
+                    selected.add(piece);
+                }
+            }
+            unchecked = needed.size() - selected.size();
+            check(store, selected);
+        } while (unusable.size() > failures);
+    }
+
+    /** Reads back pieces, unless that has been done, and returns whether all are intact and authentic. */
+    boolean check(BackupStore store, List<LogPiece> pieces) throws IOException {
+        var remaining = pieces.stream()
+                .filter(piece -> !verified.contains(piece) && !unusable.containsKey(piece))
+                .toList();
+        for (int from = 0; from < remaining.size(); from += CONCURRENT_READS) {
+            var results = NodeSet.runInParallel(
+                    remaining.subList(from, Math.min(remaining.size(), from + CONCURRENT_READS)), piece -> {
+                        try {
+                            download(store, piece, OutputStream.nullOutputStream());
+                            return Optional.<IOException>empty();
+                        } catch (IOException e) {
+                            return Optional.of(e);
+                        }
+                    });
+            for (var result : results.entrySet()) {
+                if (result.getValue().isPresent()) {
+                    handleFailure(store, result.getKey(), result.getValue().get());
+                } else {
+                    verified.add(result.getKey());
+                }
+            }
+        }
+        return verified.containsAll(pieces);
+    }
+
+    /** Copies the content of a piece, and throws unless the piece is intact and authentic. */
+    void download(BackupStore store, LogPiece piece, OutputStream content) throws IOException {
+        try (var stored = store.read(resolveName(piece))) {
+            piece.verify(stored, signers, content);
+        }
+    }
+
+    /** Stops using a piece that is damaged or gone. Throws any other failure, which says nothing about the piece. */
+    void handleFailure(BackupStore store, LogPiece piece, IOException failure) throws IOException {
+        if (failure instanceof BackupStoreException missing
+                && missing.kind() == BackupStoreException.FailureKind.MISSING) {
+            // Pruning may have replaced small pieces with a large one since the listing.
+            if (!unusable.containsKey(piece)) {
+                list(store);
+            }
+        } else if (!(failure instanceof BackupCryptoException || failure instanceof LogGapException)) {
+            throw failure;
+        }
+        unusable.putIfAbsent(piece, String.valueOf(failure.getMessage()));
+    }
+
+    
+
+    /** Describes the first few pieces that cannot be used, and the number of the others. */
+    public List<String> describeFailures() {
+        var failures = new ArrayList<String>();
+        unusable.forEach((piece, reason) -> {
+            if (!reason.isEmpty()) {
+                failures.add(resolveName(piece) + " cannot be used: " + reason);
+            }
+        });
+        int omitted = failures.size() - 3;
+        if (omitted > 0) {
+            failures.subList(3, failures.size()).clear();
+            failures.add(CountFormatter.format(omitted, "more piece") + " of the log cannot be used");
+        }
+        return failures;
+    }
+
+    /** Describes everything that limits the periods, after {@link #checkNewestPieces}. */
+    public List<String> listWarnings() {
+        var warnings = new ArrayList<>(describeFailures());
+        findGap().ifPresent(gap -> warnings.add(gap + ", so `until=latest` fails until a new backup is taken"));
+        if (unchecked > 0) {
+            warnings.add(CountFormatter.format(unchecked, "piece") + " of the log "
+                    + (unchecked == 1 ? "was" : "were") + " checked only by name and size");
+        }
+        return warnings;
+    }
+}

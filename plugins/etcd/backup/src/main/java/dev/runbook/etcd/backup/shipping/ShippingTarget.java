@@ -1,0 +1,31 @@
+package dev.runbook.etcd.backup.shipping;
+
+import dev.runbook.engine.crypto.SshSigner;
+import java.util.Optional;
+import java.util.List;
+import dev.runbook.etcd.backup.catalog.BackupPart;
+import dev.runbook.etcd.backup.catalog.Backup;
+import dev.runbook.etcd.backup.catalog.BackupException;
+import dev.runbook.etcd.backup.store.BackupStore;
+/**
+ * The store to which a log is shipped.
+ *
+ * @param store the directory of one cluster
+ * @param recipients the age public keys, or an empty list for no encryption
+ */
+public record ShippingTarget(BackupStore store, List<String> recipients, Optional<SshSigner> signer) {
+    /** Throws if the log would be protected less than the backups next to it, which are given newest first. */
+    void requireSameProtection(List<Backup> backups) throws BackupException {
+        if (recipients.isEmpty() && backups.stream().anyMatch(Backup::isEncrypted)) {
+            throw new BackupException(
+                    "the backups in " + store.url() + " are encrypted, but the log would not be",
+                    "pass --encrypt-to with the public key of the backups");
+        }
+        if (signer.isEmpty()
+                && backups.stream().limit(1).flatMap(backup -> backup.parts().stream()).anyMatch(BackupPart::signed)) {
+            throw new BackupException(
+                    "the newest backup in " + store.url() + " is signed, but the log would not be",
+                    "pass --sign-with with the key of the backups");
+        }
+    }
+}

@@ -1,0 +1,164 @@
+package dev.runbook.cli.backups;
+
+import dev.runbook.engine.controller.Engine;
+import java.util.concurrent.Callable;
+import dev.runbook.cli.options.ShippedFileLocator;
+import java.util.Optional;
+import dev.runbook.cli.terminal.ExitCode;
+import java.io.IOException;
+import dev.runbook.cli.inventory.BackupStoreConnector;
+import dev.runbook.cli.options.InventoryOptions;
+import dev.runbook.etcd.backup.shipping.InventoryCluster;
+import dev.runbook.cli.inventory.ClusterSession;
+import dev.runbook.cli.inventory.CliHostConnector;
+import dev.runbook.engine.transport.shell.wire.Stopwatch;
+import dev.runbook.engine.controller.caller.UsageException;
+import dev.runbook.cli.options.OutputOptions;
+import dev.runbook.engine.crypto.SshSigner;
+import dev.runbook.etcd.backup.BackupName;
+import java.util.ArrayList;
+import dev.runbook.cli.options.BackupKeyOptions;
+import dev.runbook.etcd.backup.shipping.ShippingTarget;
+import dev.runbook.cli.environment.CommandEnvironment;
+import dev.runbook.etcd.backup.shipping.LogShipper;
+import dev.runbook.engine.controller.planning.PlanResult;
+import dev.runbook.api.model.Problem;
+import dev.runbook.engine.language.RunbookLoadRequest;
+import java.util.List;
+import dev.runbook.engine.crypto.AgeRecipients;
+import dev.runbook.cli.options.BackupEncryptionOptions;
+import dev.runbook.cli.terminal.Terminal;
+import dev.runbook.cli.terminal.StateDirectory;
+import dev.runbook.cli.options.ConnectionOptions;
+import dev.runbook.cli.options.RunbookTargetOptions;
+import java.time.Duration;
+import java.util.concurrent.Executors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "ship",
+        description = {
+            "Copies new entries of the cluster's log to a store every five seconds, until it is stopped. A restore with"
+                    + " `until` then needs only the store. Run it on a machine outside the cluster.",
+            "Puts nothing on the hosts, and takes no lock. Takes a backup at the start, after a gap or a restore, and"
+                    + " when a CA or an encryption key changes."
+        })
+final class ShipCommand implements Callable<Integer> {
+    /** The longest pause after failures. Each attempt examines the hosts and lists the store. */
+    private static final Duration MAX_RETRY_PAUSE = Duration.ofSeconds(20);
+
+    @Parameters(
+            paramLabel = "STORE",
+            description = "The URL or directory of this cluster's backups, such as s3://BUCKET/prod.")
+    String url = "";
+
+    @Mixin
+    final InventoryOptions inventory;
+
+    @Mixin
+    BackupEncryptionOptions encryption = new BackupEncryptionOptions();
+
+    @Mixin
+    final ConnectionOptions connections;
+
+    @Mixin
+    OutputOptions output = new OutputOptions();
+
+    private final CommandEnvironment environment;
+
+    ShipCommand(CommandEnvironment environment) {
+        this.environment = environment;
+        inventory = new InventoryOptions(environment);
+        connections = new ConnectionOptions(environment);
+    }
+
+    @Override
+    public Integer call() throws IOException, UsageException {
+        try {
+            BackupName.validateStoreUrl(url);
+        } catch (IllegalArgumentException e) {
+            throw new UsageException(String.valueOf(e.getMessage()));
+        }
+        var recipients = encryption.recipients();
+        AgeRecipients.of(recipients);
+        var key = encryption.signingKey();
+        var signer = key.isPresent()
+                ? Optional.of(SshSigner.read(key.get(), Optional.empty()))
+                : Optional.<SshSigner>empty();
+        var terminal = Terminal.of(environment, output);
+        var selected = ClusterSession.selectHosts(
+                terminal, inventory.requireInventories(), connections, List.of("etcd", "kube_control_plane"));
+        if (selected.isEmpty()) {
+            return ExitCode.BAD_INPUT.number();
+        }
+        var connector = new CliHostConnector(connections.withoutReconnecting());
+        if (connector.isSimulated(selected.get().hosts())) {
+            throw new UsageException("simulated hosts have no log to ship; pass the inventory of a real cluster");
+        }
+        var engine = new Engine(new StateDirectory(environment).openRunStore(), connector, environment.clock());
+        var request = connector.attachCredentials(buildBackupRequest(recipients));
+        var background = Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("shipping").factory());
+        try (var store = new BackupStoreConnector(new BackupKeyOptions(), connections).openStore(url);
+                var fleet = connector.open(selected.get().hosts());
+                var shipper = new LogShipper(
+                        new InventoryCluster(
+                                fleet, selected.get().groups(), () -> planBackup(engine, request), environment.clock()),
+                        new ShippingTarget(store, recipients, signer),
+                        environment.clock(),
+                        background,
+                        terminal::printNote)) {
+            var pause = Duration.ZERO;
+            while (true) {
+                var watch = Stopwatch.createStarted();
+                if (shipper.runRound()) {
+                    pause = Duration.ZERO;
+                    Thread.sleep(LogShipper.ROUND_INTERVAL.minus(watch.elapsed()));
+                } else {
+                    Thread.sleep(pause);
+                    pause = Duration.ofSeconds(Math.clamp(2 * pause.toSeconds(), 1, MAX_RETRY_PAUSE.toSeconds()));
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return ExitCode.INTERRUPTED.number();
+        } finally {
+            background.shutdownNow();
+        }
+    }
+
+    /** The host files contain private keys, so they are saved only with encryption. */
+    private RunbookLoadRequest buildBackupRequest(List<String> recipients) throws UsageException {
+        var runbook = new ShippedFileLocator(environment).resolveRunbook("backup-offsite");
+        var values = new ArrayList<>(List.of("to=" + url));
+        if (!recipients.isEmpty()) {
+            values.add("encrypt_to=" + String.join(",", recipients));
+        }
+        encryption.signingKey().ifPresent(file -> values.add("sign_with=" + file));
+        return RunbookTargetOptions.buildRequest(
+                environment,
+                recipients.isEmpty() ? runbook.resolveSibling("parts/back-up-unencrypted.yml") : runbook,
+                inventory.inventories(),
+                values,
+                Optional.empty(),
+                List.of());
+    }
+
+    private static PlanResult.PreparedPlan planBackup(Engine engine, RunbookLoadRequest request) throws IOException {
+        var errors = new ArrayList<String>();
+        try {
+            var planned = engine.plan(
+                    request,
+                    problems -> problems.stream()
+                            .filter(Problem::isError)
+                            .forEach(problem -> errors.add(problem.summary() + "; " + problem.next())));
+            if (planned instanceof PlanResult.PreparedPlan prepared) {
+                return prepared;
+            }
+        } catch (UsageException e) {
+            errors.add(String.valueOf(e.getMessage()));
+        }
+        throw new IOException("the backup was refused: " + String.join("; ", errors));
+    }
+}

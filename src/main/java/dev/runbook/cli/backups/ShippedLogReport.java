@@ -1,0 +1,52 @@
+package dev.runbook.cli.backups;
+
+import dev.runbook.etcd.backup.catalog.StoredLog;
+import java.util.List;
+import dev.runbook.etcd.backup.catalog.BackupJsonOutput;
+import dev.runbook.etcd.backup.catalog.LogPruner;
+import dev.runbook.etcd.backup.catalog.Backup;
+import dev.runbook.cli.terminal.Terminal;
+import java.io.IOException;
+import dev.runbook.engine.formats.text.ByteSizeFormatter;
+import dev.runbook.etcd.backup.store.BackupStore;
+import dev.runbook.etcd.backup.catalog.ClusterBackupCatalog;
+import java.time.Duration;
+
+/** Prints what the commands on a store have to say about the shipped log of one cluster. */
+record ShippedLogReport(Terminal terminal, BackupStore store, String cluster, StoredLog log) {
+    static ShippedLogReport read(
+            Terminal terminal, BackupAccessOptions access, BackupStore store, ClusterBackupCatalog cluster)
+            throws IOException {
+        var now = access.environment.clock().instant();
+        return new ShippedLogReport(
+                terminal, store, cluster.name(), StoredLog.read(store, cluster, access.readAllowedSigners(), now));
+    }
+
+    void printPeriods() throws IOException {
+        log.checkNewestPieces(store, StoredLog.CHECKED_BYTES);
+        for (var period : log.listPeriods()) {
+            var window = period.window();
+            var backup = period.base().name().baseName();
+            terminal.printResult(
+                    new BackupJsonOutput.RecoverablePeriod(
+                            cluster, backup, window.firstRevision(), window.lastRevision(), window.start(), window.end()),
+                    cluster + ": the shipped log can recover " + window.describe() + ", from " + backup);
+        }
+        log.listWarnings().forEach(warning -> terminal.printNote("runbook: " + cluster + ": " + warning));
+    }
+
+    /** Returns whether the store has refused to delete a piece. */
+    boolean prune(List<Backup> kept, Duration retention, boolean deletes) throws IOException {
+        if (log.isEmpty()) {
+            return false;
+        }
+        var result = new LogPruner(log, kept, retention).prune(store, deletes);
+        terminal.printResult(
+                new BackupJsonOutput.LogPruned(
+                        cluster, result.expired(), result.superseded(), result.bytes(), deletes, result.retained()),
+                "delete  " + result.expired() + " expired and " + result.superseded()
+                        + " superseded pieces of the log of " + cluster + " (" + ByteSizeFormatter.format(result.bytes())
+                        + ")" + (result.retained() > 0 ? ", of which the store retains " + result.retained() : ""));
+        return result.retained() > 0;
+    }
+}
