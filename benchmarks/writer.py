@@ -117,6 +117,7 @@ async def main():
     print(
         f"{len(ends)} acknowledged ({len(ends) / took:.0f}/s), {len(acknowledged.keys() - stored)} lost, {len(tasks) - len(hosts) - len(ends)} failed,",
         f"longest pause {max(b - a for a, b in itertools.pairwise(ends)):.2f} s,",
+        f"p99 {1000 * sorted(end - started for started, end in acknowledged.values())[len(ends) * 99 // 100]:.1f} ms,",
         f"slowest write {max(end - started for started, end in acknowledged.values()):.2f} s",
         *collections.Counter(failed).most_common(3),
     )

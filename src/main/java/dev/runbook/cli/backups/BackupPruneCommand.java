@@ -165,7 +165,7 @@ final class BackupPruneCommand implements Callable<Integer> {
                         kept.add(decision.backup());
                     }
                 });
-                retained |= log.prune(kept, logPeriod, yes);
+                retained |= log.prune(kept, cluster.listProtected(), logPeriod, yes, deletesVersions);
             }
             pruneLeftovers(terminal, store, policy, names);
         } catch (BackupStoreException e) {

@@ -1,5 +1,7 @@
 package dev.runbook.cli.backups;
 
+import dev.runbook.etcd.backup.BackupName;
+import java.util.Set;
 import dev.runbook.etcd.backup.catalog.StoredLog;
 import java.util.List;
 import dev.runbook.etcd.backup.catalog.BackupJsonOutput;
@@ -36,15 +38,19 @@ record ShippedLogReport(Terminal terminal, BackupStore store, String cluster, St
     }
 
     /** Returns whether the store has refused to delete a piece. */
-    boolean prune(List<Backup> kept, Duration retention, boolean deletes) throws IOException {
+    boolean prune(List<Backup> kept, Set<BackupName> uncontinued, Duration retention, boolean deletes, boolean includesVersions) throws IOException {
         if (log.isEmpty()) {
             return false;
         }
-        var result = new LogPruner(log, kept, retention).prune(store, deletes);
+        var result = new LogPruner(log, kept, uncontinued, retention).prune(store, deletes, includesVersions);
+        if (!log.canAuthenticate()) {
+            terminal.printNote("runbook: the small pieces of the log of " + cluster
+                    + " stay, because the larger pieces are signed and cannot be verified; pass --allowed-signers FILE");
+        }
         terminal.printResult(
                 new BackupJsonOutput.LogPruned(
-                        cluster, result.expired(), result.superseded(), result.bytes(), deletes, result.retained()),
-                "delete  " + result.expired() + " expired and " + result.superseded()
+                        cluster, result.expired(), result.superseded(), result.bytes(), deletes && !result.hidden(), deletes && result.hidden(), result.retained()),
+                (result.hidden() ? "hide    " : "delete  ") + result.expired() + " expired and " + result.superseded()
                         + " superseded pieces of the log of " + cluster + " (" + ByteSizeFormatter.format(result.bytes())
                         + ")" + (result.retained() > 0 ? ", of which the store retains " + result.retained() : ""));
         return result.retained() > 0;

@@ -85,7 +85,8 @@ class ShippedWeekTest {
 
     private final List<LocalSite> sites = new ArrayList<>();
     private final List<ClusterRecord> records = new ArrayList<>();
-    private final List<String> notes = new ArrayList<>();
+    private final List<LogShipper> shippers = new ArrayList<>();
+ private final List<String> notes = new ArrayList<>();
 
     /** The record of the history that each backup belongs to, by the name of the backup. */
     private final Map<String, NavigableMap<Long, Map<String, String>>> histories = new HashMap<>();
@@ -105,6 +106,7 @@ class ShippedWeekTest {
 
     @AfterEach
     void stop() {
+ shippers.forEach(LogShipper::close);
         sites.forEach(LocalSite::close);
         store.close();
         server.close();
@@ -140,6 +142,8 @@ class ShippedWeekTest {
         for (var event : events) {
             System.out.println("seed " + seed + ": " + event.getKey());
             now = now.plus(Duration.ofHours(15));
+            // Pruning keeps 1,000 entries before a backup.
+            site.getAnyMember().fillLog(Collections.nCopies(400, new byte[0]));
             writeAndShip();
             if (random.nextBoolean()) {
                 new View(() -> List.of(site)).backUp();
@@ -154,9 +158,10 @@ class ShippedWeekTest {
                 assertPeriodsReplay(/* includesInnerPoints= */ true);
             }
         }
-        int before = listPieces().size();
-        prune("--keep-within=4d", "--keep-log=3d");
-        assertThat(listPieces()).hasSizeLessThan(before + (checksEveryDay ? 1 : 0));
+        var pruned = prune("--keep-within=4d", "--keep-log=3d");
+        if (!checksEveryDay) {
+            assertThat(pruned).containsPattern(" [1-9]\\d* expired and [1-9]\\d* superseded pieces");
+        }
         assertPeriodsReplay(checksEveryDay);
         assertLatestHasEveryWrite();
         assertThat(readMetric()).isEqualTo(now.getEpochSecond());
@@ -190,12 +195,8 @@ class ShippedWeekTest {
 
     private LogShipper createShipper(Supplier<List<LocalSite>> visible) throws IOException {
         var key = SshSigner.read(signer.privateKey(), Optional.empty());
-        return new LogShipper(
-                new View(visible),
-                new ShippingTarget(store, List.of(recipient), Optional.of(key)),
-                clock,
-                Runnable::run,
-                notes::add);
+        shippers.add(new LogShipper(new View(visible), new ShippingTarget(store, List.of(recipient), Optional.of(key)), clock, Runnable::run, notes::add));
+        return shippers.getLast();
     }
 
     /** Runs rounds until one succeeds. A busy machine causes elections of its own. */
@@ -268,17 +269,20 @@ class ShippedWeekTest {
         writeAndShip();
         var retained = EtcdGateway.saveSnapshot(old.getAnyMember(), directory.resolve("retained.db"));
         var retainedStates = new TreeMap<>(old.states);
-        var returning = old.listRunning().subList(1, 3);
+        var returning = old.listRunning();
         restore("restored", early, earlyStates);
         writeAndShip();
 
-        old.start(returning, "existing");
-        old.write();
-        try (var stale = createShipper(() -> List.of(old))) {
-            assertThat(stale.runRound()).as("a shipper that sees only the obsolete cluster").isFalse();
+        for (int count = 2; count <= returning.size(); count++) {
+            old.start(count == 2 ? returning.subList(0, 2) : returning.subList(2, 3), "existing");
+            old.write();
+            try (var stale = createShipper(() -> List.of(old))) {
+                assertThat(stale.runRound()).as("a shipper that sees only the obsolete cluster").isFalse();
+            }
         }
-        killShipper();
-        old.kill(returning);
+        shipper = createShipper(() -> sites);
+ writeAndShip();
+ old.kill(returning);
         restore("reverted", retained, retainedStates);
     }
 
@@ -435,10 +439,8 @@ class ShippedWeekTest {
         }
     }
 
-    private void prune(String backups, String log) {
-        System.out.print(run("backups", "prune", server.url("prod"), backups, log, "--yes")
-                .expect(ExitCode.DONE)
-                .stdout());
+    private String prune(String backups, String log) {
+        return run("backups", "prune", server.url("prod"), backups, log, "--yes").expect(ExitCode.DONE).stdout();
     }
 
     private long readMetric() throws IOException {

@@ -235,6 +235,11 @@ public final class BackupDownloadCache implements RemoteFileResolver, BackupReso
         if (log == null) {
             try (var store = access.openStore(url)) {
                 log = StoredLog.read(store, access.readAllowedSigners(), Instant.now());
+                try {
+                    log.addEarlierVersions(store);
+                } catch (BackupStoreException e) {
+                    notes.accept("cannot look for deleted pieces of the log: " + e.getMessage());
+                }
             } catch (IOException e) {
                 throw appendHint(e);
             }

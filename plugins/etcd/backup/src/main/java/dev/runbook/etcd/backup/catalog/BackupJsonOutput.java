@@ -54,7 +54,8 @@ public sealed interface BackupJsonOutput extends JsonOutputRecord.PluginJsonOutp
             @Doc("The number of pieces that a verified larger piece replaces.") int superseded,
             long bytes,
             @Doc("Whether the pieces were deleted. Always false without --yes.") boolean deleted,
-            @Doc("The number of those pieces that the store refused to delete.") int retained)
+            @Doc("Whether the pieces were only hidden, because the bucket keeps earlier versions.") boolean hidden,
+ @Doc("The number of those pieces that the store refused to delete.") int retained)
             implements BackupJsonOutput {}
 
     @Doc("A completely uploaded part of a backup, as described by its manifest.")

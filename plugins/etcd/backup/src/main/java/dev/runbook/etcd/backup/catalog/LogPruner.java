@@ -1,5 +1,8 @@
 package dev.runbook.etcd.backup.catalog;
 
+import java.util.LinkedHashSet;
+import dev.runbook.etcd.backup.BackupName;
+import java.util.Set;
 import dev.runbook.etcd.backup.retention.StoredBackup.IntegrityStatus;
 import java.util.Optional;
 import java.util.List;
@@ -16,21 +19,27 @@ import java.time.Duration;
  * No decision rests on a gap, because a listing may miss an object that is written meanwhile.
  *
  * @param kept the backups that remain, newest first
+ * @param uncontinued the backups whose writes later backups may lack. Their logs never expire.
  * @param retention the time before the newest backup that stays recoverable
  */
-public record LogPruner(StoredLog log, List<Backup> kept, Duration retention) {
+public record LogPruner(StoredLog log, List<Backup> kept, Set<BackupName> uncontinued, Duration retention) {
     /**
      * The numbers of pieces.
      *
      * @param bytes the size of the expired and the superseded pieces
      * @param retained the pieces among those that the store has refused to delete
+     * @param hidden whether the pieces remain as earlier versions, so that no space is freed
      */
-    public record Result(int expired, int superseded, long bytes, int retained) {}
+    public record Result(int expired, int superseded, long bytes, int retained, boolean hidden) {}
 
     /** Selects the pieces, and deletes them if {@code deletes} is true. */
-    public Result prune(BackupStore store, boolean deletes) throws IOException {
+    public Result prune(BackupStore store, boolean deletes, boolean includesVersions) throws IOException {
+        if (includesVersions) {
+            log.addEarlierVersions(store);
+        }
+        boolean canAuthenticate = log.canAuthenticate();
         var expired = new ArrayList<LogPiece>();
-        var superseded = new ArrayList<LogPiece>();
+        var superseded = new LinkedHashSet<LogPiece>();
         for (var history : List.copyOf(log.histories().keySet())) {
             var pieces = List.copyOf(log.histories().getOrDefault(history, List.of()));
             long firstNeeded = findFirstNeededIndex(history, StoredLog.findLast(pieces));
@@ -38,20 +47,26 @@ public record LogPruner(StoredLog log, List<Backup> kept, Duration retention) {
             for (var piece : pieces) {
                 if (piece.end().index() < firstNeeded) {
                     expired.add(piece);
-                } else if (cover != null && cover.supersedes(piece) && log.check(store, List.of(cover))) {
+                } else if (canAuthenticate && cover != null && cover.supersedes(piece) && log.check(store, List.of(cover))) {
                     superseded.add(piece);
-                } else if (cover == null || piece.end().index() >= cover.end().index() || cover.supersedes(piece)) {
+                } else if (!log.isEarlierVersion(piece) && (cover == null || piece.end().index() >= cover.end().index() || cover.supersedes(piece))) {
                     cover = piece;
                 }
             }
         }
+        var first = Stream.concat(expired.stream(), superseded.stream()).findFirst();
+        boolean hidden = !includesVersions && first.isPresent() && store.isVersioned(log.resolveName(first.get()));
         long bytes = 0;
         int retained = 0;
         for (var piece : Stream.concat(expired.stream(), superseded.stream()).toList()) {
             bytes += piece.size();
             try {
-                if (deletes) {
+                if (deletes && !log.isEarlierVersion(piece)) {
                     store.delete(log.resolveName(piece));
+                }
+                // A recent piece may have expired only because somebody has hidden its backup.
+                if (deletes && includesVersions && (superseded.contains(piece) || isOld(piece))) {
+                    store.deleteEarlierVersions(log.resolveName(piece));
                 }
             } catch (BackupStoreException e) {
                 if (e.kind() != BackupStoreException.FailureKind.RETAINED) {
@@ -60,7 +75,11 @@ public record LogPruner(StoredLog log, List<Backup> kept, Duration retention) {
                 retained++;
             }
         }
-        return new Result(expired.size(), superseded.size(), bytes, retained);
+        return new Result(expired.size(), superseded.size(), bytes, retained, hidden);
+    }
+
+    private boolean isOld(LogPiece piece) {
+        return log.findNewestBase().filter(newest -> piece.time().isBefore(newest.name().taken().minus(retention))).isPresent();
     }
 
     /** A backup keeps the log up to the next one, until that next backup is older than the retention. */
@@ -75,6 +94,11 @@ public record LogPruner(StoredLog log, List<Backup> kept, Duration retention) {
                 || !last.time().isBefore(newest.name().taken());
         // The last piece shows a shipper where to continue, and shows the metric that there should be a log.
         long first = isInUse ? last.end().index() : Long.MAX_VALUE;
+        for (var backup : kept) {
+            if (uncontinued.contains(backup.name()) && log.listHistoriesOf(backup).contains(history)) {
+                first = Math.min(first, StoredLog.findIndex(backup).orElse(0L) - StoredLog.LEADING_ENTRIES);
+            }
+        }
         if (!isInUse && last.time().isBefore(limit)) {
             return first;
         }

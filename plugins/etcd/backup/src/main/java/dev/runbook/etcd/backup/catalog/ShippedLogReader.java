@@ -57,10 +57,14 @@ final class ShippedLogReader implements ShippedLog {
     }
 
     @Override
-    public boolean hasRevision(long revision) {
+    public boolean hasTarget() {
         return log.findPeriod(base)
-                .filter(period -> period.window().firstRevision() <= revision
-                        && revision <= period.window().lastRevision())
+                .map(StoredLog.Period::window)
+                .filter(window -> switch (target) {
+                    case RecoveryTarget.Revision(var revision) -> window.firstRevision() <= revision && revision <= window.lastRevision();
+                    case RecoveryTarget.Time(var time) -> window.start().isBefore(time) && time.isBefore(window.end());
+                    case RecoveryTarget.Latest _, RecoveryTarget.TimeWithoutOffset _ -> false;
+                })
                 .isPresent();
     }
 
@@ -89,7 +93,9 @@ final class ShippedLogReader implements ShippedLog {
         var known = joined.get(index);
         if (known == null) {
             try (var store = access.openStore(url)) {
-                var leading = log.listChain(base, index - StoredLog.LEADING_ENTRIES);
+                var pieces = log.listPiecesOf(base);
+                long start = pieces.isEmpty() ? index : Math.min(index, pieces.getFirst().start().index());
+                var leading = log.listChain(base, Math.max(start, index - StoredLog.LEADING_ENTRIES));
                 known = leading.isEmpty() ? null : join(store, leading.getFirst().start().index(), index);
                 if (known == null || known.lastSpan().lastIndex() < index) {
                     known = join(store, index, index);
@@ -127,6 +133,9 @@ final class ShippedLogReader implements ShippedLog {
             } catch (IOException e) {
                 log.handleFailure(store, piece, e);
                 return false;
+            }
+            if (piece.end().index() >= baseIndex && piece.time().isAfter(end) && piece.time().isBefore(Instant.now())) {
+                end = piece.time();
             }
             if (piece.end().index() >= baseIndex && hasReachedTarget(piece)) {
                 break;

@@ -1,5 +1,6 @@
 package dev.runbook.etcd.backup.catalog;
 
+import java.util.HashMap;
 import java.util.TreeMap;
 import dev.runbook.etcd.backup.BackupCheckResult;
 import java.util.Optional;
@@ -70,6 +71,10 @@ public final class StoredLog {
     private final Map<LogPiece, String> unusable = new LinkedHashMap<>();
 
     private final Set<LogPiece> verified = new HashSet<>();
+    
+    /** The original versions of the pieces that were deleted or overwritten in a versioned bucket. */
+    private final Map<LogPiece, StoredObject> earlierVersions = new HashMap<>();
+
     private int unchecked;
 
     private StoredLog(String directory, List<Backup> backups, Optional<AllowedSigners> signers, Instant now) {
@@ -112,8 +117,35 @@ public final class StoredLog {
                 }
             }
         }
-        gone.forEach(piece -> unusable.putIfAbsent(piece, ""));
+        gone.removeAll(earlierVersions.keySet());
+ gone.forEach(piece -> unusable.putIfAbsent(piece, ""));
         histories.values().forEach(pieces -> pieces.sort(LogPiece.BY_RANGE));
+    }
+
+    /** Adds the pieces that remain as earlier versions. Their names prove their content, so they are as good as any. */
+    public void addEarlierVersions(BackupStore store) throws IOException {
+        var known = new HashSet<LogPiece>();
+        histories.values().forEach(known::addAll);
+        for (var version : store.listEarlierVersions(directory + LogPiece.DIRECTORY)) {
+            var piece = LogPiece.parse(version.name().substring(directory.length())).orElse(null);
+            if (piece != null && earlierVersions.putIfAbsent(piece, version) == null) {
+                unusable.remove(piece);
+                if (known.add(piece)) {
+                    histories.computeIfAbsent(piece.history(), _ -> new ArrayList<>()).add(piece);
+                }
+            }
+        }
+        histories.values().forEach(pieces -> pieces.sort(LogPiece.BY_RANGE));
+    }
+
+    boolean isEarlierVersion(LogPiece piece) {
+        return earlierVersions.containsKey(piece);
+    }
+
+    /** Returns whether a check of a piece shows who wrote it, unless the backups do not show that either. */
+    public boolean canAuthenticate() {
+        return signers.isPresent()
+                || backups.stream().flatMap(backup -> backup.parts().stream()).noneMatch(BackupPart::signed);
     }
 
     public boolean isEmpty() {
@@ -201,8 +233,7 @@ public final class StoredLog {
     /** Returns the start of a history that began after a backup, unless that history is of an obsolete side. */
     Optional<Instant> findHistoryAfter(Backup backup) {
         for (var history : histories.descendingKeySet()) {
-            if (history.start().isAfter(backup.name().taken())
-                    && backups.stream()
+            if (history.start().isAfter(backup.name().taken()) && !history.start().isAfter(latestTime) && backups.stream()
                             .noneMatch(base -> base.name().taken().equals(history.start()) && !sides.isCurrent(base))) {
                 return Optional.of(history.start());
             }
@@ -366,7 +397,8 @@ public final class StoredLog {
 
     /** Copies the content of a piece, and throws unless the piece is intact and authentic. */
     void download(BackupStore store, LogPiece piece, OutputStream content) throws IOException {
-        try (var stored = store.read(resolveName(piece))) {
+        var version = earlierVersions.get(piece);
+ try (var stored = version == null ? store.read(resolveName(piece)) : store.readVersion(version)) {
             piece.verify(stored, signers, content);
         }
     }
@@ -407,6 +439,9 @@ public final class StoredLog {
     public List<String> listWarnings() {
         var warnings = new ArrayList<>(describeFailures());
         findGap().ifPresent(gap -> warnings.add(gap + ", so `until=latest` fails until a new backup is taken"));
+        if (!isEmpty() && histories.lastKey().start().isAfter(latestTime)) {
+            warnings.add("a log that begins at " + histories.lastKey().start() + " is ignored: " + Backup.FUTURE_DATED);
+        }
         if (unchecked > 0) {
             warnings.add(CountFormatter.format(unchecked, "piece") + " of the log "
                     + (unchecked == 1 ? "was" : "were") + " checked only by name and size");

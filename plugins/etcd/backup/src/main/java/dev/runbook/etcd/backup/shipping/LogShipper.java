@@ -1,5 +1,6 @@
 package dev.runbook.etcd.backup.shipping;
 
+import dev.runbook.etcd.cluster.lineage.Lineage;
 import dev.runbook.etcd.backup.BackupCheckResult;
 import java.util.function.Consumer;
 import java.util.Optional;
@@ -157,7 +158,15 @@ public final class LogShipper implements AutoCloseable {
                     + ". Run " + SuggestedCommand.of("doctor").withInventory().inBackticks());
         }
         var earlier = log.backups().stream().map(Backup::name).toList();
-        backUp(reason, found);
+        try {
+            backUp(reason, found, log, side.clusterId());
+        } catch (IOException e) {
+            // Until the store has a log, it has no metric either, so nobody would notice the retries.
+            if (log.isEmpty() && !lastBackup.equals(Instant.EPOCH)) {
+                throw new BackupException("cannot take the first backup: " + e.getMessage(), "fix the cause, and start this command again");
+            }
+            throw e;
+        }
         var base = readStore().backups().stream()
                 .filter(backup -> !earlier.contains(backup.name()) && isBackupOf(backup, side))
                 .findFirst()
@@ -285,7 +294,30 @@ public final class LogShipper implements AutoCloseable {
         throw hasGap ? new LogGapException(message) : new IOException(message);
     }
 
-    private synchronized void backUp(String reason, Examination found) throws IOException {
+    /**
+     * Throws if a cluster was restored on other hosts, and its old hosts have come back. They have no record of that, and
+     * their backup would become the latest one.
+     */
+    private static void requireNoSuccessor(String clusterId, Lineage known, StoredLog log) throws IOException {
+        var newest = log.findNewestBase().flatMap(Backup::findSnapshotContent).orElse(null);
+        if (newest == null
+                || newest.clusterId().equals(clusterId)
+                || log.backups().stream()
+                        .flatMap(backup -> backup.findSnapshotContent().stream())
+                        .noneMatch(snapshot -> snapshot.clusterId().equals(clusterId))) {
+            return;
+        }
+        for (var record : newest.side().map(BackupSide::records).orElse(List.of())) {
+            if (record.cluster().equals(newest.clusterId()) && !known.records().contains(record)) {
+                throw new IOException("cluster " + clusterId + " is obsolete, because the newest backup is of cluster "
+                        + newest.clusterId() + ", which run " + record.run()
+                        + " has made current. To keep this cluster instead, back it up with backup-offsite");
+            }
+        }
+    }
+
+    private synchronized void backUp(String reason, Examination found, StoredLog log, String clusterId) throws IOException {
+        requireNoSuccessor(clusterId, found.answer().lineage(), log);
         var run = cluster.findActiveRun();
         if (run.isPresent() || !hasPassed(lastBackup, backupPause)) {
             throw new IOException("a backup is needed because " + reason + ", and waits "
@@ -337,7 +369,14 @@ public final class LogShipper implements AutoCloseable {
     /** Checks that the right cluster is being shipped, and that the store can restore what has been shipped. */
     private void check(MemberSession current, LogAppender.End end) throws IOException {
         var found = cluster.examine();
-        var log = StoredLog.read(target.store(), Optional.empty(), clock.instant());
+        StoredLog log;
+        try {
+            log = readStore();
+        } catch (BackupException unprotected) {
+            // The next round reports this, and ends the command.
+            outdated = current;
+            return;
+        }
         if (addRecords(found.answer(), log).isObsolete(current.host())
                 || log.findLastPiece().filter(last -> last.history().equals(end.history())).isEmpty()) {
             outdated = current;
@@ -347,7 +386,7 @@ public final class LogShipper implements AutoCloseable {
         log.describeFailures().forEach(failure -> note("warning: " + failure + "."));
         var reason = findReasonForBackup(log, end, found.keyChecksums());
         if (reason.isPresent()) {
-            backUp(reason.get(), found);
+            backUp(reason.get(), found, log, end.history().clusterId());
         } else {
             backupPause = Duration.ZERO;
         }

@@ -1,5 +1,6 @@
 package dev.runbook.etcd.backup.shipping;
 
+import java.util.Collections;
 import dev.runbook.engine.crypto.SshSigner;
 import java.util.Optional;
 import java.util.List;
@@ -20,6 +21,16 @@ public record ShippingTarget(BackupStore store, List<String> recipients, Optiona
             throw new BackupException(
                     "the backups in " + store.url() + " are encrypted, but the log would not be",
                     "pass --encrypt-to with the public key of the backups");
+        }
+        var keys = backups.stream()
+                .flatMap(backup -> backup.snapshot().flatMap(BackupPart::parsedManifest).stream())
+                .findFirst()
+                .map(manifest -> manifest.stored().recipients())
+                .orElse(List.of());
+        if (!keys.isEmpty() && Collections.disjoint(keys, recipients)) {
+            throw new BackupException(
+                    "the newest backup in " + store.url() + " is encrypted to other keys than the log would be",
+                    "pass --encrypt-to with a public key of that backup. To change the key, first take a backup with the new one");
         }
         if (signer.isEmpty()
                 && backups.stream().limit(1).flatMap(backup -> backup.parts().stream()).anyMatch(BackupPart::signed)) {

@@ -11,8 +11,8 @@ public interface ShippedLog extends MemberLog.Reader {
 
     long clusterId();
 
-    /** Returns whether the names of the objects show that the log reaches a revision. Reads no object. */
-    boolean hasRevision(long revision);
+    /** Returns whether the names of the objects show that the log has the requested revision or time. Reads no object. */
+    boolean hasTarget();
 
     /** Returns whether the store shows that the backup's history has continued beyond an entry. */
     boolean hasEntriesAfter(long index);

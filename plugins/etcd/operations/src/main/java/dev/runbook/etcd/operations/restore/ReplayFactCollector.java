@@ -1,5 +1,6 @@
 package dev.runbook.etcd.operations.restore;
 
+import dev.runbook.etcd.cluster.wal.ShippedLog;
 import java.io.ByteArrayInputStream;
 import java.util.Collections;
 import dev.runbook.etcd.backup.bundle.HostFileTarArchive;
@@ -56,6 +57,7 @@ final class ReplayFactCollector {
     private final List<Problem> problems = new ArrayList<>();
     private final BackupResolver backups;
     private Optional<String> image = Optional.empty();
+ private boolean isEndedHistory;
 
     private ReplayFactCollector(NodeSet fleet, ClusterFacts cluster, ControllerFileAccess files) {
         this.fleet = fleet;
@@ -120,7 +122,7 @@ final class ReplayFactCollector {
             } catch (UnreachablePointException e) {
                 candidates.removeFirst();
                 // The time of a backup is that of the controller at the start of its run, so the data is a little
-                // newer. For a revision, an older backup may belong to another history that has the revision.
+                // newer. An older backup may also belong to another history that has the point.
                 while (e.reason() != UnreachablePointException.Reason.BEFORE_SNAPSHOT
                         && !candidates.isEmpty()
                         && !isShipped(candidates.getFirst().local(), request.until())) {
@@ -134,10 +136,7 @@ final class ReplayFactCollector {
     }
 
     private boolean isShipped(Path backup, RecoveryTarget target) throws IOException {
-        return target instanceof RecoveryTarget.Revision(var revision)
-                && backups.findShippedLog(backup, target)
-                        .filter(log -> log.hasRevision(revision))
-                        .isPresent();
+        return backups.findShippedLog(backup, target).filter(ShippedLog::hasTarget).isPresent();
     }
 
     /** Replays onto the first of some backups. The host files come from the first backup that has any. */
@@ -150,8 +149,11 @@ final class ReplayFactCollector {
                     UnreachablePointException.Reason.NO_MATCHING_LOG, problem.summary(), problem.next());
         }
         var shipped = backups.findShippedLog(snapshot, request.until());
-        var window = shipped.isPresent() && backups.shouldUseOnlyShippedLog()
-                ? ReplayWindowFinder.find(
+        // After a later history has begun, the hosts may have other writes under the same IDs and revisions.
+        isEndedHistory = shipped.isPresent()
+                && shipped.get().findLaterHistory()
+                        .isPresent() && shipped.get().hasTarget();
+        var window = shipped.isPresent() && (isEndedHistory || backups.shouldUseOnlyShippedLog()) ? ReplayWindowFinder.find(
                         snapshots.contents(snapshot), List.of(shipped.get().toMemberLog(Optional.empty())), 1)
                 : logs.findWindow(snapshots.contents(snapshot), shipped);
         long index = window.locate(request.until());
@@ -357,7 +359,7 @@ final class ReplayFactCollector {
     private void compareWithCluster(ReplayWindow window, long target, KeyspaceDigest atTarget)
             throws InvalidSnapshotException {
         var leader = streamServingHosts(window).max(Comparator.comparing(HostFacts::isLeader));
-        if (leader.isEmpty() || window.source().copy().isPresent()) {
+        if (leader.isEmpty() || isEndedHistory || window.source().copy().isPresent()) {
             return;
         }
         var failure = "";

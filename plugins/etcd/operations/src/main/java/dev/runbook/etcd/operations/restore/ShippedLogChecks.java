@@ -33,8 +33,8 @@ record ShippedLogChecks(ShippedLog shipped, ReplayWindow window) {
 
     /** Throws if the store shows later writes than the given last entry. Otherwise returns the age of a shipped end. */
     Optional<Problem> checkEnd(long index) throws UnreachablePointException {
-        var later = shipped.findLaterHistory().filter(_ -> isShipped(window));
-        if (shipped.hasEntriesAfter(index) || later.isPresent()) {
+        var later = shipped.findLaterHistory().filter(_ -> isShipped(window) || window.end() != ReplayWindow.End.COMPLETE);
+ if (shipped.hasEntriesAfter(index) || later.isPresent()) {
             var causes = shipped.failures().isEmpty() ? "" : " (" + String.join("; ", shipped.failures()) + ")";
             throw new UnreachablePointException(
                     UnreachablePointException.Reason.OUTSIDE_WINDOW,
@@ -45,7 +45,7 @@ record ShippedLogChecks(ShippedLog shipped, ReplayWindow window) {
                                     + causes + ". The last good point is revision " + window.lastRevision()
                                     + ", which has " + describeEnd(),
                             OutputStyle.PLAIN),
-                    "repair the store or use a newer backup. To accept the loss of all later writes, pass -e until="
+                    "if the store could not be read, try again. Otherwise, use a newer backup if there is one. To accept the loss of all later writes, pass -e until="
                             + window.lastRevision());
         }
         return Optional.of(Problem.onCommandLine(
