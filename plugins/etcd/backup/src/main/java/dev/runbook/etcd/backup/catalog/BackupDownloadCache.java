@@ -1,7 +1,7 @@
 package dev.runbook.etcd.backup.catalog;
 
 import dev.runbook.etcd.core.history.RecoveryTarget;
-import dev.runbook.etcd.cluster.wal.ShippedLog;
+import dev.runbook.etcd.core.history.ShippedLog;
 import dev.runbook.api.model.BackupStoreFile;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.RemoteFileResolver;

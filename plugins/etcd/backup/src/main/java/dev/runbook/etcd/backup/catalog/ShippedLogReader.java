@@ -14,7 +14,7 @@ import dev.runbook.etcd.core.wal.CommittedLogWriter;
 import java.io.BufferedInputStream;
 import dev.runbook.etcd.cluster.wal.UnlinkedFile;
 import java.util.List;
-import dev.runbook.etcd.cluster.wal.ShippedLog;
+import dev.runbook.etcd.core.history.ShippedLog;
 import dev.runbook.etcd.core.wal.WriteAheadLog;
 import java.util.Map;
 import dev.runbook.engine.crypto.DecodingStreams;

@@ -1,7 +1,7 @@
 package dev.runbook.etcd.cluster.snapshot;
 
 import dev.runbook.etcd.core.history.RecoveryTarget;
-import dev.runbook.etcd.cluster.wal.ShippedLog;
+import dev.runbook.etcd.core.history.ShippedLog;
 import dev.runbook.api.model.BackupStoreFile;
 import dev.runbook.api.step.RemoteFileResolver;
 import dev.runbook.etcd.cluster.lineage.Lineage;

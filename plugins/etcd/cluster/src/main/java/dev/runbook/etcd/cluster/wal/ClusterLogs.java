@@ -1,5 +1,6 @@
 package dev.runbook.etcd.cluster.wal;
 
+import dev.runbook.etcd.core.history.ShippedLog;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.engine.runtime.facts.CachingHostQueryClient;
 import dev.runbook.engine.transport.NodeSet;

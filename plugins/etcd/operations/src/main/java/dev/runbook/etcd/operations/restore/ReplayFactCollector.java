@@ -1,6 +1,6 @@
 package dev.runbook.etcd.operations.restore;
 
-import dev.runbook.etcd.cluster.wal.ShippedLog;
+import dev.runbook.etcd.core.history.ShippedLog;
 import java.io.ByteArrayInputStream;
 import java.util.Collections;
 import dev.runbook.etcd.backup.bundle.HostFileTarArchive;

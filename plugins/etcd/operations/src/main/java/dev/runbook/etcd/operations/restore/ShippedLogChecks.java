@@ -16,7 +16,7 @@ import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.core.config.MemberConfigException;
 import dev.runbook.api.model.Problem;
 import java.util.List;
-import dev.runbook.etcd.cluster.wal.ShippedLog;
+import dev.runbook.etcd.core.history.ShippedLog;
 import dev.runbook.engine.runtime.text.ControlCharacterEscaper;
 import dev.runbook.etcd.backup.bundle.HostFileTarArchive;
 import dev.runbook.etcd.core.history.LoggedChange;

@@ -1,8 +1,7 @@
-package dev.runbook.etcd.cluster.wal;
+package dev.runbook.etcd.core.history;
 
 import java.util.List;
 import java.util.Optional;
-import dev.runbook.etcd.core.history.MemberLog;
 import java.time.Instant;
 /** The committed entries that a store has after one of its backups. The log may be empty. */
 public interface ShippedLog extends MemberLog.Reader {
