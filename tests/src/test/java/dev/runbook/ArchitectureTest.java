@@ -142,6 +142,7 @@ class ArchitectureTest {
                         "MemberComparison.compareOnce",
                         "MemberDataFactCollector.read",
                         "RecoverableData.fingerprint",
+                        "StoredLog.findPeriod",
                         "TimelineReader.replay",
                         "VerificationPlanner.computeExpectedStateAfterJoin",
                         "WriteAheadLog.addRecord",

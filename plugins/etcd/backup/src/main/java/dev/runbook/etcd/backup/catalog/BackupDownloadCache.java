@@ -277,7 +277,8 @@ public final class BackupDownloadCache implements RemoteFileResolver, BackupReso
     public synchronized SortedMap<String, byte[]> readHostArchives(Path local) throws IOException {
         var archives = hostArchives.get(local);
         if (archives == null) {
-            archives = replays.containsKey(local) ? readHostArchives(replays.get(local)) : fetchHostArchives(local);
+            var base = replays.get(local);
+            archives = base == null ? fetchHostArchives(local) : readHostArchives(base);
             hostArchives.put(local, archives);
         }
         return archives;
