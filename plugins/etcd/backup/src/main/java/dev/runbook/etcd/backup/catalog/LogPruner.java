@@ -66,7 +66,7 @@ public record LogPruner(StoredLog log, List<Backup> kept, Set<BackupName> uncont
                 }
                 // A recent piece may have expired only because somebody has hidden its backup.
                 if (deletes && includesVersions && (superseded.contains(piece) || isOld(piece))) {
-                    store.deleteEarlierVersions(log.resolveName(piece));
+                    store.deleteEarlierVersions(List.of(log.resolveName(piece)));
                 }
             } catch (BackupStoreException e) {
                 if (e.kind() != BackupStoreException.FailureKind.RETAINED) {
