@@ -94,7 +94,8 @@ final class BackupPruneCommand implements Callable<Integer> {
     @Option(
             names = "--keep-log",
             paramLabel = "DURATION",
-            description = "Keep the shipped log for this duration before the newest backup, as far as its backups are kept (default: 7d).")
+            description =
+                    "Keep the shipped log for this duration before the newest backup, as far as its backups are kept (default: 7d).")
     String logRetention = "7d";
 
     @Option(
@@ -143,7 +144,7 @@ final class BackupPruneCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, UsageException {
         var policy = buildPolicy();
- var logPeriod = OptionValues.parseDuration("--keep-log", logRetention, "7d or 12h");
+        var logPeriod = OptionValues.parseDuration("--keep-log", logRetention, "7d or 12h");
         var terminal = access.createTerminal();
         boolean retained = false;
         boolean hasStarted = false;

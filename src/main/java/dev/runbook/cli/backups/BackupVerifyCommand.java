@@ -43,8 +43,9 @@ final class BackupVerifyCommand implements Callable<Integer> {
 
     @Option(
             names = "--drill",
-            description = "Restore the backup into a temporary cluster on one host, verify and remove that"
-                    + " cluster, and record the duration. Replays the shipped log first, if there is one. Requires -i. Does not change the live cluster.")
+            description =
+                    "Restore the backup into a temporary cluster on one host, verify and remove that"
+                            + " cluster, and record the duration. Replays the shipped log first, if there is one. Requires -i. Does not change the live cluster.")
     boolean runsDrill;
 
     @Mixin(name = "drill")

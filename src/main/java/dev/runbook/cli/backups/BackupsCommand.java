@@ -15,7 +15,8 @@ import picocli.CommandLine.Spec;
         },
         subcommands = {
             BackupCreateCommand.class,
-            ShipCommand.class, BackupCopyCommand.class,
+            ShipCommand.class,
+            BackupCopyCommand.class,
             StatusCommand.class,
             ListCommand.class,
             BackupFetchCommand.class,

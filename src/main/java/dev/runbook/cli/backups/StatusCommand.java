@@ -1,6 +1,5 @@
 package dev.runbook.cli.backups;
 
-import dev.runbook.etcd.backup.catalog.StoredLog;
 import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.options.OptionValues;
 import dev.runbook.cli.snapshot.DisplayFormatter;
@@ -17,6 +16,7 @@ import dev.runbook.etcd.backup.catalog.BackupFinder;
 import dev.runbook.etcd.backup.catalog.BackupJsonOutput;
 import dev.runbook.etcd.backup.catalog.ClusterBackupCatalog;
 import dev.runbook.etcd.backup.catalog.HiddenBackups;
+import dev.runbook.etcd.backup.catalog.StoredLog;
 import dev.runbook.etcd.backup.metrics.BackupMetrics;
 import dev.runbook.etcd.backup.metrics.ClusterBackupStatus;
 import java.io.IOException;
@@ -122,9 +122,7 @@ final class StatusCommand implements Callable<Integer> {
             terminal.printText(DisplayFormatter.alignColumns(rows));
         }
         if (metrics != null) {
-            AtomicFile.writePublic(
-                    metrics,
-                    BackupMetrics.render(statuses));
+            AtomicFile.writePublic(metrics, BackupMetrics.render(statuses));
         }
         if (staleClusters.isEmpty()) {
             return ExitCode.DONE.number();
@@ -178,6 +176,7 @@ final class StatusCommand implements Callable<Integer> {
                         .map(backup -> new ClusterBackupStatus.LatestBackup(
                                 backup.name().withRevision(backup.revision()), backup.size())),
                 cluster.listCheckResults(),
-                cluster.listFutureDatedBackups().size(), log.isEmpty() ? Optional.empty() : Optional.of(log.findNewestPoint()));
+                cluster.listFutureDatedBackups().size(),
+                log.isEmpty() ? Optional.empty() : Optional.of(log.findNewestPoint()));
     }
 }

@@ -1,15 +1,8 @@
 package dev.runbook.cli.backups;
 
-import dev.runbook.etcd.backup.catalog.StoredLog;
-import dev.runbook.engine.formats.io.TemporaryDirectory;
-import dev.runbook.etcd.backup.catalog.BackupLocation;
-import dev.runbook.engine.controller.store.RunIdentityGenerator;
-import dev.runbook.etcd.backup.catalog.Backup;
-import dev.runbook.cli.inventory.BackupStoreConnector;
-import dev.runbook.etcd.backup.catalog.BackupDownloadCache;
-import java.nio.file.Path;
 import dev.runbook.cli.apply.ApplyWorkflow;
 import dev.runbook.cli.environment.CommandEnvironment;
+import dev.runbook.cli.inventory.BackupStoreConnector;
 import dev.runbook.cli.options.InventoryOptions;
 import dev.runbook.cli.options.ReportOptions;
 import dev.runbook.cli.options.RunbookTargetOptions;
@@ -18,10 +11,17 @@ import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.ReportCollector;
 import dev.runbook.cli.terminal.StateDirectory;
 import dev.runbook.engine.controller.caller.UsageException;
+import dev.runbook.engine.controller.store.RunIdentityGenerator;
+import dev.runbook.engine.formats.io.TemporaryDirectory;
 import dev.runbook.etcd.backup.BackupCheckResult;
 import dev.runbook.etcd.backup.actions.BackupTarget;
+import dev.runbook.etcd.backup.catalog.Backup;
+import dev.runbook.etcd.backup.catalog.BackupDownloadCache;
+import dev.runbook.etcd.backup.catalog.BackupLocation;
+import dev.runbook.etcd.backup.catalog.StoredLog;
 import dev.runbook.etcd.operations.VerificationSummary;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -61,12 +61,19 @@ final class StoredBackupDrill {
 
     /** Returns the point to which the shipped log must lead. The log of an older backup may have expired in part. */
     private Optional<String> findEndOfLog(BackupVerifyCommand command, BackupHandle opened) throws IOException {
-        var log = StoredLog.read(opened.store(), command.access.readAllowedSigners(), environment.clock().instant());
+        var log = StoredLog.read(
+                opened.store(),
+                command.access.readAllowedSigners(),
+                environment.clock().instant());
         var name = opened.backup().name();
-        if (!log.isEmpty() && log.findNewestBase().filter(newest -> newest.name().equals(name)).isPresent()) {
+        if (!log.isEmpty()
+                && log.findNewestBase()
+                        .filter(newest -> newest.name().equals(name))
+                        .isPresent()) {
             return Optional.of("latest");
         }
-        return log.findPeriod(opened.backup()).map(period -> Long.toString(period.window().lastRevision()));
+        return log.findPeriod(opened.backup())
+                .map(period -> Long.toString(period.window().lastRevision()));
     }
 
     /** Replays the shipped log onto a backup. The logs on the hosts would hide a fault in the store. */
@@ -89,7 +96,9 @@ final class StoredBackupDrill {
         inputs.removeIf(value -> !value.startsWith("work_dir=") && !value.startsWith("allow="));
         var store = BackupLocation.parse(command.location).store();
         var location = backup.formatLocationIn(
-                store.contains("://") ? store : environment.resolve(Path.of(store)).toAbsolutePath().toString());
+                store.contains("://")
+                        ? store
+                        : environment.resolve(Path.of(store)).toAbsolutePath().toString());
         inputs.addAll(List.of("snapshot=" + location, "until=" + until, "to=" + file));
         var runs = new StateDirectory(environment).openRunStore();
         return new ApplyWorkflow(ReportCollector.none(reporting.terminal(), environment.clock()), runs)
@@ -154,7 +163,8 @@ final class StoredBackupDrill {
                         case FOUND_ERRORS -> "; a trial API server could not read all objects";
                         case NOT_TESTED -> "; only etcd was tested";
                     };
-            var recorded = command.recordResult(terminal,
+            var recorded = command.recordResult(
+                    terminal,
                     opened,
                     new BackupCheckResult(
                             BackupCheckResult.FORMAT,

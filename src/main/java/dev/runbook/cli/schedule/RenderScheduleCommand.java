@@ -1,7 +1,5 @@
 package dev.runbook.cli.schedule;
 
-import dev.runbook.etcd.backup.BackupName;
-import java.util.Objects;
 import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.options.RunbookTargetOptions;
 import dev.runbook.cli.options.ShippedFileLocator;
@@ -13,6 +11,7 @@ import dev.runbook.engine.language.PrerequisiteRunbook;
 import dev.runbook.engine.language.RunbookLoadResult;
 import dev.runbook.engine.language.RunbookLoader;
 import dev.runbook.engine.language.catalog.Catalog;
+import dev.runbook.etcd.backup.BackupName;
 import dev.runbook.etcd.backup.schedule.CronJobManifestRenderer;
 import dev.runbook.etcd.backup.schedule.CrontabRenderer;
 import dev.runbook.etcd.backup.schedule.InvalidScheduleException;
@@ -24,6 +23,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -67,8 +67,9 @@ final class RenderScheduleCommand implements Callable<Integer> {
 
     @Option(
             names = "--ship",
-            description = "With --systemd, render the service for `runbook backups ship` instead. Omit the runbook and --at,"
-                    + " and pass the inputs of backup-offsite.")
+            description =
+                    "With --systemd, render the service for `runbook backups ship` instead. Omit the runbook and --at,"
+                            + " and pass the inputs of backup-offsite.")
     boolean ships;
 
     /** The scheduler that starts the runs. Exactly one must be selected. */
@@ -113,7 +114,9 @@ final class RenderScheduleCommand implements Callable<Integer> {
             var paths = clusterInventories.stream()
                     .map(new ScheduledCommandLine(environment)::toAbsolutePath)
                     .toList();
-            schedule.writeFiles(terminal, ships ? renderShipper(loaded.get()) : renderScheduleFiles(buildScheduledRun(loaded.get()), paths));
+            schedule.writeFiles(
+                    terminal,
+                    ships ? renderShipper(loaded.get()) : renderScheduleFiles(buildScheduledRun(loaded.get()), paths));
         } catch (InvalidScheduleException e) {
             throw new UsageException(String.valueOf(e.getMessage()));
         }
@@ -123,7 +126,9 @@ final class RenderScheduleCommand implements Callable<Integer> {
     /** Validates the runbook for every cluster, as the scheduled runs will. Returns empty on any error. */
     private Optional<RunbookLoadResult.LoadedRunbook> loadAndValidateRunbook(
             Terminal terminal, List<Path> clusterInventories) throws UsageException {
-        var request = ships ? target.buildRequest(new ShippedFileLocator(environment).resolveRunbook("backup-offsite")) : target.buildRequest();
+        var request = ships
+                ? target.buildRequest(new ShippedFileLocator(environment).resolveRunbook("backup-offsite"))
+                : target.buildRequest();
         Optional<RunbookLoadResult.LoadedRunbook> last = Optional.empty();
         for (int index = 0; index < Math.max(1, clusterInventories.size()); index++) {
             var inventories = new ArrayList<>(target.inventories());
@@ -177,7 +182,10 @@ final class RenderScheduleCommand implements Callable<Integer> {
         var commandLine = new ScheduledCommandLine(environment);
         var store = String.valueOf(backup.inputs().get("to"));
         var words = new ArrayList<>(List.of(
-                commandLine.toAbsolutePath(new ShippedFileLocator(environment).findLauncher()), "backups", "ship", store));
+                commandLine.toAbsolutePath(new ShippedFileLocator(environment).findLauncher()),
+                "backups",
+                "ship",
+                store));
         target.inventories().forEach(path -> words.addAll(List.of("-i", commandLine.toAbsolutePath(path))));
         if (backup.inputs().get("encrypt_to") instanceof List<?> recipients) {
             recipients.forEach(key -> words.addAll(List.of("--encrypt-to", String.valueOf(key))));

@@ -81,7 +81,8 @@ final class ScheduleOptions {
 
     String times() throws UsageException {
         if (!hasTimes()) {
-            throw new UsageException("no schedule specified; pass --at TIMES, such as --at daily for systemd or --at @daily");
+            throw new UsageException(
+                    "no schedule specified; pass --at TIMES, such as --at daily for systemd or --at @daily");
         }
         return times.strip();
     }

@@ -1,29 +1,28 @@
 package dev.runbook.cli.backups;
 
-import java.nio.file.Path;
-import java.io.UncheckedIOException;
-import java.util.TreeMap;
-import dev.runbook.fleet.DebianSuite;
-import dev.runbook.cli.testing.ControlPlanes;
-import dev.runbook.cli.testing.SigningKey;
-import java.util.ArrayList;
-import java.nio.file.Files;
-import dev.runbook.fleet.LoginAccount;
-import java.io.IOException;
-import dev.runbook.cli.testing.CliRunner;
-import dev.runbook.cli.testing.FleetGuard;
-import java.time.Instant;
-import dev.runbook.cli.testing.OperatorShell;
-import dev.runbook.fleet.Poller;
-import java.util.Collections;
-import java.util.List;
-import java.util.Comparator;
-import dev.runbook.cli.terminal.ExitCode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.exceptionfactory.jagged.x25519.X25519KeyPairGenerator;
-import dev.runbook.cli.testing.ControlPlane;
+import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.testing.CliRunner;
+import dev.runbook.cli.testing.ControlPlanes;
+import dev.runbook.cli.testing.FleetGuard;
+import dev.runbook.cli.testing.OperatorShell;
+import dev.runbook.cli.testing.SigningKey;
+import dev.runbook.fleet.DebianSuite;
+import dev.runbook.fleet.LoginAccount;
+import dev.runbook.fleet.Poller;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -64,7 +63,8 @@ class BurnedSiteExternalTest {
         var listFiles = "find /var/lib/runbook /run/runbook -type f 2>/dev/null | sort";
         var filesBefore = cluster.mapNodes(node -> node.exec(listFiles).stdout());
 
-        var arguments = new ArrayList<>(List.of("backups", "ship", store, "--encrypt-to", age.getPublic().toString()));
+        var arguments = new ArrayList<>(List.of(
+                "backups", "ship", store, "--encrypt-to", age.getPublic().toString()));
         arguments.addAll(List.of("--sign-with", signer.privateKey().toString()));
         arguments.addAll(cluster.connectionArguments(LoginAccount.ROOT));
         var shipper = new CliRunner(directory.resolve("shipper")).start(arguments);
@@ -77,7 +77,8 @@ class BurnedSiteExternalTest {
             first.exec("echo >>/etc/etcd/pki/ca.crt").requireSuccess("change the CA");
             shipper.awaitLine(TIMEOUT, "Taking a backup, because the newest backup lacks a CA");
             Poller.pollUntil("the second backup and a later piece", TIMEOUT, () -> describeMissingObjects(store));
-            assertThat(shell.run("runbook backups verify --drill " + store + " HOSTS KEYS -e members=1").stdout())
+            assertThat(shell.run("runbook backups verify --drill " + store + " HOSTS KEYS -e members=1")
+                            .stdout())
                     .contains("the shipped log was replayed");
             cluster.mapNodes(node -> node.exec("touch /run/burned; systemctl kill -s KILL etcd; systemctl stop etcd;"
                             + " pkill -x etcdctl; rm -r /var/lib/etcd/default/member")
@@ -87,10 +88,17 @@ class BurnedSiteExternalTest {
             shipper.signal("KILL").awaitResult(TIMEOUT);
         }
         var acknowledged = new TreeMap<String, Long>();
-        first.exec("cat /run/acknowledged").stdout().lines().map(line -> line.split(" ", 2))
+        first.exec("cat /run/acknowledged")
+                .stdout()
+                .lines()
+                .map(line -> line.split(" ", 2))
                 .forEach(fields -> acknowledged.put(fields[0], Long.valueOf(fields[1])));
         var period = JsonMapper.shared()
-                .readTree(shell.run("runbook backups list --json " + store).stdout().lines().toList().getLast());
+                .readTree(shell.run("runbook backups list --json " + store)
+                        .stdout()
+                        .lines()
+                        .toList()
+                        .getLast());
         long end = Instant.parse(period.path("end").asString()).toEpochMilli();
 
         var diagnosis = shell.run("runbook doctor HOSTS KEYS --backups " + store, ExitCode.CHANGES);
@@ -104,7 +112,10 @@ class BurnedSiteExternalTest {
                 .lines()
                 .filter(acknowledged::containsKey)
                 .toList();
-        assertThat(keys).isNotEmpty().isEqualTo(List.copyOf(acknowledged.headMap(keys.getLast(), true).keySet()));
+        assertThat(keys)
+                .isNotEmpty()
+                .isEqualTo(
+                        List.copyOf(acknowledged.headMap(keys.getLast(), true).keySet()));
         var lost = acknowledged.tailMap(keys.getLast(), false).values();
         assertThat(lost).allMatch(time -> time >= end);
         System.out.println("lost " + lost.size() + " of " + acknowledged.size() + " writes, from the last "
@@ -118,7 +129,8 @@ class BurnedSiteExternalTest {
                     .sorted(Comparator.comparingLong(file -> file.toFile().lastModified()))
                     .map(Path::toString)
                     .toList();
-            return names.stream().filter(name -> name.endsWith(".json")).count() >= 8 && names.getLast().contains("/log/")
+            return names.stream().filter(name -> name.endsWith(".json")).count() >= 8
+                            && names.getLast().contains("/log/")
                     ? ""
                     : names.toString();
         } catch (IOException | UncheckedIOException renamed) {

@@ -1,40 +1,40 @@
 package dev.runbook.cli.backups;
 
-import java.util.Map;
-import dev.runbook.engine.formats.ssh.HostConnectionConfig;
-import dev.runbook.engine.transport.ssh.SshSettings;
-import dev.runbook.etcd.cluster.probes.ControlPlaneTransport;
-import java.util.TreeMap;
-import dev.runbook.etcd.cluster.client.EtcdMemberClient;
-import dev.runbook.engine.transport.factory.TransportExtension;
-import dev.runbook.engine.transport.shell.RemoteShellNode;
-import dev.runbook.etcd.backup.shipping.ShippedCluster;
-import dev.runbook.etcd.core.client.LocalEtcd;
-import dev.runbook.engine.transport.local.LocalTransport;
-import java.nio.file.Files;
-import dev.runbook.etcd.cluster.client.MemberUnreachableException;
-import java.util.Optional;
-import java.util.Random;
-import java.util.Objects;
-import java.util.NavigableMap;
-import java.util.HashMap;
-import dev.runbook.engine.transport.shell.HostService;
-import java.nio.file.Path;
-import dev.runbook.api.action.NodeUnreachableException;
-import dev.runbook.LocalBinaries;
-import java.util.Set;
-import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
-import dev.runbook.etcd.cluster.lineage.ObservedMember;
-import dev.runbook.engine.transport.shell.script.ShellSettings;
-import java.util.List;
-import dev.runbook.etcd.cluster.lineage.ClusterRecord;
-import dev.runbook.etcd.core.identity.InitialCluster;
-import dev.runbook.etcd.core.client.EtcdGateway;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.runbook.LocalBinaries;
+import dev.runbook.api.action.NodeUnreachableException;
+import dev.runbook.engine.formats.ssh.HostConnectionConfig;
 import dev.runbook.engine.transport.Node;
+import dev.runbook.engine.transport.factory.TransportExtension;
+import dev.runbook.engine.transport.local.LocalTransport;
+import dev.runbook.engine.transport.shell.HostService;
+import dev.runbook.engine.transport.shell.RemoteShellNode;
+import dev.runbook.engine.transport.shell.script.ShellSettings;
+import dev.runbook.engine.transport.ssh.SshSettings;
+import dev.runbook.etcd.backup.shipping.ShippedCluster;
+import dev.runbook.etcd.cluster.client.EtcdMemberClient;
+import dev.runbook.etcd.cluster.client.MemberUnreachableException;
+import dev.runbook.etcd.cluster.lineage.ClusterRecord;
+import dev.runbook.etcd.cluster.lineage.ObservedMember;
+import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
+import dev.runbook.etcd.cluster.probes.ControlPlaneTransport;
+import dev.runbook.etcd.core.client.EtcdGateway;
+import dev.runbook.etcd.core.client.LocalEtcd;
+import dev.runbook.etcd.core.identity.InitialCluster;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
 
 /** Three real etcd members on localhost, and the record of the writes that they have acknowledged. */
 final class LocalSite implements AutoCloseable {
@@ -52,7 +52,12 @@ final class LocalSite implements AutoCloseable {
     private final Map<String, Node> nodes = new HashMap<>();
 
     /** Starts a new cluster, from a snapshot if there is one. */
-    LocalSite(Path parent, String token, Random random, Optional<Path> snapshot, NavigableMap<Long, Map<String, String>> states)
+    LocalSite(
+            Path parent,
+            String token,
+            Random random,
+            Optional<Path> snapshot,
+            NavigableMap<Long, Map<String, String>> states)
             throws Exception {
         directory = Files.createDirectory(parent.resolve(token));
         this.token = token;
@@ -144,12 +149,15 @@ final class LocalSite implements AutoCloseable {
             // The comparison makes a repetition harmless.
             var request = Map.of(
                     "compare",
-                    List.of(Map.of("key", key.getBytes(UTF_8), "target", "MOD", "result", "LESS", "mod_revision", revision)),
+                    List.of(Map.of(
+                            "key", key.getBytes(UTF_8), "target", "MOD", "result", "LESS", "mod_revision", revision)),
                     "success",
                     List.of(
                             deletes
                                     ? Map.of("request_delete_range", Map.of("key", key.getBytes(UTF_8)))
-                                    : Map.of("request_put", Map.of("key", key.getBytes(UTF_8), "value", value.getBytes(UTF_8)))));
+                                    : Map.of(
+                                            "request_put",
+                                            Map.of("key", key.getBytes(UTF_8), "value", value.getBytes(UTF_8)))));
             var response = EtcdGateway.call(getAnyMember(), "kv/txn", request);
             while (!response.has("header")) {
                 awaitLeader();
@@ -162,15 +170,18 @@ final class LocalSite implements AutoCloseable {
     }
 
     ShippedCluster.Member connect(String name) {
-        var node = nodes.computeIfAbsent(name, _ -> new RemoteShellNode(
+        var node = nodes.computeIfAbsent(
                 name,
-                "root",
-                new HostConnectionConfig.PrivilegeEscalation.NoPrivilegeEscalation(),
-                LocalTransport::new,
-                ShellSettings.forDirectory(directory + "/state-" + name),
-                new ControlPlaneTransport()
-                        .createServiceFactories(new TransportExtension.Controller(SshSettings.defaults(directory), "test", "0"))
-                        .toArray(HostService.Factory[]::new)));
+                _ -> new RemoteShellNode(
+                        name,
+                        "root",
+                        new HostConnectionConfig.PrivilegeEscalation.NoPrivilegeEscalation(),
+                        LocalTransport::new,
+                        ShellSettings.forDirectory(directory + "/state-" + name),
+                        new ControlPlaneTransport()
+                                .createServiceFactories(
+                                        new TransportExtension.Controller(SshSettings.defaults(directory), "test", "0"))
+                                .toArray(HostService.Factory[]::new)));
         return new ShippedCluster.Member(
                 node,
                 new EtcdConnectionConfig("127.0.0.1", getMember(name).clientPort, Optional.empty()),

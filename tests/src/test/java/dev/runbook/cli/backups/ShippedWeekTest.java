@@ -1,55 +1,5 @@
 package dev.runbook.cli.backups;
 
-import dev.runbook.etcd.cluster.client.TunnelledMemberConnector;
-import java.util.Map;
-import java.nio.file.Path;
-import java.util.NavigableMap;
-import dev.runbook.etcd.core.snapshot.KeyspaceView;
-import java.util.TreeMap;
-import dev.runbook.cli.testing.CliResult;
-import dev.runbook.etcd.cluster.client.EtcdMemberClient;
-import dev.runbook.cli.testing.SigningKey;
-import dev.runbook.etcd.backup.store.s3.S3Store;
-import dev.runbook.cli.testing.LocalHostInventory;
-import dev.runbook.etcd.backup.shipping.ShippedCluster;
-import dev.runbook.etcd.backup.store.BackupStore;
-import dev.runbook.etcd.core.client.LocalEtcd;
-import dev.runbook.etcd.backup.shipping.ShippingTarget;
-import java.util.ArrayList;
-import java.nio.file.Files;
-import dev.runbook.etcd.cluster.lineage.CurrentCluster;
-import dev.runbook.cli.testing.CliRunner;
-import java.io.IOException;
-import java.util.Optional;
-import java.util.function.Supplier;
-import dev.runbook.etcd.cluster.client.MemberUnreachableException;
-import java.util.Random;
-import java.util.Objects;
-import dev.runbook.etcd.backup.BackupName;
-import java.time.Instant;
-import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
-import java.util.HashMap;
-import dev.runbook.engine.crypto.SshSigner;
-import dev.runbook.api.action.NodeUnreachableException;
-import java.time.ZoneOffset;
-import java.io.OutputStream;
-import dev.runbook.etcd.backup.actions.BackupTarget;
-import java.util.Set;
-import dev.runbook.etcd.cluster.lineage.ObservedMember;
-import java.util.Collections;
-import dev.runbook.etcd.core.wal.WriteAheadLog;
-import dev.runbook.etcd.core.snapshot.SnapshotFile;
-import java.util.List;
-import dev.runbook.cli.terminal.ExitCode;
-import dev.runbook.etcd.core.client.SnapshotTransferResult;
-import dev.runbook.etcd.backup.writer.DefaultBackupWriter;
-import dev.runbook.etcd.cluster.lineage.ClusterRecord;
-import dev.runbook.etcd.backup.actions.BackupWriter;
-import dev.runbook.etcd.backup.BackupSide;
-import dev.runbook.etcd.core.identity.Member;
-import dev.runbook.etcd.core.client.EtcdGateway;
-import dev.runbook.etcd.backup.shipping.LogShipper;
-import java.time.Clock;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -57,9 +7,59 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.exceptionfactory.jagged.x25519.X25519KeyPairGenerator;
 import dev.runbook.LocalS3;
+import dev.runbook.api.action.NodeUnreachableException;
+import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.testing.CliResult;
+import dev.runbook.cli.testing.CliRunner;
+import dev.runbook.cli.testing.LocalHostInventory;
+import dev.runbook.cli.testing.SigningKey;
+import dev.runbook.engine.crypto.SshSigner;
+import dev.runbook.etcd.backup.BackupName;
+import dev.runbook.etcd.backup.BackupSide;
+import dev.runbook.etcd.backup.actions.BackupTarget;
+import dev.runbook.etcd.backup.actions.BackupWriter;
+import dev.runbook.etcd.backup.shipping.LogShipper;
+import dev.runbook.etcd.backup.shipping.ShippedCluster;
+import dev.runbook.etcd.backup.shipping.ShippingTarget;
+import dev.runbook.etcd.backup.store.BackupStore;
 import dev.runbook.etcd.backup.store.StoredObject;
+import dev.runbook.etcd.backup.store.s3.S3Store;
+import dev.runbook.etcd.backup.writer.DefaultBackupWriter;
+import dev.runbook.etcd.cluster.client.EtcdMemberClient;
+import dev.runbook.etcd.cluster.client.MemberUnreachableException;
+import dev.runbook.etcd.cluster.client.TunnelledMemberConnector;
+import dev.runbook.etcd.cluster.lineage.ClusterRecord;
+import dev.runbook.etcd.cluster.lineage.CurrentCluster;
+import dev.runbook.etcd.cluster.lineage.ObservedMember;
+import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
+import dev.runbook.etcd.core.client.EtcdGateway;
+import dev.runbook.etcd.core.client.LocalEtcd;
+import dev.runbook.etcd.core.client.SnapshotTransferResult;
+import dev.runbook.etcd.core.identity.Member;
+import dev.runbook.etcd.core.snapshot.KeyspaceView;
+import dev.runbook.etcd.core.snapshot.SnapshotFile;
+import dev.runbook.etcd.core.wal.WriteAheadLog;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -86,7 +86,7 @@ class ShippedWeekTest {
     private final List<LocalSite> sites = new ArrayList<>();
     private final List<ClusterRecord> records = new ArrayList<>();
     private final List<LogShipper> shippers = new ArrayList<>();
- private final List<String> notes = new ArrayList<>();
+    private final List<String> notes = new ArrayList<>();
 
     /** The record of the history that each backup belongs to, by the name of the backup. */
     private final Map<String, NavigableMap<Long, Map<String, String>>> histories = new HashMap<>();
@@ -106,7 +106,7 @@ class ShippedWeekTest {
 
     @AfterEach
     void stop() {
- shippers.forEach(LogShipper::close);
+        shippers.forEach(LogShipper::close);
         sites.forEach(LocalSite::close);
         store.close();
         server.close();
@@ -171,7 +171,9 @@ class ShippedWeekTest {
                     .doesNotContain(LocalSite.CANARY);
         }
         var plain = new ShippingTarget(store, List.of(), Optional.empty());
-        assertThatThrownBy(new LogShipper(new View(() -> List.of(site)), plain, clock, Runnable::run, notes::add)::runRound)
+        assertThatThrownBy(
+                        new LogShipper(new View(() -> List.of(site)), plain, clock, Runnable::run, notes::add)
+                                ::runRound)
                 .hasMessageContaining("are encrypted, but the log would not be");
     }
 
@@ -185,7 +187,8 @@ class ShippedWeekTest {
         environment = new HashMap<>(server.environment());
         environment.put(
                 "RUNBOOK_AGE_IDENTITY",
-                Files.writeString(directory.resolve("key.txt"), age.getPrivate() + "\n").toString());
+                Files.writeString(directory.resolve("key.txt"), age.getPrivate() + "\n")
+                        .toString());
         var group = Files.writeString(directory.resolve("group.ini"), "[etcd]\na\n");
         inventory = List.of("-i", LocalHostInventory.create(directory).toString(), "-i", group.toString());
         site = new LocalSite(directory, "first", random, Optional.empty(), new TreeMap<>(Map.of(1L, Map.of())));
@@ -195,7 +198,12 @@ class ShippedWeekTest {
 
     private LogShipper createShipper(Supplier<List<LocalSite>> visible) throws IOException {
         var key = SshSigner.read(signer.privateKey(), Optional.empty());
-        shippers.add(new LogShipper(new View(visible), new ShippingTarget(store, List.of(recipient), Optional.of(key)), clock, Runnable::run, notes::add));
+        shippers.add(new LogShipper(
+                new View(visible),
+                new ShippingTarget(store, List.of(recipient), Optional.of(key)),
+                clock,
+                Runnable::run,
+                notes::add));
         return shippers.getLast();
     }
 
@@ -230,7 +238,8 @@ class ShippedWeekTest {
     /** The deposed leader has an entry that was never committed, and later becomes the only source. */
     private void partitionLeader() throws Exception {
         var leader = site.findLeader();
-        var followers = site.listRunning().stream().filter(name -> !name.equals(leader)).toList();
+        var followers =
+                site.listRunning().stream().filter(name -> !name.equals(leader)).toList();
         site.kill(followers);
         site.runShell("! etcdctl --command-timeout=500ms --endpoints=127.0.0.1:" + site.getMember(leader).clientPort
                 + " put never committed");
@@ -243,7 +252,11 @@ class ShippedWeekTest {
         view.onlySource = Optional.of(leader);
         var key = SshSigner.read(signer.privateKey(), Optional.empty());
         try (var reader = new LogShipper(
-                view, new ShippingTarget(store, List.of(recipient), Optional.of(key)), clock, Runnable::run, notes::add)) {
+                view,
+                new ShippingTarget(store, List.of(recipient), Optional.of(key)),
+                clock,
+                Runnable::run,
+                notes::add)) {
             ship(reader);
         }
     }
@@ -277,17 +290,21 @@ class ShippedWeekTest {
             old.start(count == 2 ? returning.subList(0, 2) : returning.subList(2, 3), "existing");
             old.write();
             try (var stale = createShipper(() -> List.of(old))) {
-                assertThat(stale.runRound()).as("a shipper that sees only the obsolete cluster").isFalse();
+                assertThat(stale.runRound())
+                        .as("a shipper that sees only the obsolete cluster")
+                        .isFalse();
             }
         }
         shipper = createShipper(() -> sites);
- writeAndShip();
- old.kill(returning);
+        writeAndShip();
+        old.kill(returning);
         restore("reverted", retained, retainedStates);
     }
 
     private void restore(String token, Path snapshot, NavigableMap<Long, Map<String, String>> states) throws Exception {
-        var members = site.listRunning().stream().map(name -> site.observe(name, records)).toList();
+        var members = site.listRunning().stream()
+                .map(name -> site.observe(name, records))
+                .toList();
         site.kill(site.listRunning());
         site = new LocalSite(directory, token, random, Optional.of(snapshot), states);
         sites.add(site);
@@ -296,7 +313,8 @@ class ShippedWeekTest {
                 site.observe(site.listRunning().getFirst(), records).clusterId(),
                 List.of(members.getFirst().clusterId()),
                 members.stream()
-                        .map(it -> new ClusterRecord.ExcludedMember(it.name(), it.peerUrls(), Optional.of(it.memberId())))
+                        .map(it ->
+                                new ClusterRecord.ExcludedMember(it.name(), it.peerUrls(), Optional.of(it.memberId())))
                         .toList(),
                 records.stream().map(ClusterRecord::run).toList(),
                 Optional.of(new ClusterRecord.RestoredRevisions(states.lastKey(), states.lastKey()))));
@@ -379,8 +397,12 @@ class ShippedWeekTest {
         // A killed shipper uploads no hourly piece that would close the gap.
         shipper = createShipper(() -> sites);
         if (readMetric() < now.getEpochSecond()) {
-            assertThat(readMetric()).isBetween(lastGoodTime.getEpochSecond(), now.minusSeconds(5).getEpochSecond());
-            assertThat(replay(server.url("prod"), "latest").expect(ExitCode.PREFLIGHT).stderr())
+            assertThat(readMetric())
+                    .isBetween(
+                            lastGoodTime.getEpochSecond(), now.minusSeconds(5).getEpochSecond());
+            assertThat(replay(server.url("prod"), "latest")
+                            .expect(ExitCode.PREFLIGHT)
+                            .stderr())
                     .contains("has a gap", "The last good point is revision " + lastGood);
         } else {
             assertThat(notes.subList(notes.size() - 3, notes.size()))
@@ -410,7 +432,8 @@ class ShippedWeekTest {
             long first = period.path("firstRevision").asLong();
             long last = period.path("lastRevision").asLong();
             System.out.println("recoverable: revisions " + first + " to " + last + " from " + backup);
-            for (long revision : includesInnerPoints ? List.of(last, random.nextLong(first, last + 1)) : List.of(last)) {
+            for (long revision :
+                    includesInnerPoints ? List.of(last, random.nextLong(first, last + 1)) : List.of(last)) {
                 replay(server.url("prod/" + backup), Long.toString(revision)).expect(ExitCode.DONE);
                 assertThat(readReplayed())
                         .isEqualTo(Objects.requireNonNull(histories.get(backup)).floorEntry(Math.max(1, revision)));
@@ -422,7 +445,8 @@ class ShippedWeekTest {
         replays++;
         var arguments = new ArrayList<>(List.of("apply", "replay", "-y"));
         arguments.addAll(inventory);
-        arguments.addAll(List.of("-e", "snapshot=" + location, "-e", "until=" + until, "-e", "to=" + getReplayedFile()));
+        arguments.addAll(
+                List.of("-e", "snapshot=" + location, "-e", "until=" + until, "-e", "to=" + getReplayedFile()));
         return run(arguments.toArray(String[]::new));
     }
 
@@ -440,12 +464,15 @@ class ShippedWeekTest {
     }
 
     private String prune(String backups, String log) {
-        return run("backups", "prune", server.url("prod"), backups, log, "--yes").expect(ExitCode.DONE).stdout();
+        return run("backups", "prune", server.url("prod"), backups, log, "--yes")
+                .expect(ExitCode.DONE)
+                .stdout();
     }
 
     private long readMetric() throws IOException {
         var file = directory.resolve("metrics.prom");
-        run("backups", "status", server.url("prod"), "--metrics", file.toString()).expect(ExitCode.DONE);
+        run("backups", "status", server.url("prod"), "--metrics", file.toString())
+                .expect(ExitCode.DONE);
         return Long.parseLong(Files.readString(file)
                 .replaceFirst("(?s).*recoverable_timestamp_seconds\\{cluster=\"prod\"} (\\d+).*", "$1"));
     }

@@ -1,17 +1,17 @@
 package dev.runbook.cli.members;
 
-import java.nio.file.Path;
-import java.nio.file.Files;
-import dev.runbook.cli.testing.CliRunner;
-import java.util.TreeMap;
-import java.util.Random;
-import java.util.List;
-import dev.runbook.cli.terminal.ExitCode;
-import dev.runbook.cli.testing.ControlPlanes;
-import dev.runbook.cli.testing.FleetGuard;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.testing.CliRunner;
+import dev.runbook.cli.testing.ControlPlanes;
+import dev.runbook.cli.testing.FleetGuard;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -56,7 +56,8 @@ class BurnedSiteStackedTest {
             host.exec(WRITER).requireSuccess("start the writer");
             // The moment is random on purpose. The record of the client is saved from the host after etcd has died.
             Thread.sleep(new Random().nextInt(12_000, 22_000));
-            lines = host.exec("pkill -STOP -x kubelet; pkill -KILL -x etcd; date +%s%3N; systemctl stop writer; cat /run/written")
+            lines = host.exec(
+                            "pkill -STOP -x kubelet; pkill -KILL -x etcd; date +%s%3N; systemctl stop writer; cat /run/written")
                     .requireSuccess("kill etcd")
                     .lines()
                     .toList();
@@ -65,24 +66,33 @@ class BurnedSiteStackedTest {
         }
         sites.destroyOldSite();
         var acknowledged = new TreeMap<String, Long>();
-        lines.stream().skip(1).map(line -> line.split(" ", 2))
-                .forEach(fields -> acknowledged.put(SiteMigrationFixture.CONFIG_MAPS + "default/" + fields[0], Long.valueOf(fields[1])));
+        lines.stream()
+                .skip(1)
+                .map(line -> line.split(" ", 2))
+                .forEach(fields -> acknowledged.put(
+                        SiteMigrationFixture.CONFIG_MAPS + "default/" + fields[0], Long.valueOf(fields[1])));
 
         var hosts = sites.newSite().nodes();
         var restored = sites.apply(
-                        CliRunner.shippedRunbook("restore-elsewhere.yml"), hosts, "backup=" + sites.storeUrl(), "until=latest")
+                        CliRunner.shippedRunbook("restore-elsewhere.yml"),
+                        hosts,
+                        "backup=" + sites.storeUrl(),
+                        "until=latest")
                 .expect(ExitCode.DONE);
 
         System.out.println(restored);
         sites.assertRestored(hosts);
         sites.assertNoPrivateKeyLeaked();
-        var keys = SiteMigrationFixture.listKeys(sites.newSite(), hosts.getFirst(), SiteMigrationFixture.CONFIG_MAPS).stream()
-                .filter(acknowledged::containsKey)
-                .toList();
+        var keys =
+                SiteMigrationFixture.listKeys(sites.newSite(), hosts.getFirst(), SiteMigrationFixture.CONFIG_MAPS)
+                        .stream()
+                        .filter(acknowledged::containsKey)
+                        .toList();
         assertThat(keys)
                 .as("the restored writes, which must have no hole")
                 .isNotEmpty()
-                .isEqualTo(List.copyOf(acknowledged.headMap(keys.getLast(), true).keySet()));
+                .isEqualTo(
+                        List.copyOf(acknowledged.headMap(keys.getLast(), true).keySet()));
         var firstLost = acknowledged.higherEntry(keys.getLast());
         long lostMillis = firstLost == null ? 0 : Long.parseLong(lines.getFirst()) - firstLost.getValue();
         System.out.println("restored " + keys.size() + " of " + acknowledged.size() + " writes in "

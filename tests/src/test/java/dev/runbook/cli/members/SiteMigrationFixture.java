@@ -1,10 +1,10 @@
 package dev.runbook.cli.members;
 
-import dev.runbook.cli.testing.CliProcess;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.exceptionfactory.jagged.x25519.X25519KeyPairGenerator;
 import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.testing.CliProcess;
 import dev.runbook.cli.testing.CliResult;
 import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlane;

@@ -39,11 +39,25 @@ class ScheduleCommandTest {
         var recipient = "age1" + "q".repeat(58);
         var service = new CliRunner(directory)
                 .run(
-                        "schedule", "render", "--systemd", "--ship", "-i", CliRunner.home().resolve("inventory/stacked.yml").toString(),
-                        "-e", "to=s3://bucket/prod", "-e", "encrypt_to=" + recipient, "-e", "sign_with=/etc/runbook/signing.key")
+                        "schedule",
+                        "render",
+                        "--systemd",
+                        "--ship",
+                        "-i",
+                        CliRunner.home().resolve("inventory/stacked.yml").toString(),
+                        "-e",
+                        "to=s3://bucket/prod",
+                        "-e",
+                        "encrypt_to=" + recipient,
+                        "-e",
+                        "sign_with=/etc/runbook/signing.key")
                 .expect(ExitCode.DONE);
         assertThat(service.stdout())
-                .contains("# runbook-ship-prod.service", "Restart=always", "WantedBy=multi-user.target", " backups ship s3://bucket/prod -i ")
+                .contains(
+                        "# runbook-ship-prod.service",
+                        "Restart=always",
+                        "WantedBy=multi-user.target",
+                        " backups ship s3://bucket/prod -i ")
                 .contains(" --encrypt-to " + recipient + " --sign-with /etc/runbook/signing.key --private-key ")
                 .doesNotContain(".timer");
     }

@@ -71,7 +71,8 @@ public record SampleStore(Path directory, Path identity, String recipient) {
                     new TreeMap<>(Map.of("deployments", 1L, "secrets", 2L)),
                     Optional.empty(),
                     Optional.empty(),
-                    Optional.empty(), Optional.empty());
+                    Optional.empty(),
+                    Optional.empty());
             var manifest = new BackupManifest(
                     BackupManifest.FORMAT,
                     stem,

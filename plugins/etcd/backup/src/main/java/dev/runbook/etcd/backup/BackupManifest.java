@@ -79,7 +79,8 @@ public record BackupManifest(
             Optional<List<SampledWrite>> writes,
             Optional<List<String>> lacksWritesOf,
             Optional<BackupSide> side,
- Optional<Long> raftIndex) implements BackupContent {
+            Optional<Long> raftIndex)
+            implements BackupContent {
         public Snapshot {
             members = List.copyOf(members);
             objects = new TreeMap<>(objects);

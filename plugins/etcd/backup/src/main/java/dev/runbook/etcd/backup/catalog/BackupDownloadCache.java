@@ -1,7 +1,5 @@
 package dev.runbook.etcd.backup.catalog;
 
-import dev.runbook.etcd.core.history.RecoveryTarget;
-import dev.runbook.etcd.core.history.ShippedLog;
 import dev.runbook.api.model.BackupStoreFile;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.RemoteFileResolver;
@@ -16,6 +14,8 @@ import dev.runbook.etcd.cluster.lineage.Lineage;
 import dev.runbook.etcd.cluster.snapshot.BackupResolver;
 import dev.runbook.etcd.cluster.snapshot.SignatureStatus;
 import dev.runbook.etcd.cluster.snapshot.SnapshotFacts;
+import dev.runbook.etcd.core.history.RecoveryTarget;
+import dev.runbook.etcd.core.history.ShippedLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -93,7 +93,8 @@ public final class BackupDownloadCache implements RemoteFileResolver, BackupReso
     public synchronized Optional<Problem> fetch(Path local) {
         var text = backupUrls.get(local);
         if (text == null) {
-            return Files.isRegularFile(local) && !replays.containsKey(local) ? access.checkUnsignedFile(local).or(() -> decompress(local))
+            return Files.isRegularFile(local) && !replays.containsKey(local)
+                    ? access.checkUnsignedFile(local).or(() -> decompress(local))
                     : Optional.empty();
         }
         if (Files.exists(local) || manifestFacts.containsKey(local)) {
@@ -207,16 +208,19 @@ public final class BackupDownloadCache implements RemoteFileResolver, BackupReso
         var url = describeOrigin(local.toAbsolutePath());
         try (var store = access.openStore(url)) {
             var snapshots = new ArrayList<StoredSnapshot>();
-            for (var backup :
-                    BackupFinder.listRestorableBackups(store, access.readAllowedSigners(), Instant.now(), access, notes)) {
+            for (var backup : BackupFinder.listRestorableBackups(
+                    store, access.readAllowedSigners(), Instant.now(), access, notes)) {
                 var path = resolveLocalPath(backup.formatLocationIn(url)).orElseThrow();
                 backups.putIfAbsent(path, backup);
                 snapshots.add(new StoredSnapshot(
                         path,
                         backup.name().taken(),
-                        backup.findSnapshotContent().map(BackupManifest.Snapshot::revision).orElse(0L),
+                        backup.findSnapshotContent()
+                                .map(BackupManifest.Snapshot::revision)
+                                .orElse(0L),
                         StoredLog.getClusterId(backup),
-                        backup.hostFileParts().stream().anyMatch(part -> part.findProblem().isEmpty())));
+                        backup.hostFileParts().stream()
+                                .anyMatch(part -> part.findProblem().isEmpty())));
             }
             return snapshots;
         } catch (IOException e) {
@@ -230,7 +234,8 @@ public final class BackupDownloadCache implements RemoteFileResolver, BackupReso
         if (backup == null) {
             return Optional.empty();
         }
-        var url = BackupLocation.parse(Objects.requireNonNull(backupUrls.get(local))).store();
+        var url = BackupLocation.parse(Objects.requireNonNull(backupUrls.get(local)))
+                .store();
         var log = logs.get(url);
         if (log == null) {
             try (var store = access.openStore(url)) {

@@ -44,18 +44,31 @@ public sealed interface BackupJsonOutput extends JsonOutputRecord.PluginJsonOutp
             long firstRevision,
             long lastRevision,
             Instant start,
-            @Doc("The time before which the period has every acknowledged write.") Instant end)
+
+            @Doc("The time before which the period has every acknowledged write.")
+            Instant end)
             implements BackupJsonOutput {}
 
     @Doc("The result of pruning the shipped log of a cluster.")
     record LogPruned(
             String cluster,
-            @Doc("The number of pieces that no remaining backup needs.") int expired,
-            @Doc("The number of pieces that a verified larger piece replaces.") int superseded,
+
+            @Doc("The number of pieces that no remaining backup needs.")
+            int expired,
+
+            @Doc("The number of pieces that a verified larger piece replaces.")
+            int superseded,
+
             long bytes,
-            @Doc("Whether the pieces were deleted. Always false without --yes.") boolean deleted,
-            @Doc("Whether the pieces were only hidden, because the bucket keeps earlier versions.") boolean hidden,
- @Doc("The number of those pieces that the store refused to delete.") int retained)
+
+            @Doc("Whether the pieces were deleted. Always false without --yes.")
+            boolean deleted,
+
+            @Doc("Whether the pieces were only hidden, because the bucket keeps earlier versions.")
+            boolean hidden,
+
+            @Doc("The number of those pieces that the store refused to delete.")
+            int retained)
             implements BackupJsonOutput {}
 
     @Doc("A completely uploaded part of a backup, as described by its manifest.")

@@ -1,28 +1,28 @@
 package dev.runbook.etcd.backup.catalog;
 
-import java.lang.foreign.MemorySegment;
-import java.nio.charset.StandardCharsets;
-import java.util.Optional;
-import dev.runbook.etcd.core.store.ProtobufView;
-import dev.runbook.etcd.backup.StreamDigest;
-import dev.runbook.etcd.backup.BackupManifest;
-import java.io.IOException;
-import java.io.InputStream;
-import java.util.regex.Pattern;
-import dev.runbook.etcd.core.wal.RaftEntry;
-import java.time.Instant;
-import java.io.OutputStream;
-import java.util.Comparator;
 import dev.runbook.engine.crypto.AgeDecryptionKeys;
 import dev.runbook.engine.crypto.AllowedSigners;
-import dev.runbook.etcd.core.wal.CommittedEntryReader;
 import dev.runbook.engine.crypto.BackupCryptoException;
-import dev.runbook.etcd.core.bbolt.CorruptPageException;
-import java.util.Locale;
-import java.io.BufferedInputStream;
 import dev.runbook.engine.crypto.DecodingStreams;
-import java.io.EOFException;
+import dev.runbook.etcd.backup.BackupManifest;
+import dev.runbook.etcd.backup.StreamDigest;
+import dev.runbook.etcd.core.bbolt.CorruptPageException;
+import dev.runbook.etcd.core.store.ProtobufView;
+import dev.runbook.etcd.core.wal.CommittedEntryReader;
+import dev.runbook.etcd.core.wal.RaftEntry;
+import java.io.BufferedInputStream;
 import java.io.DataInputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.lang.foreign.MemorySegment;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * An object with consecutive committed entries of a shipped log. A piece without entries is a heartbeat. The name holds
@@ -118,7 +118,8 @@ public record LogPiece(
                         Long.parseLong(fields.group(9)),
                         fields.group(10),
                         fields.group(11) != null))
-                .filter(piece -> piece.start.index() <= piece.end.index() && piece.name().equals(name));
+                .filter(piece ->
+                        piece.start.index() <= piece.end.index() && piece.name().equals(name));
     }
 
     public static String abbreviateHash(StreamDigest digest) {
@@ -151,7 +152,13 @@ public record LogPiece(
             if (signature.isEmpty()) {
                 throw createDamageError("it is not signed");
             }
-            signers.get().verify("it", name().getBytes(StandardCharsets.US_ASCII), signature, BackupManifest.NAMESPACE, time);
+            signers.get()
+                    .verify(
+                            "it",
+                            name().getBytes(StandardCharsets.US_ASCII),
+                            signature,
+                            BackupManifest.NAMESPACE,
+                            time);
         }
     }
 

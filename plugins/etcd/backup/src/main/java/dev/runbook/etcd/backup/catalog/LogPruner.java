@@ -1,18 +1,18 @@
 package dev.runbook.etcd.backup.catalog;
 
-import java.util.LinkedHashSet;
 import dev.runbook.etcd.backup.BackupName;
-import java.util.Set;
-import dev.runbook.etcd.backup.retention.StoredBackup.IntegrityStatus;
-import java.util.Optional;
-import java.util.List;
-import java.util.ArrayList;
-import java.io.IOException;
-import dev.runbook.etcd.backup.store.BackupStoreException;
-import java.util.stream.Stream;
-import dev.runbook.etcd.backup.store.BackupStore;
 import dev.runbook.etcd.backup.catalog.LogPiece.History;
+import dev.runbook.etcd.backup.retention.StoredBackup.IntegrityStatus;
+import dev.runbook.etcd.backup.store.BackupStore;
+import dev.runbook.etcd.backup.store.BackupStoreException;
+import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Deletes the pieces of a shipped log that no remaining backup needs, and those that a verified larger piece replaces.
@@ -47,9 +47,13 @@ public record LogPruner(StoredLog log, List<Backup> kept, Set<BackupName> uncont
             for (var piece : pieces) {
                 if (piece.end().index() < firstNeeded) {
                     expired.add(piece);
-                } else if (canAuthenticate && cover != null && cover.supersedes(piece) && log.check(store, List.of(cover))) {
+                } else if (canAuthenticate
+                        && cover != null
+                        && cover.supersedes(piece)
+                        && log.check(store, List.of(cover))) {
                     superseded.add(piece);
-                } else if (!log.isEarlierVersion(piece) && (cover == null || piece.end().index() >= cover.end().index() || cover.supersedes(piece))) {
+                } else if (!log.isEarlierVersion(piece)
+                        && (cover == null || piece.end().index() >= cover.end().index() || cover.supersedes(piece))) {
                     cover = piece;
                 }
             }
@@ -79,7 +83,9 @@ public record LogPruner(StoredLog log, List<Backup> kept, Set<BackupName> uncont
     }
 
     private boolean isOld(LogPiece piece) {
-        return log.findNewestBase().filter(newest -> piece.time().isBefore(newest.name().taken().minus(retention))).isPresent();
+        return log.findNewestBase()
+                .filter(newest -> piece.time().isBefore(newest.name().taken().minus(retention)))
+                .isPresent();
     }
 
     /** A backup keeps the log up to the next one, until that next backup is older than the retention. */
@@ -95,7 +101,8 @@ public record LogPruner(StoredLog log, List<Backup> kept, Set<BackupName> uncont
         // The last piece shows a shipper where to continue, and shows the metric that there should be a log.
         long first = isInUse ? last.end().index() : Long.MAX_VALUE;
         for (var backup : kept) {
-            if (uncontinued.contains(backup.name()) && log.listHistoriesOf(backup).contains(history)) {
+            if (uncontinued.contains(backup.name())
+                    && log.listHistoriesOf(backup).contains(history)) {
                 first = Math.min(first, StoredLog.findIndex(backup).orElse(0L) - StoredLog.LEADING_ENTRIES);
             }
         }

@@ -1,25 +1,25 @@
 package dev.runbook.etcd.backup.catalog;
 
-import java.util.Optional;
-import java.util.HashMap;
-import java.io.IOException;
-import java.time.Instant;
-import dev.runbook.etcd.core.wal.LogGapException;
-import java.util.ArrayList;
-import dev.runbook.etcd.backup.store.BackupStoreException;
-import dev.runbook.etcd.core.history.RecoveryTarget;
-import java.io.BufferedOutputStream;
-import java.util.stream.Stream;
-import dev.runbook.etcd.core.wal.CommittedLogWriter;
-import java.io.BufferedInputStream;
-import dev.runbook.etcd.cluster.wal.UnlinkedFile;
-import java.util.List;
-import dev.runbook.etcd.core.history.ShippedLog;
-import dev.runbook.etcd.core.wal.WriteAheadLog;
-import java.util.Map;
 import dev.runbook.engine.crypto.DecodingStreams;
 import dev.runbook.etcd.backup.store.BackupStore;
+import dev.runbook.etcd.backup.store.BackupStoreException;
+import dev.runbook.etcd.cluster.wal.UnlinkedFile;
+import dev.runbook.etcd.core.history.RecoveryTarget;
+import dev.runbook.etcd.core.history.ShippedLog;
+import dev.runbook.etcd.core.wal.CommittedLogWriter;
+import dev.runbook.etcd.core.wal.LogGapException;
+import dev.runbook.etcd.core.wal.WriteAheadLog;
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
 import java.nio.channels.Channels;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Downloads the pieces after one backup, and joins them in a temporary file that has no name. Not thread-safe. */
 final class ShippedLogReader implements ShippedLog {
@@ -61,7 +61,8 @@ final class ShippedLogReader implements ShippedLog {
         return log.findPeriod(base)
                 .map(StoredLog.Period::window)
                 .filter(window -> switch (target) {
-                    case RecoveryTarget.Revision(var revision) -> window.firstRevision() <= revision && revision <= window.lastRevision();
+                    case RecoveryTarget.Revision(var revision) ->
+                        window.firstRevision() <= revision && revision <= window.lastRevision();
                     case RecoveryTarget.Time(var time) -> window.start().isBefore(time) && time.isBefore(window.end());
                     case RecoveryTarget.Latest _, RecoveryTarget.TimeWithoutOffset _ -> false;
                 })
@@ -94,9 +95,13 @@ final class ShippedLogReader implements ShippedLog {
         if (known == null) {
             try (var store = access.openStore(url)) {
                 var pieces = log.listPiecesOf(base);
-                long start = pieces.isEmpty() ? index : Math.min(index, pieces.getFirst().start().index());
+                long start = pieces.isEmpty()
+                        ? index
+                        : Math.min(index, pieces.getFirst().start().index());
                 var leading = log.listChain(base, Math.max(start, index - StoredLog.LEADING_ENTRIES));
-                known = leading.isEmpty() ? null : join(store, leading.getFirst().start().index(), index);
+                known = leading.isEmpty()
+                        ? null
+                        : join(store, leading.getFirst().start().index(), index);
                 if (known == null || known.lastSpan().lastIndex() < index) {
                     known = join(store, index, index);
                 }
@@ -109,7 +114,8 @@ final class ShippedLogReader implements ShippedLog {
     private WriteAheadLog join(BackupStore store, long afterIndex, long baseIndex) throws IOException {
         fingerprint = 0;
         try (var file = new UnlinkedFile()) {
-            var writer = new CommittedLogWriter(new BufferedOutputStream(file.output(), 1 << 16), clusterId(), afterIndex);
+            var writer =
+                    new CommittedLogWriter(new BufferedOutputStream(file.output(), 1 << 16), clusterId(), afterIndex);
             try {
                 boolean isDone = false;
                 while (!isDone) {
@@ -134,7 +140,9 @@ final class ShippedLogReader implements ShippedLog {
                 log.handleFailure(store, piece, e);
                 return false;
             }
-            if (piece.end().index() >= baseIndex && piece.time().isAfter(end) && piece.time().isBefore(Instant.now())) {
+            if (piece.end().index() >= baseIndex
+                    && piece.time().isAfter(end)
+                    && piece.time().isBefore(Instant.now())) {
                 end = piece.time();
             }
             if (piece.end().index() >= baseIndex && hasReachedTarget(piece)) {
@@ -156,7 +164,8 @@ final class ShippedLogReader implements ShippedLog {
     private void append(BackupStore store, LogPiece piece, CommittedLogWriter writer) throws IOException {
         try (var file = new UnlinkedFile()) {
             log.download(store, piece, file.output());
-            var content = new BufferedInputStream(Channels.newInputStream(file.channel().position(0)));
+            var content = new BufferedInputStream(
+                    Channels.newInputStream(file.channel().position(0)));
             content.mark(64);
             if (base.isEncrypted()
                     && access.readAllowedSigners().isEmpty()

@@ -1,37 +1,37 @@
 package dev.runbook.etcd.backup.catalog;
 
-import java.util.HashMap;
-import java.util.TreeMap;
-import dev.runbook.etcd.backup.BackupCheckResult;
-import java.util.Optional;
-import dev.runbook.etcd.backup.BackupManifest;
-import java.io.IOException;
-import java.util.NavigableMap;
-import java.util.ArrayDeque;
-import java.util.HashSet;
-import java.time.temporal.ChronoUnit;
-import java.time.Instant;
-import java.util.LinkedHashMap;
-import java.io.OutputStream;
-import java.util.Comparator;
-import dev.runbook.etcd.core.wal.LogGapException;
-import dev.runbook.etcd.cluster.archive.RecoverableWindow;
 import dev.runbook.engine.crypto.AllowedSigners;
-import java.util.ArrayList;
-import java.util.Set;
-import java.util.LinkedHashSet;
-import dev.runbook.etcd.backup.store.BackupStoreException;
 import dev.runbook.engine.crypto.BackupCryptoException;
-import dev.runbook.etcd.cluster.archive.Timeline;
 import dev.runbook.engine.formats.text.CountFormatter;
-import java.util.List;
 import dev.runbook.engine.transport.NodeSet;
-import java.util.Collections;
-import java.util.Map;
-import dev.runbook.etcd.backup.store.BackupStore;
+import dev.runbook.etcd.backup.BackupCheckResult;
+import dev.runbook.etcd.backup.BackupManifest;
 import dev.runbook.etcd.backup.catalog.LogPiece.History;
+import dev.runbook.etcd.backup.store.BackupStore;
+import dev.runbook.etcd.backup.store.BackupStoreException;
 import dev.runbook.etcd.backup.store.StoredObject;
+import dev.runbook.etcd.cluster.archive.RecoverableWindow;
+import dev.runbook.etcd.cluster.archive.Timeline;
+import dev.runbook.etcd.core.wal.LogGapException;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * The shipped log of one cluster, as one listing of the store shows it. The periods that are reported, the restores and
@@ -66,12 +66,12 @@ public final class StoredLog {
     private final Instant latestTime;
     private final NavigableMap<History, List<LogPiece>> histories =
             new TreeMap<>(Comparator.comparing(History::start).thenComparing(History::clusterId));
-    
+
     /** The reason for each piece, which is empty if the piece was deleted after it was listed. */
     private final Map<LogPiece, String> unusable = new LinkedHashMap<>();
 
     private final Set<LogPiece> verified = new HashSet<>();
-    
+
     /** The original versions of the pieces that were deleted or overwritten in a versioned bucket. */
     private final Map<LogPiece, StoredObject> earlierVersions = new HashMap<>();
 
@@ -96,7 +96,8 @@ public final class StoredLog {
     public static StoredLog read(
             BackupStore store, ClusterBackupCatalog cluster, Optional<AllowedSigners> signers, Instant now)
             throws IOException {
-        var directory = cluster.backups().isEmpty() ? "" : cluster.backups().getFirst().directory();
+        var directory =
+                cluster.backups().isEmpty() ? "" : cluster.backups().getFirst().directory();
         var log = new StoredLog(directory, cluster.backups(), signers, now);
         if (!cluster.backups().isEmpty()) {
             log.list(store);
@@ -109,16 +110,19 @@ public final class StoredLog {
         var gone = new HashSet<LogPiece>();
         histories.values().forEach(gone::addAll);
         for (var object : store.list(directory + LogPiece.DIRECTORY)) {
-            var piece = LogPiece.parse(object.name().substring(directory.length())).orElse(null);
+            var piece =
+                    LogPiece.parse(object.name().substring(directory.length())).orElse(null);
             if (piece != null && !gone.remove(piece)) {
-                histories.computeIfAbsent(piece.history(), _ -> new ArrayList<>()).add(piece);
+                histories
+                        .computeIfAbsent(piece.history(), _ -> new ArrayList<>())
+                        .add(piece);
                 if (object.size() < piece.size()) {
                     unusable.put(piece, "it is truncated");
                 }
             }
         }
         gone.removeAll(earlierVersions.keySet());
- gone.forEach(piece -> unusable.putIfAbsent(piece, ""));
+        gone.forEach(piece -> unusable.putIfAbsent(piece, ""));
         histories.values().forEach(pieces -> pieces.sort(LogPiece.BY_RANGE));
     }
 
@@ -127,11 +131,14 @@ public final class StoredLog {
         var known = new HashSet<LogPiece>();
         histories.values().forEach(known::addAll);
         for (var version : store.listEarlierVersions(directory + LogPiece.DIRECTORY)) {
-            var piece = LogPiece.parse(version.name().substring(directory.length())).orElse(null);
+            var piece =
+                    LogPiece.parse(version.name().substring(directory.length())).orElse(null);
             if (piece != null && earlierVersions.putIfAbsent(piece, version) == null) {
                 unusable.remove(piece);
                 if (known.add(piece)) {
-                    histories.computeIfAbsent(piece.history(), _ -> new ArrayList<>()).add(piece);
+                    histories
+                            .computeIfAbsent(piece.history(), _ -> new ArrayList<>())
+                            .add(piece);
                 }
             }
         }
@@ -180,7 +187,9 @@ public final class StoredLog {
 
     static LogPiece findLast(List<LogPiece> pieces) {
         return Collections.max(
-                pieces, Comparator.comparingLong((LogPiece piece) -> piece.end().index()).thenComparing(LogPiece::time));
+                pieces,
+                Comparator.comparingLong((LogPiece piece) -> piece.end().index())
+                        .thenComparing(LogPiece::time));
     }
 
     /** Returns the backup with which a restore of the latest write begins. */
@@ -198,7 +207,9 @@ public final class StoredLog {
     }
 
     static String getClusterId(Backup backup) {
-        return backup.findSnapshotContent().map(BackupManifest.Snapshot::clusterId).orElse("");
+        return backup.findSnapshotContent()
+                .map(BackupManifest.Snapshot::clusterId)
+                .orElse("");
     }
 
     /**
@@ -233,7 +244,9 @@ public final class StoredLog {
     /** Returns the start of a history that began after a backup, unless that history is of an obsolete side. */
     Optional<Instant> findHistoryAfter(Backup backup) {
         for (var history : histories.descendingKeySet()) {
-            if (history.start().isAfter(backup.name().taken()) && !history.start().isAfter(latestTime) && backups.stream()
+            if (history.start().isAfter(backup.name().taken())
+                    && !history.start().isAfter(latestTime)
+                    && backups.stream()
                             .noneMatch(base -> base.name().taken().equals(history.start()) && !sides.isCurrent(base))) {
                 return Optional.of(history.start());
             }
@@ -265,7 +278,8 @@ public final class StoredLog {
     /** Returns the usable piece with the latest time among those that end within a range of entries. */
     Optional<LogPiece> findNewestPiece(Backup base, long firstIndex, long lastIndex) {
         return listPiecesOf(base).stream()
-                .filter(piece -> piece.end().index() >= firstIndex && piece.end().index() <= lastIndex)
+                .filter(piece ->
+                        piece.end().index() >= firstIndex && piece.end().index() <= lastIndex)
                 .filter(piece -> !unusable.containsKey(piece) && !piece.time().isAfter(latestTime))
                 .max(Comparator.comparing(LogPiece::time));
     }
@@ -277,7 +291,10 @@ public final class StoredLog {
         }
         long index = findIndex(base).get();
         var pieces = listChain(base, index);
-        findNewestPiece(base, index, pieces.isEmpty() ? index : pieces.getLast().end().index())
+        findNewestPiece(
+                        base,
+                        index,
+                        pieces.isEmpty() ? index : pieces.getLast().end().index())
                 .filter(newest -> !pieces.contains(newest))
                 .ifPresent(pieces::add);
         return pieces;
@@ -297,7 +314,10 @@ public final class StoredLog {
             revision = Math.max(revision, piece.revision());
             end = piece.time().isAfter(end) && !piece.time().isAfter(latestTime) ? piece.time() : end;
         }
-        var start = base.snapshot().flatMap(BackupPart::parsedManifest).orElseThrow().taken();
+        var start = base.snapshot()
+                .flatMap(BackupPart::parsedManifest)
+                .orElseThrow()
+                .taken();
         var standing = sides.isCurrent(base) ? Timeline.Standing.OTHER : Timeline.Standing.OBSOLETE;
         return Optional.of(new Period(
                 base,
@@ -318,7 +338,8 @@ public final class StoredLog {
             boolean isWithinPeriod = periods.stream()
                     .anyMatch(period -> findIndex(backup).orElse(0L) <= period.lastIndex()
                             && listHistoriesOf(period.base()).containsAll(listHistoriesOf(backup)));
-            if (!isWithinPeriod && backup.lastCheck().map(BackupCheckResult::passed).orElse(true)) {
+            if (!isWithinPeriod
+                    && backup.lastCheck().map(BackupCheckResult::passed).orElse(true)) {
                 findPeriod(backup).ifPresent(periods::add);
             }
         }
@@ -328,7 +349,9 @@ public final class StoredLog {
     /** Returns a time before which the newest backup and its log have every acknowledged write, or the epoch. */
     public Instant findNewestPoint() {
         return findNewestBase()
-                .map(base -> findPeriod(base).map(period -> period.window().end()).orElse(base.name().taken()))
+                .map(base -> findPeriod(base)
+                        .map(period -> period.window().end())
+                        .orElse(base.name().taken()))
                 .orElse(Instant.EPOCH);
     }
 
@@ -343,7 +366,8 @@ public final class StoredLog {
         long reach = period.map(Period::lastIndex).orElse(findIndex(base).orElseThrow());
         return Optional.of("the log has a gap after revision "
                         + period.map(found -> found.window().lastRevision()).orElse(base.revision()))
-                .filter(_ -> listPiecesOf(base).stream().anyMatch(piece -> piece.end().index() > reach));
+                .filter(_ -> listPiecesOf(base).stream()
+                        .anyMatch(piece -> piece.end().index() > reach));
     }
 
     /** Reads back the newest pieces of the periods, up to a number of bytes. A damaged piece then counts as missing. */
@@ -353,8 +377,12 @@ public final class StoredLog {
         do {
             failures = unusable.size();
             var needed = new LinkedHashSet<LogPiece>();
-            findNewestBase().ifPresent(base -> needed.addAll(listNeededPieces(base).reversed()));
-            listPeriods().reversed().forEach(period -> needed.addAll(listNeededPieces(period.base()).reversed()));
+            findNewestBase()
+                    .ifPresent(base -> needed.addAll(listNeededPieces(base).reversed()));
+            listPeriods()
+                    .reversed()
+                    .forEach(period ->
+                            needed.addAll(listNeededPieces(period.base()).reversed()));
             needed.removeAll(verified);
             var selected = new ArrayList<LogPiece>();
             for (var piece : needed) {
@@ -398,7 +426,7 @@ public final class StoredLog {
     /** Copies the content of a piece, and throws unless the piece is intact and authentic. */
     void download(BackupStore store, LogPiece piece, OutputStream content) throws IOException {
         var version = earlierVersions.get(piece);
- try (var stored = version == null ? store.read(resolveName(piece)) : store.readVersion(version)) {
+        try (var stored = version == null ? store.read(resolveName(piece)) : store.readVersion(version)) {
             piece.verify(stored, signers, content);
         }
     }
@@ -416,8 +444,6 @@ public final class StoredLog {
         }
         unusable.putIfAbsent(piece, String.valueOf(failure.getMessage()));
     }
-
-    
 
     /** Describes the first few pieces that cannot be used, and the number of the others. */
     public List<String> describeFailures() {
@@ -443,8 +469,8 @@ public final class StoredLog {
             warnings.add("a log that begins at " + histories.lastKey().start() + " is ignored: " + Backup.FUTURE_DATED);
         }
         if (unchecked > 0) {
-            warnings.add(CountFormatter.format(unchecked, "piece") + " of the log "
-                    + (unchecked == 1 ? "was" : "were") + " checked only by name and size");
+            warnings.add(CountFormatter.format(unchecked, "piece") + " of the log " + (unchecked == 1 ? "was" : "were")
+                    + " checked only by name and size");
         }
         return warnings;
     }

@@ -1,8 +1,8 @@
 package dev.runbook.etcd.backup.metrics;
 
-import java.time.Instant;
 import dev.runbook.etcd.backup.BackupCheckResult;
 import dev.runbook.etcd.backup.BackupName;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -16,7 +16,11 @@ import java.util.Optional;
  * @param newestPoint the time up to which the store can restore every write, or empty if it has no shipped log
  */
 public record ClusterBackupStatus(
-        String cluster, Optional<LatestBackup> latest, List<BackupCheckResult> checks, int futureDatedCount, Optional<Instant> newestPoint) {
+        String cluster,
+        Optional<LatestBackup> latest,
+        List<BackupCheckResult> checks,
+        int futureDatedCount,
+        Optional<Instant> newestPoint) {
     public ClusterBackupStatus {
         checks = List.copyOf(checks);
     }

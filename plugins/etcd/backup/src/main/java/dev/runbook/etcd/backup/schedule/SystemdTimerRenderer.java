@@ -1,12 +1,12 @@
 package dev.runbook.etcd.backup.schedule;
 
-import java.util.stream.Stream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Renders a schedule as a systemd service and timer. */
 public final class SystemdTimerRenderer {
@@ -134,7 +134,10 @@ public final class SystemdTimerRenderer {
             SystemCallErrorNumber=EPERM
             SystemCallFilter=@system-service
             """.formatted(
-                        name, title.replace("%", "%%"), start.strip(), install.strip(),
+                        name,
+                        title.replace("%", "%%"),
+                        start.strip(),
+                        install.strip(),
                         ScheduledRun.STATE_DIRECTORY,
                         ScheduledRun.CONFIG_DIRECTORY,
                         ScheduledRun.KEY,

@@ -1,32 +1,32 @@
 package dev.runbook.etcd.backup.shipping;
 
-import java.util.Optional;
-import java.util.HashMap;
-import dev.runbook.etcd.cluster.facts.gather.ClusterFactCollector;
-import java.io.IOException;
-import dev.runbook.api.action.NodeUnreachableException;
-import java.time.Clock;
 import dev.runbook.api.action.Action;
-import dev.runbook.etcd.cluster.wal.ArchiveReader;
+import dev.runbook.api.action.HostQuery;
+import dev.runbook.api.action.NodeUnreachableException;
+import dev.runbook.api.model.HostQueryResult;
+import dev.runbook.engine.controller.planning.PlanResult;
+import dev.runbook.engine.runtime.plan.PlannedStep;
+import dev.runbook.engine.transport.Node;
+import dev.runbook.engine.transport.NodeSet;
+import dev.runbook.etcd.cluster.archive.ClusterArchive;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
+import dev.runbook.etcd.cluster.facts.gather.ClusterFactCollector;
+import dev.runbook.etcd.cluster.lineage.ClusterRecord;
+import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
+import dev.runbook.etcd.cluster.model.KubeadmFiles;
+import dev.runbook.etcd.cluster.wal.ArchiveReader;
+import dev.runbook.etcd.core.identity.Member;
+import dev.runbook.etcd.core.wal.WriteAheadLog;
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
-import dev.runbook.etcd.core.identity.Member;
-import java.util.ArrayList;
-import dev.runbook.engine.runtime.plan.PlannedStep;
-import dev.runbook.engine.controller.planning.PlanResult;
-import dev.runbook.etcd.cluster.lineage.ClusterRecord;
 import java.util.List;
-import dev.runbook.etcd.cluster.archive.ClusterArchive;
-import dev.runbook.api.model.HostQueryResult;
-import dev.runbook.etcd.core.wal.WriteAheadLog;
-import dev.runbook.engine.transport.NodeSet;
 import java.util.Map;
-import dev.runbook.api.action.HostQuery;
-import dev.runbook.etcd.cluster.model.KubeadmFiles;
-import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
-import dev.runbook.engine.transport.Node;
-import java.time.Duration;
+import java.util.Optional;
 
 /** The cluster on the hosts of an inventory. */
 public final class InventoryCluster implements ShippedCluster {
@@ -58,13 +58,15 @@ public final class InventoryCluster implements ShippedCluster {
     public synchronized Examination examine() {
         // The files are read first, so that a change during the examination causes another one.
         watched = readWatchedFiles();
-        var reachable = fleet.select(host -> watched.getOrDefault(host, Optional.empty()).isPresent());
+        var reachable = fleet.select(
+                host -> watched.getOrDefault(host, Optional.empty()).isPresent());
         facts = ClusterFactCollector.collectFacts(reachable, groups, clock).facts();
         var members = new HashMap<String, Member>();
         var keys = new HashSet<String>();
         for (var host : facts.hosts().values()) {
             var node = fleet.node(host.host());
-            host.member().ifPresent(member -> members.put(host.host(), new Member(node, member.access(), member.walPath())));
+            host.member()
+                    .ifPresent(member -> members.put(host.host(), new Member(node, member.access(), member.walPath())));
             readChecksums(host.host(), listKeyFiles(host.host())).ifPresent(keys::addAll);
         }
         return new Examination(facts.findCurrent(), members, keys);
@@ -99,7 +101,8 @@ public final class InventoryCluster implements ShippedCluster {
 
     /** Returns the checksums of the files that exist, or empty if the host is unreachable. */
     private Optional<List<String>> readChecksums(String host, List<String> paths) {
-        var queries = paths.stream().<HostQuery>map(HostQuery.FileChecksumQuery::new).toList();
+        var queries =
+                paths.stream().<HostQuery>map(HostQuery.FileChecksumQuery::new).toList();
         var checksums = new ArrayList<String>();
         try {
             for (var result : fleet.node(host).query(queries, DEADLINE)) {

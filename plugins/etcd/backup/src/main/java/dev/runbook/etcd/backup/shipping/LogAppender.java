@@ -1,12 +1,12 @@
 package dev.runbook.etcd.backup.shipping;
 
+import dev.runbook.etcd.backup.catalog.LogPiece;
+import dev.runbook.etcd.backup.catalog.LogPiece.Position;
 import dev.runbook.etcd.core.wal.LogGapException;
 import dev.runbook.etcd.core.wal.RaftEntry;
-import org.jspecify.annotations.Nullable;
 import java.io.IOException;
-import dev.runbook.etcd.backup.catalog.LogPiece;
 import java.time.Instant;
-import dev.runbook.etcd.backup.catalog.LogPiece.Position;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Extends one history in the store. Accepts only entries that continue the last piece, which the source must show by
@@ -97,7 +97,8 @@ final class LogAppender implements AutoCloseable {
     Upload takeMergedPiece() {
         var writer = merged;
         var end = published;
-        boolean isUseful = mergedPieces > 1 && position.index() == end.position().index();
+        boolean isUseful =
+                mergedPieces > 1 && position.index() == end.position().index();
         merged = null;
         mergedPieces = 0;
         return () -> {

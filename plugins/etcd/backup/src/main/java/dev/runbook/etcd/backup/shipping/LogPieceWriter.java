@@ -1,19 +1,19 @@
 package dev.runbook.etcd.backup.shipping;
 
-import java.nio.charset.StandardCharsets;
+import dev.runbook.engine.crypto.AgeRecipients;
+import dev.runbook.engine.crypto.EncodingStreams;
+import dev.runbook.etcd.backup.BackupManifest;
+import dev.runbook.etcd.backup.StreamDigest;
+import dev.runbook.etcd.backup.catalog.LogPiece;
 import dev.runbook.etcd.cluster.wal.UnlinkedFile;
 import dev.runbook.etcd.core.wal.RaftEntry;
-import dev.runbook.etcd.backup.BackupManifest;
-import dev.runbook.engine.crypto.AgeRecipients;
-import dev.runbook.etcd.backup.StreamDigest;
-import dev.runbook.engine.crypto.EncodingStreams;
-import java.io.IOException;
 import java.io.BufferedOutputStream;
-import dev.runbook.etcd.backup.catalog.LogPiece;
-import java.time.temporal.ChronoUnit;
-import java.time.Instant;
 import java.io.DataOutputStream;
+import java.io.IOException;
 import java.nio.channels.Channels;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 
 /** Collects entries for one {@link LogPiece} in a temporary file, which has no name and is already encrypted. */
 final class LogPieceWriter implements AutoCloseable {

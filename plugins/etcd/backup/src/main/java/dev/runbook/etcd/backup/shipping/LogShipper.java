@@ -1,38 +1,38 @@
 package dev.runbook.etcd.backup.shipping;
 
-import dev.runbook.etcd.cluster.lineage.Lineage;
-import dev.runbook.etcd.backup.BackupCheckResult;
-import java.util.function.Consumer;
-import java.util.Optional;
-import dev.runbook.etcd.backup.BackupManifest;
-import java.io.IOException;
 import dev.runbook.api.action.NodeUnreachableException;
-import java.time.Clock;
-import java.util.HashSet;
-import dev.runbook.etcd.backup.catalog.Backup;
-import dev.runbook.engine.formats.text.OutputStyle;
 import dev.runbook.api.model.SuggestedCommand;
-import java.time.Instant;
-import dev.runbook.etcd.backup.catalog.StoredLog;
-import java.util.concurrent.CompletableFuture;
-import dev.runbook.etcd.core.wal.LogGapException;
-import dev.runbook.etcd.backup.BackupSide;
-import java.util.ArrayList;
-import dev.runbook.etcd.cluster.lineage.ClusterSide;
-import java.util.Set;
-import dev.runbook.etcd.backup.store.BackupStoreException;
-import dev.runbook.etcd.backup.catalog.LogPiece;
-import java.util.Objects;
-import dev.runbook.etcd.cluster.client.MemberUnreachableException;
-import org.jspecify.annotations.Nullable;
-import java.util.List;
+import dev.runbook.engine.formats.text.OutputStyle;
 import dev.runbook.engine.runtime.text.ControlCharacterEscaper;
+import dev.runbook.etcd.backup.BackupCheckResult;
+import dev.runbook.etcd.backup.BackupManifest;
+import dev.runbook.etcd.backup.BackupSide;
+import dev.runbook.etcd.backup.catalog.Backup;
 import dev.runbook.etcd.backup.catalog.BackupException;
-import dev.runbook.etcd.core.history.LogClock;
-import dev.runbook.etcd.cluster.lineage.CurrentCluster;
+import dev.runbook.etcd.backup.catalog.LogPiece;
+import dev.runbook.etcd.backup.catalog.StoredLog;
 import dev.runbook.etcd.backup.shipping.ShippedCluster.Examination;
+import dev.runbook.etcd.backup.store.BackupStoreException;
+import dev.runbook.etcd.cluster.client.MemberUnreachableException;
+import dev.runbook.etcd.cluster.lineage.ClusterSide;
+import dev.runbook.etcd.cluster.lineage.CurrentCluster;
+import dev.runbook.etcd.cluster.lineage.Lineage;
+import dev.runbook.etcd.core.history.LogClock;
+import dev.runbook.etcd.core.wal.LogGapException;
+import java.io.IOException;
+import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Copies the committed entries of a cluster's log to a store, one round at a time. The store is the only state. After
@@ -114,7 +114,8 @@ public final class LogShipper implements AutoCloseable {
                 session = current;
                 lastMerge = clock.instant();
                 isCheckDue = true;
-                note("Shipping the log of " + current.host() + " to " + target.store().url() + " from revision "
+                note("Shipping the log of " + current.host() + " to "
+                        + target.store().url() + " from revision "
                         + current.appender().published().revision() + ".");
             }
             lastRound = clock.instant();
@@ -163,7 +164,9 @@ public final class LogShipper implements AutoCloseable {
         } catch (IOException e) {
             // Until the store has a log, it has no metric either, so nobody would notice the retries.
             if (log.isEmpty() && !lastBackup.equals(Instant.EPOCH)) {
-                throw new BackupException("cannot take the first backup: " + e.getMessage(), "fix the cause, and start this command again");
+                throw new BackupException(
+                        "cannot take the first backup: " + e.getMessage(),
+                        "fix the cause, and start this command again");
             }
             throw e;
         }
@@ -316,7 +319,8 @@ public final class LogShipper implements AutoCloseable {
         }
     }
 
-    private synchronized void backUp(String reason, Examination found, StoredLog log, String clusterId) throws IOException {
+    private synchronized void backUp(String reason, Examination found, StoredLog log, String clusterId)
+            throws IOException {
         requireNoSuccessor(clusterId, found.answer().lineage(), log);
         var run = cluster.findActiveRun();
         if (run.isPresent() || !hasPassed(lastBackup, backupPause)) {
@@ -344,7 +348,9 @@ public final class LogShipper implements AutoCloseable {
             lastWatch = clock.instant();
             var end = current.appender().published();
             runInBackground(() -> {
-                if ((isCheckDue && hasPassed(lastBackup, backupPause) && cluster.findActiveRun().isEmpty())
+                if ((isCheckDue
+                                && hasPassed(lastBackup, backupPause)
+                                && cluster.findActiveRun().isEmpty())
                         || cluster.hasChanged()) {
                     isCheckDue = true;
                     check(current, end);
@@ -378,7 +384,9 @@ public final class LogShipper implements AutoCloseable {
             return;
         }
         if (addRecords(found.answer(), log).isObsolete(current.host())
-                || log.findLastPiece().filter(last -> last.history().equals(end.history())).isEmpty()) {
+                || log.findLastPiece()
+                        .filter(last -> last.history().equals(end.history()))
+                        .isEmpty()) {
             outdated = current;
             return;
         }
@@ -395,11 +403,16 @@ public final class LogShipper implements AutoCloseable {
     private Optional<String> findReasonForBackup(StoredLog log, LogAppender.End end, Set<String> keys) {
         var base = log.findNewestBase().orElse(null);
         if (base == null
-                || !base.findSnapshotContent().orElseThrow().clusterId().equals(end.history().clusterId())
+                || !base.findSnapshotContent()
+                        .orElseThrow()
+                        .clusterId()
+                        .equals(end.history().clusterId())
                 || !base.lastCheck().map(BackupCheckResult::passed).orElse(true)) {
             return Optional.of("the newest backup is not a usable backup of this cluster");
         }
-        long reach = log.findPeriod(base).map(StoredLog.Period::lastIndex).orElse(StoredLog.findIndex(base).orElseThrow());
+        long reach = log.findPeriod(base)
+                .map(StoredLog.Period::lastIndex)
+                .orElse(StoredLog.findIndex(base).orElseThrow());
         if (log.findGap().isPresent() || reach < end.position().index()) {
             return log.findGap().or(() -> Optional.of("the newest pieces of the log are missing"));
         }
@@ -417,7 +430,8 @@ public final class LogShipper implements AutoCloseable {
         boolean lacksKey = !target.recipients().isEmpty()
                 && !stored.containsAll(keys)
                 && (stored.isEmpty() || !backedUpKeys.containsAll(keys));
-        return Optional.of("the newest backup lacks a CA or an encryption key of the hosts").filter(_ -> lacksKey);
+        return Optional.of("the newest backup lacks a CA or an encryption key of the hosts")
+                .filter(_ -> lacksKey);
     }
 
     private void endSession() {

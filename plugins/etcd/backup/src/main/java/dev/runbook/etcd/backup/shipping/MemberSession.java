@@ -1,12 +1,12 @@
 package dev.runbook.etcd.backup.shipping;
 
-import dev.runbook.etcd.cluster.wal.RemoteWalFollower;
-import dev.runbook.etcd.cluster.facts.MemberUnreachableReason;
-import dev.runbook.etcd.cluster.client.MemberUnreachableException;
+import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.etcd.cluster.client.EtcdMemberClient;
+import dev.runbook.etcd.cluster.client.MemberUnreachableException;
+import dev.runbook.etcd.cluster.facts.MemberUnreachableReason;
+import dev.runbook.etcd.cluster.wal.RemoteWalFollower;
 import dev.runbook.etcd.core.wal.LogGapException;
 import java.io.IOException;
-import dev.runbook.api.action.NodeUnreachableException;
 import java.time.Clock;
 import java.time.Duration;
 

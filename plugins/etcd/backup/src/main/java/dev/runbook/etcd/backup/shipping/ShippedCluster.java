@@ -1,14 +1,14 @@
 package dev.runbook.etcd.backup.shipping;
 
-import java.util.Optional;
-import java.util.List;
-import dev.runbook.etcd.core.wal.WriteAheadLog;
-import java.util.Set;
-import java.io.IOException;
-import java.util.Map;
-import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
-import dev.runbook.etcd.cluster.lineage.CurrentCluster;
 import dev.runbook.engine.transport.Node;
+import dev.runbook.etcd.cluster.lineage.CurrentCluster;
+import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
+import dev.runbook.etcd.core.wal.WriteAheadLog;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 
 /** The cluster whose log is shipped. No method changes or locks a host. Implementations are thread-safe. */
 public interface ShippedCluster {

@@ -1,13 +1,14 @@
 package dev.runbook.etcd.backup.shipping;
 
-import java.util.Collections;
 import dev.runbook.engine.crypto.SshSigner;
-import java.util.Optional;
-import java.util.List;
-import dev.runbook.etcd.backup.catalog.BackupPart;
 import dev.runbook.etcd.backup.catalog.Backup;
 import dev.runbook.etcd.backup.catalog.BackupException;
+import dev.runbook.etcd.backup.catalog.BackupPart;
 import dev.runbook.etcd.backup.store.BackupStore;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+
 /**
  * The store to which a log is shipped.
  *
@@ -33,7 +34,10 @@ public record ShippingTarget(BackupStore store, List<String> recipients, Optiona
                     "pass --encrypt-to with a public key of that backup. To change the key, first take a backup with the new one");
         }
         if (signer.isEmpty()
-                && backups.stream().limit(1).flatMap(backup -> backup.parts().stream()).anyMatch(BackupPart::signed)) {
+                && backups.stream()
+                        .limit(1)
+                        .flatMap(backup -> backup.parts().stream())
+                        .anyMatch(BackupPart::signed)) {
             throw new BackupException(
                     "the newest backup in " + store.url() + " is signed, but the log would not be",
                     "pass --sign-with with the key of the backups");

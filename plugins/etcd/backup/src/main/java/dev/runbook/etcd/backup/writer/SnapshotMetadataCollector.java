@@ -39,7 +39,7 @@ final class SnapshotMetadataCollector implements AutoCloseable {
     }
 
     void start(long revision, long index) {
- snapshotIndex = index;
+        snapshotIndex = index;
         snapshotRevision = revision;
         thread.start();
     }
@@ -96,7 +96,8 @@ final class SnapshotMetadataCollector implements AutoCloseable {
                         listed,
                         other -> tryQueryMember(source, member -> MemberComparison.readFingerprint(member, other))
                                 .orElseGet(() -> DataFingerprint.ofRevision(status.clusterId(), revision)))),
-                source.side(), Optional.of(snapshotIndex));
+                source.side(),
+                Optional.of(snapshotIndex));
     }
 
     @FunctionalInterface

@@ -91,7 +91,8 @@ class BackupSidesTest {
                 new TreeMap<>(),
                 Optional.empty(),
                 Optional.of(List.of()),
-                Optional.of(side), Optional.empty());
+                Optional.of(side),
+                Optional.empty());
         samples.publish(SampleBackups.manifest(
                 name, samples.put(name.baseName() + ".db.zst", new byte[1], List.of()), content));
         return name.baseName();

@@ -98,7 +98,8 @@ final class SampleBackups {
                     new TreeMap<>(Map.of("pods", 3L)),
                     Optional.empty(),
                     Optional.empty(),
-                    Optional.empty(), Optional.empty());
+                    Optional.empty(),
+                    Optional.empty());
         }
     }
 

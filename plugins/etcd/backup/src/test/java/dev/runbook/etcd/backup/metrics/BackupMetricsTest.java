@@ -27,7 +27,9 @@ class BackupMetricsTest {
                     List.of(
                             check(CheckLevel.VERIFIED, "2026-12-17T04:00:00Z", true),
                             check(CheckLevel.VERIFIED, "2026-12-18T04:00:00Z", false),
-                            check(CheckLevel.DRILLED, "2026-12-01T04:00:00Z", true)), 1, Optional.of(TAKEN.plusSeconds(3600))),
+                            check(CheckLevel.DRILLED, "2026-12-01T04:00:00Z", true)),
+                    1,
+                    Optional.of(TAKEN.plusSeconds(3600))),
             new ClusterBackupStatus("never \"yet\"", Optional.empty(), List.of(), 0, Optional.empty()));
 
     private static BackupCheckResult check(CheckLevel kind, String at, boolean passed) {

@@ -1,9 +1,9 @@
 package dev.runbook.etcd.cluster.archive;
 
-import dev.runbook.etcd.core.history.MemberLog;
 import dev.runbook.etcd.cluster.lineage.CurrentCluster;
 import dev.runbook.etcd.cluster.lineage.Lineage;
 import dev.runbook.etcd.cluster.lineage.ObservedMember;
+import dev.runbook.etcd.core.history.MemberLog;
 import dev.runbook.etcd.core.history.RecoveryTarget;
 import dev.runbook.etcd.core.wal.WriteAheadLog;
 import java.io.IOException;
@@ -236,8 +236,6 @@ public final class Timeline {
         return marks.getLast().time();
     }
 
-    
-
     /** Returns the snapshots of all members, oldest first. */
     public List<ArchivedFile.Snapshot> snapshots() {
         return logs.stream()
@@ -329,7 +327,8 @@ public final class Timeline {
                     index -> {
                         var head = committed.readFrom(index);
                         var loaded = new ArrayList<WriteAheadLog.Segment>();
-                        for (var segment : log.selectLastSegments(head.lastSpan().lastIndex())) {
+                        for (var segment :
+                                log.selectLastSegments(head.lastSpan().lastIndex())) {
                             loaded.add(loader.load(segment));
                         }
                         if (loaded.isEmpty()) {

@@ -1,10 +1,10 @@
 package dev.runbook.etcd.cluster.snapshot;
 
-import dev.runbook.etcd.core.history.RecoveryTarget;
-import dev.runbook.etcd.core.history.ShippedLog;
 import dev.runbook.api.model.BackupStoreFile;
 import dev.runbook.api.step.RemoteFileResolver;
 import dev.runbook.etcd.cluster.lineage.Lineage;
+import dev.runbook.etcd.core.history.RecoveryTarget;
+import dev.runbook.etcd.core.history.ShippedLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;

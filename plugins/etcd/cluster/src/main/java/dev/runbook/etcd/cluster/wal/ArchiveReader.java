@@ -290,8 +290,8 @@ public final class ArchiveReader {
         MemberLog.Reader committed = index -> read.computeIfAbsent(
                         index, _ -> timeline.read(index, end.orElse(Long.MAX_VALUE), this::download, failures::add))
                 .orElseThrow(() -> new IOException("no member has archived the entries after Raft index " + index));
-        var logs = new ArrayList<>(
-                List.of(MemberLog.ofCommittedEntries(host, ClusterArchive.DIRECTORY, copy, timeline.clusterId(), committed)));
+        var logs = new ArrayList<>(List.of(
+                MemberLog.ofCommittedEntries(host, ClusterArchive.DIRECTORY, copy, timeline.clusterId(), committed)));
         if (end.isEmpty()) {
             logs.addAll(timeline.listEnds(copy, committed, this::download));
         }
@@ -324,7 +324,8 @@ public final class ArchiveReader {
         var logs = new ArrayList<WriteAheadLog>();
         for (var timeline : archive.timelines()) {
             if (timeline.clusterId() == clusterId) {
-                timeline.read(index - 1, index + 1, this::download, failures::add).ifPresent(logs::add);
+                timeline.read(index - 1, index + 1, this::download, failures::add)
+                        .ifPresent(logs::add);
             }
         }
         return logs;

@@ -1,6 +1,5 @@
 package dev.runbook.etcd.cluster.wal;
 
-import dev.runbook.etcd.core.history.ShippedLog;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.engine.runtime.facts.CachingHostQueryClient;
 import dev.runbook.engine.transport.NodeSet;
@@ -15,6 +14,7 @@ import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.core.history.MemberLog;
 import dev.runbook.etcd.core.history.ReplayWindow;
 import dev.runbook.etcd.core.history.ReplayWindowFinder;
+import dev.runbook.etcd.core.history.ShippedLog;
 import dev.runbook.etcd.core.history.UnreachablePointException;
 import dev.runbook.etcd.core.snapshot.SnapshotFile.SnapshotContents;
 import java.io.IOException;
@@ -141,7 +141,8 @@ public final class ClusterLogs {
             var store = shipped.get();
             inUse.replaceAll(log -> prependShippedLog(store, log));
             copies.replaceAll(log -> prependShippedLog(store, log));
-            var copy = Optional.of("shipped").filter(_ -> answer.isReplaced("", Long.toHexString(store.clusterId()), ""));
+            var copy =
+                    Optional.of("shipped").filter(_ -> answer.isReplaced("", Long.toHexString(store.clusterId()), ""));
             (copy.isEmpty() ? inUse : copies).add(store.toMemberLog(copy));
         }
         inUse.addAll(copies);

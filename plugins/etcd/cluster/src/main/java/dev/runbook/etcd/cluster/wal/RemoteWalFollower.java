@@ -1,20 +1,20 @@
 package dev.runbook.etcd.cluster.wal;
 
-import dev.runbook.etcd.core.wal.LogGapException;
-import dev.runbook.etcd.cluster.client.EtcdMemberClient;
-import java.util.Arrays;
-import java.util.List;
-import dev.runbook.etcd.core.wal.CommittedEntryReader;
-import dev.runbook.api.model.HostQueryResult;
-import java.io.IOException;
-import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.action.HostQuery;
-import dev.runbook.etcd.cluster.facts.gather.MemberDataFactCollector;
+import dev.runbook.api.action.NodeUnreachableException;
+import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.engine.transport.Node;
+import dev.runbook.etcd.cluster.client.EtcdMemberClient;
+import dev.runbook.etcd.cluster.facts.gather.MemberDataFactCollector;
+import dev.runbook.etcd.core.wal.CommittedEntryReader;
 import dev.runbook.etcd.core.wal.CommittedEntryReader.EntryConsumer;
 import dev.runbook.etcd.core.wal.CommittedEntryReader.Stop;
+import dev.runbook.etcd.core.wal.LogGapException;
+import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
 
 /**
  * Reads what a running member has appended to its write-ahead log since the last call. Changes nothing on the host, and
@@ -136,7 +136,8 @@ public final class RemoteWalFollower {
 
     private byte[] readBlocks(long first) throws IOException, NodeUnreachableException {
         var path = directory + "/" + segment;
-        if (query(new HostQuery.FileBlocksQuery(path, first, blocks)) instanceof HostQueryResult.BinaryContent content) {
+        if (query(new HostQuery.FileBlocksQuery(path, first, blocks))
+                instanceof HostQueryResult.BinaryContent content) {
             return content.toByteArray();
         }
         throw new IOException(path + " is unreadable or was just purged");

@@ -79,7 +79,8 @@ public final class ReplayWindowFinder {
         var members = snapshot.summary().members().stream().map(Member::id).toList();
         return !members.isEmpty()
                 && cluster.stream()
-                        .anyMatch(log -> !log.isOfMember() || members.contains(new MemberId(log.memberId()))
+                        .anyMatch(log -> !log.isOfMember()
+                                || members.contains(new MemberId(log.memberId()))
                                 || ClusterId.of(members).value() == log.clusterId());
     }
 
@@ -149,8 +150,11 @@ public final class ReplayWindowFinder {
         if (2 * covered >= memberCount && best.endIndex() == best.entries().lastIndex()) {
             return ReplayWindow.End.COMPLETE;
         }
-        // A log with a later term that ends before the snapshot is that of a member which has started again without data.
-        return logs.stream().anyMatch(log -> log.lastSpan().lastIndex() >= appliedIndex && BY_END.compare(log, best.log()) > 0)
+        // A log with a later term that ends before the snapshot is that of a member which has started again without
+        // data.
+        return logs.stream()
+                        .anyMatch(log ->
+                                log.lastSpan().lastIndex() >= appliedIndex && BY_END.compare(log, best.log()) > 0)
                 ? ReplayWindow.End.INCOMPLETE
                 : ReplayWindow.End.UNCONFIRMED;
     }

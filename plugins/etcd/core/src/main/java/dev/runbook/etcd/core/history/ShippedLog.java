@@ -1,8 +1,9 @@
 package dev.runbook.etcd.core.history;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.time.Instant;
+
 /** The committed entries that a store has after one of its backups. The log may be empty. */
 public interface ShippedLog extends MemberLog.Reader {
     /** Returns the URL of the store. */

@@ -1,11 +1,11 @@
 package dev.runbook.etcd.core.wal;
 
-import java.util.ArrayDeque;
-import dev.runbook.etcd.core.store.ProtobufView;
-import java.util.Deque;
-import java.io.IOException;
 import dev.runbook.etcd.core.bbolt.CorruptPageException;
+import dev.runbook.etcd.core.store.ProtobufView;
+import java.io.IOException;
 import java.lang.foreign.MemorySegment;
+import java.util.ArrayDeque;
+import java.util.Deque;
 
 /**
  * Follows a growing write-ahead log, and passes on each entry once that entry is known to be committed. Only the

@@ -1,8 +1,9 @@
 package dev.runbook.etcd.core.wal;
 
+import dev.runbook.etcd.core.store.Crc32c;
 import java.io.IOException;
 import java.io.OutputStream;
-import dev.runbook.etcd.core.store.Crc32c;
+
 /** Writes consecutive committed entries as one segment, which {@link WriteAheadLog} reads as the log of no member. */
 public final class CommittedLogWriter {
     private final OutputStream target;

@@ -1,8 +1,8 @@
 package dev.runbook.etcd.core.wal;
 
+import dev.runbook.api.model.Sha256;
 import dev.runbook.etcd.core.bbolt.MappedMemoryReader;
 import dev.runbook.etcd.core.store.ProtobufView;
-import dev.runbook.api.model.Sha256;
 import java.nio.ByteBuffer;
 
 /** An encoded Raft entry (raft: raftpb/raft.proto). The accessors throw if the message is malformed. */

@@ -1,13 +1,13 @@
 package dev.runbook.etcd.core.wal;
 
-import java.util.ArrayList;
-import java.io.IOException;
-import java.util.List;
-import dev.runbook.etcd.core.store.Crc32c;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.runbook.etcd.core.store.Crc32c;
+import java.io.IOException;
 import java.lang.foreign.MemorySegment;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Covers the orders of records that real members write only within short races. */
@@ -49,7 +49,8 @@ class CommittedEntryReaderTest {
         var data = WalFrame.encodeVarintFields(fields);
         var frame = WalFrame.encodeFrame(type, data, crc);
         crc = Crc32c.extendChecksum(crc, data);
-        assertThat(reader.read(MemorySegment.ofArray(frame), this::record).bytes()).isEqualTo(frame.length);
+        assertThat(reader.read(MemorySegment.ofArray(frame), this::record).bytes())
+                .isEqualTo(frame.length);
     }
 
     private void record(RaftEntry entry) {

@@ -269,7 +269,8 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
         }
         var shipped = backup.flatMap(LatestBackup::shipped)
                 .flatMap(LatestBackup.ShippedPeriods::continuation)
-                .filter(window -> window.lastRevision() > survivor.map(RecoverySource::revision).orElse(0L));
+                .filter(window -> window.lastRevision()
+                        > survivor.map(RecoverySource::revision).orElse(0L));
         if (steps.isEmpty() && shipped.isPresent()) {
             steps.add(buildReplayStep(
                     "Replay the shipped log, which ends at " + shipped.get().end() + ", onto the latest backup.",

@@ -1,7 +1,5 @@
 package dev.runbook.etcd.doctor.evidence;
 
-import dev.runbook.etcd.backup.catalog.StoredLog;
-import dev.runbook.etcd.cluster.archive.RecoverableWindow;
 import dev.runbook.engine.crypto.AgeDecryptionKeys;
 import dev.runbook.etcd.backup.BackupManifest;
 import dev.runbook.etcd.backup.actions.BackupTarget;
@@ -10,6 +8,8 @@ import dev.runbook.etcd.backup.catalog.BackupAccess;
 import dev.runbook.etcd.backup.catalog.BackupContinuity;
 import dev.runbook.etcd.backup.catalog.BackupFinder;
 import dev.runbook.etcd.backup.catalog.BackupLocation;
+import dev.runbook.etcd.backup.catalog.StoredLog;
+import dev.runbook.etcd.cluster.archive.RecoverableWindow;
 import dev.runbook.etcd.cluster.datadir.DataConflict;
 import dev.runbook.etcd.cluster.datadir.RecoverySource;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
@@ -75,7 +75,8 @@ public record LatestBackup(
             }
             var log = StoredLog.read(store, access.readAllowedSigners(), Instant.now());
             log.checkNewestPieces(store, StoredLog.CHECKED_BYTES);
-            var all = new ArrayList<>(List.of(of(location.store(), found.backup(), keyOptions).withLog(log, found.backup())));
+            var all = new ArrayList<>(
+                    List.of(of(location.store(), found.backup(), keyOptions).withLog(log, found.backup())));
             for (var name : found.uncontinued()) {
                 var selector = new BackupLocation.BackupSelector.BackupNameSelector(name, BackupTarget.SNAPSHOT);
                 var earlier = BackupFinder.findBackup(store, selector, access.readAllowedSigners(), Instant.now());
@@ -100,7 +101,9 @@ public record LatestBackup(
                 snapshot.stream()
                         .flatMap(content -> content.members().stream())
                         .flatMap(member -> member.peerUrls().stream())
-                        .toList(), keyOptions, Optional.empty());
+                        .toList(),
+                keyOptions,
+                Optional.empty());
     }
 
     private LatestBackup withLog(StoredLog log, Backup backup) {
@@ -108,7 +111,9 @@ public record LatestBackup(
                 log.listPeriods().stream().map(StoredLog.Period::window).toList(),
                 log.findPeriod(backup).map(StoredLog.Period::window),
                 log.listWarnings());
-        return log.isEmpty() ? this : new LatestBackup(location, taken, data, cluster, peerUrls, keyOptions, Optional.of(periods));
+        return log.isEmpty()
+                ? this
+                : new LatestBackup(location, taken, data, cluster, peerUrls, keyOptions, Optional.of(periods));
     }
 
     public RecoverySource toSource() {

@@ -529,7 +529,8 @@ final class SampleCluster {
                 DataFingerprint.ofRevision("c1", revision),
                 Optional.empty(),
                 List.of("https://10.0.0.1:2380"),
-                List.of("--identity", "key.txt"), Optional.empty()));
+                List.of("--identity", "key.txt"),
+                Optional.empty()));
         return this;
     }
 

@@ -1,12 +1,5 @@
 package dev.runbook.etcd.operations.restore;
 
-import dev.runbook.etcd.core.history.ShippedLog;
-import java.io.ByteArrayInputStream;
-import java.util.Collections;
-import dev.runbook.etcd.backup.bundle.HostFileTarArchive;
-import dev.runbook.etcd.cluster.facts.PeerUrls;
-import dev.runbook.etcd.core.history.ReplayWindowFinder;
-import java.time.Instant;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.ControllerFileAccess;
@@ -15,10 +8,12 @@ import dev.runbook.engine.formats.text.OutputStyle;
 import dev.runbook.engine.runtime.facts.FactProvider.UnfulfilledRequestException;
 import dev.runbook.engine.runtime.text.ControlCharacterEscaper;
 import dev.runbook.engine.transport.NodeSet;
+import dev.runbook.etcd.backup.bundle.HostFileTarArchive;
 import dev.runbook.etcd.cluster.client.EtcdMemberClient;
 import dev.runbook.etcd.cluster.client.MemberUnreachableException;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.HostFacts;
+import dev.runbook.etcd.cluster.facts.PeerUrls;
 import dev.runbook.etcd.cluster.planning.SuggestedCommands;
 import dev.runbook.etcd.cluster.snapshot.BackupResolver;
 import dev.runbook.etcd.cluster.snapshot.CachingSnapshotReader;
@@ -30,16 +25,21 @@ import dev.runbook.etcd.core.history.LogClock;
 import dev.runbook.etcd.core.history.LoggedChange;
 import dev.runbook.etcd.core.history.RecoveryTarget;
 import dev.runbook.etcd.core.history.ReplayWindow;
+import dev.runbook.etcd.core.history.ReplayWindowFinder;
+import dev.runbook.etcd.core.history.ShippedLog;
 import dev.runbook.etcd.core.history.UnreachablePointException;
 import dev.runbook.etcd.core.identity.ClusterId;
 import dev.runbook.etcd.core.identity.MemberId;
 import dev.runbook.etcd.core.identity.PeerUrl;
 import dev.runbook.etcd.core.store.MvccKeyValue;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -57,14 +57,14 @@ final class ReplayFactCollector {
     private final List<Problem> problems = new ArrayList<>();
     private final BackupResolver backups;
     private Optional<String> image = Optional.empty();
- private boolean isEndedHistory;
+    private boolean isEndedHistory;
 
     private ReplayFactCollector(NodeSet fleet, ClusterFacts cluster, ControllerFileAccess files) {
         this.fleet = fleet;
         this.cluster = cluster;
         this.files = files;
         this.snapshots = CachingSnapshotReader.of(files);
- this.backups = BackupResolver.of(files.remote());
+        this.backups = BackupResolver.of(files.remote());
     }
 
     static ReplayFacts collect(
@@ -136,7 +136,9 @@ final class ReplayFactCollector {
     }
 
     private boolean isShipped(Path backup, RecoveryTarget target) throws IOException {
-        return backups.findShippedLog(backup, target).filter(ShippedLog::hasTarget).isPresent();
+        return backups.findShippedLog(backup, target)
+                .filter(ShippedLog::hasTarget)
+                .isPresent();
     }
 
     /** Replays onto the first of some backups. The host files come from the first backup that has any. */
@@ -151,9 +153,10 @@ final class ReplayFactCollector {
         var shipped = backups.findShippedLog(snapshot, request.until());
         // After a later history has begun, the hosts may have other writes under the same IDs and revisions.
         isEndedHistory = shipped.isPresent()
-                && shipped.get().findLaterHistory()
-                        .isPresent() && shipped.get().hasTarget();
-        var window = shipped.isPresent() && (isEndedHistory || backups.shouldUseOnlyShippedLog()) ? ReplayWindowFinder.find(
+                && shipped.get().findLaterHistory().isPresent()
+                && shipped.get().hasTarget();
+        var window = shipped.isPresent() && (isEndedHistory || backups.shouldUseOnlyShippedLog())
+                ? ReplayWindowFinder.find(
                         snapshots.contents(snapshot), List.of(shipped.get().toMemberLog(Optional.empty())), 1)
                 : logs.findWindow(snapshots.contents(snapshot), shipped);
         long index = window.locate(request.until());
@@ -169,9 +172,10 @@ final class ReplayFactCollector {
                 checks.checkEnd(index).ifPresent(problems::add);
             }
             var archives = readHostArchives(hostFiles);
-            checks.checkKeys(archives, snapshots.describeOrigin(hostFiles), index).ifPresent(problems::add);
+            checks.checkKeys(archives, snapshots.describeOrigin(hostFiles), index)
+                    .ifPresent(problems::add);
             image = cluster.members().isEmpty() ? ShippedLogChecks.findEtcdImage(archives) : Optional.empty();
-            
+
             failures.addAll(shipped.get().failures());
         }
         checkSource(window, request.until());
@@ -212,7 +216,6 @@ final class ReplayFactCollector {
                     case RecoveryTarget.Latest _, RecoveryTarget.TimeWithoutOffset _ -> true;
                 })
                 .sorted(Comparator.comparing(backup -> answer.isReplaced("", backup.clusterId(), "")))
-                
                 .toList();
         return earlier.isEmpty() ? List.of(all.getLast()) : earlier;
     }
@@ -228,7 +231,9 @@ final class ReplayFactCollector {
                                     + " snapshot")
                     .asWarning());
         }
-        if (target instanceof RecoveryTarget.Latest && !backups.shouldUseOnlyShippedLog() && streamServingHosts(window).findAny().isPresent()) {
+        if (target instanceof RecoveryTarget.Latest
+                && !backups.shouldUseOnlyShippedLog()
+                && streamServingHosts(window).findAny().isPresent()) {
             problems.add(Problem.onCommandLine(
                     ReplayFacts.SERVING_CODE,
                     "the cluster still has a leader, so `latest` lacks every write that the cluster acknowledges after revision "
@@ -236,7 +241,9 @@ final class ReplayFactCollector {
                     "to keep every write, stop etcd on every member and repeat the command. For a static pod, stop the kubelet and then the container, and leave the manifest in place. To accept the loss of all later writes, pass -e until="
                             + window.lastRevision()));
         }
-        if (target instanceof RecoveryTarget.Latest && window.end() == ReplayWindow.End.UNCONFIRMED && !ShippedLogChecks.isShipped(window)) {
+        if (target instanceof RecoveryTarget.Latest
+                && window.end() == ReplayWindow.End.UNCONFIRMED
+                && !ShippedLogChecks.isShipped(window)) {
             problems.add(Problem.onCommandLine(
                             "too-few-logs",
                             "fewer than half of the members have a readable log, so writes that never reached "
@@ -269,7 +276,9 @@ final class ReplayFactCollector {
                             + revision,
                     "use another snapshot of this cluster");
         }
-        var peerUrls = ShippedLogChecks.isShipped(window) ? selectPeerUrls(snapshot) : cluster.of(window.source().host()).member().orElseThrow().peerUrls();
+        var peerUrls = ShippedLogChecks.isShipped(window)
+                ? selectPeerUrls(snapshot)
+                : cluster.of(window.source().host()).member().orElseThrow().peerUrls();
         var log = files.remote().writePrivateFile("replay.wal", new byte[0]);
         window.writeReplayLog(
                 index, MemberId.of(peerUrls.stream().map(PeerUrl::new).toList(), ReplayFacts.TOKEN), log);
@@ -282,7 +291,8 @@ final class ReplayFactCollector {
                 notes.stream()
                         .map(note -> ControlCharacterEscaper.escapeLine(note, OutputStyle.PLAIN))
                         .toList(),
-                List.copyOf(problems), image);
+                List.copyOf(problems),
+                image);
     }
 
     /** Returns the peer URLs of a member in a snapshot, preferably of one that is on the hosts. */
@@ -351,7 +361,8 @@ final class ReplayFactCollector {
                 .filter(host -> host.findMemberStatusIfLeaderKnown()
                         .filter(status -> status.clusterId().equals(clusterId))
                         // Reinstalled hosts found an empty cluster with the old ID.
-                        .filter(status -> !ShippedLogChecks.isShipped(window) || status.revision() >= window.firstRevision())
+                        .filter(status ->
+                                !ShippedLogChecks.isShipped(window) || status.revision() >= window.firstRevision())
                         .isPresent());
     }
 

@@ -1,11 +1,11 @@
 package dev.runbook.etcd.operations.restore;
 
-import java.util.Optional;
 import dev.runbook.api.facts.PluginFacts;
 import dev.runbook.api.model.Problem;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** The replays that the steps of a plan have requested. */
 record ReplayFacts(Map<ReplayRequest, Replay> replays) implements PluginFacts {
@@ -40,5 +40,5 @@ record ReplayFacts(Map<ReplayRequest, Replay> replays) implements PluginFacts {
             long digest,
             List<String> notes,
             List<Problem> problems,
- Optional<String> image) {}
+            Optional<String> image) {}
 }

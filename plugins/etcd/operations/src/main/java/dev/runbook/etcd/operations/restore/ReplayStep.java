@@ -1,7 +1,5 @@
 package dev.runbook.etcd.operations.restore;
 
-import dev.runbook.etcd.backup.bundle.RestoredFileValidator;
-import dev.runbook.etcd.core.config.startup.EtcdVersion;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.FileAction;
 import dev.runbook.api.action.TransferAction;
@@ -17,6 +15,7 @@ import dev.runbook.api.step.StepConditions;
 import dev.runbook.api.step.StepConditions.StepCategory;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.api.step.StepPlan;
+import dev.runbook.etcd.backup.bundle.RestoredFileValidator;
 import dev.runbook.etcd.cluster.binaries.EtcdServerBinary;
 import dev.runbook.etcd.cluster.binaries.SnapshotRestoreBinary;
 import dev.runbook.etcd.cluster.checks.RestorePreflightErrors;
@@ -31,6 +30,7 @@ import dev.runbook.etcd.cluster.snapshot.BackupResolver;
 import dev.runbook.etcd.cluster.snapshot.SnapshotFacts;
 import dev.runbook.etcd.cluster.snapshot.SnapshotFileChecks;
 import dev.runbook.etcd.cluster.snapshot.SnapshotReader;
+import dev.runbook.etcd.core.config.startup.EtcdVersion;
 import dev.runbook.etcd.core.history.RecoveryTarget;
 import dev.runbook.etcd.core.identity.InitialCluster;
 import dev.runbook.etcd.core.identity.PeerUrl;
@@ -169,7 +169,8 @@ public final class ReplayStep extends ControlPlaneStep<ReplayStep.Parameters> {
     }
 
     private static int computeHostScore(HostFacts host, ReplayFacts.Replay replay) {
-        return findRestoreTool(host, replay).isPresent() && findServer(host, replay).isPresent()
+        return findRestoreTool(host, replay).isPresent()
+                        && findServer(host, replay).isPresent()
                 ? Math.max(1, LeastDisruptiveHostSelector.computeHostPriority(host))
                 : LeastDisruptiveHostSelector.NONE;
     }
@@ -177,7 +178,8 @@ public final class ReplayStep extends ControlPlaneStep<ReplayStep.Parameters> {
     private static Optional<SnapshotRestoreBinary> findRestoreTool(HostFacts host, ReplayFacts.Replay replay) {
         return host.member().isPresent()
                 ? SnapshotRestoreBinary.find(host, host.member().get())
-                : findVersion(host, replay).flatMap(version -> SnapshotRestoreBinary.find(host, replay.image(), version));
+                : findVersion(host, replay)
+                        .flatMap(version -> SnapshotRestoreBinary.find(host, replay.image(), version));
     }
 
     private static Optional<SnapshotRestoreBinary> findServer(HostFacts host, ReplayFacts.Replay replay) {
@@ -236,7 +238,7 @@ public final class ReplayStep extends ControlPlaneStep<ReplayStep.Parameters> {
 
         private List<Action> listActions(SnapshotRestoreBinary tool, SnapshotRestoreBinary server) {
             var log = context.files().read(replay.log()).orElseThrow();
-            
+
             var scratch = new RemoteTemporaryDirectory(
                     parameters.workDir(), context.run().id());
             long memory = snapshot.size() + MEMORY_PER_LOG_BYTE * log.size() + TemporaryMemberResources.MEMORY;

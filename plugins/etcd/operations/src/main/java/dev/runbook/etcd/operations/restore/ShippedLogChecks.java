@@ -1,29 +1,29 @@
 package dev.runbook.etcd.operations.restore;
 
-import java.nio.charset.StandardCharsets;
-import java.util.Optional;
-import dev.runbook.etcd.core.encryption.EncryptionPrefix;
-import dev.runbook.etcd.core.config.StaticPodManifest;
-import dev.runbook.etcd.core.history.UnreachablePointException;
-import dev.runbook.etcd.core.bbolt.MappedMemoryReader;
-import dev.runbook.engine.formats.text.OutputStyle;
-import java.time.temporal.ChronoUnit;
-import dev.runbook.etcd.core.encryption.EncryptionConfiguration;
-import java.time.Instant;
-import dev.runbook.engine.formats.text.Durations;
-import java.util.ArrayList;
-import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
-import dev.runbook.etcd.core.config.MemberConfigException;
 import dev.runbook.api.model.Problem;
-import java.util.List;
-import dev.runbook.etcd.core.history.ShippedLog;
+import dev.runbook.engine.formats.text.Durations;
+import dev.runbook.engine.formats.text.OutputStyle;
 import dev.runbook.engine.runtime.text.ControlCharacterEscaper;
 import dev.runbook.etcd.backup.bundle.HostFileTarArchive;
-import dev.runbook.etcd.core.history.LoggedChange;
 import dev.runbook.etcd.cluster.model.KubeadmFiles;
+import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
+import dev.runbook.etcd.core.bbolt.MappedMemoryReader;
+import dev.runbook.etcd.core.config.MemberConfigException;
+import dev.runbook.etcd.core.config.StaticPodManifest;
+import dev.runbook.etcd.core.encryption.EncryptionConfiguration;
+import dev.runbook.etcd.core.encryption.EncryptionPrefix;
 import dev.runbook.etcd.core.history.LogClock;
+import dev.runbook.etcd.core.history.LoggedChange;
 import dev.runbook.etcd.core.history.ReplayWindow;
+import dev.runbook.etcd.core.history.ShippedLog;
+import dev.runbook.etcd.core.history.UnreachablePointException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 
 /** Checks a replay of a backup whose store has a shipped log. The entries may still come from the hosts. */
 record ShippedLogChecks(ShippedLog shipped, ReplayWindow window) {
@@ -33,8 +33,9 @@ record ShippedLogChecks(ShippedLog shipped, ReplayWindow window) {
 
     /** Throws if the store shows later writes than the given last entry. Otherwise returns the age of a shipped end. */
     Optional<Problem> checkEnd(long index) throws UnreachablePointException {
-        var later = shipped.findLaterHistory().filter(_ -> isShipped(window) || window.end() != ReplayWindow.End.COMPLETE);
- if (shipped.hasEntriesAfter(index) || later.isPresent()) {
+        var later =
+                shipped.findLaterHistory().filter(_ -> isShipped(window) || window.end() != ReplayWindow.End.COMPLETE);
+        if (shipped.hasEntriesAfter(index) || later.isPresent()) {
             var causes = shipped.failures().isEmpty() ? "" : " (" + String.join("; ", shipped.failures()) + ")";
             throw new UnreachablePointException(
                     UnreachablePointException.Reason.OUTSIDE_WINDOW,
@@ -86,12 +87,14 @@ record ShippedLogChecks(ShippedLog shipped, ReplayWindow window) {
                 }
             }
         });
-        return unreadable.stream().findFirst().map(change -> Problem.onCommandLine(
-                        "keys-older-than-log",
-                        "the encryption keys in " + backup + " can read the data only up to revision "
-                                + (change.revision() - 1),
-                        "if the hosts do not have the newer key, pass -e until=" + (change.revision() - 1))
-                .asWarning());
+        return unreadable.stream()
+                .findFirst()
+                .map(change -> Problem.onCommandLine(
+                                "keys-older-than-log",
+                                "the encryption keys in " + backup + " can read the data only up to revision "
+                                        + (change.revision() - 1),
+                                "if the hosts do not have the newer key, pass -e until=" + (change.revision() - 1))
+                        .asWarning());
     }
 
     static Optional<String> findEtcdImage(List<HostFileTarArchive> archives) {
