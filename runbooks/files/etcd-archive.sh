@@ -678,7 +678,8 @@ find_corrupt_page() {
     base64 -w $((4 * page_size)) | awk -v page_size="$page_size" '
         function read_byte(at,    digit) {
             digit = int(at * 4 / 3) + 1
-            return int((digits[substr($0, digit, 1)] * 64 + digits[substr($0, digit + 1, 1)]) / 4 ^ (2 - at % 3)) % 256
+            # The awk of BusyBox may lack the operator for powers.
+            return int((digits[substr($0, digit, 1)] * 64 + digits[substr($0, digit + 1, 1)]) / (at % 3 == 0 ? 16 : at % 3 == 1 ? 4 : 1)) % 256
         }
         function read(offset, size,    value) {
             while (size--) value = value * 256 + read_byte(page % 3 * page_size + offset + size)

@@ -25,6 +25,7 @@ import dev.runbook.cli.manual.CompletionCommand;
 import dev.runbook.cli.manual.ManPageCommand;
 import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.Mixins;
+import dev.runbook.cli.options.SudoLogOption;
 import dev.runbook.cli.prove.SimulateFailuresCommand;
 import dev.runbook.cli.runs.ResumeCommand;
 import dev.runbook.cli.runs.RevertCommand;
@@ -273,6 +274,7 @@ public final class Main implements Runnable {
                 return ExitCode.DONE.number();
             }
             installInvocation(last.getCommandSpec());
+            environment.hosts().setSudoLogPolicy(SudoLogOption.choosePolicy(environment, last.getCommandSpec()));
             var discoveryFailure = DiscoveredInventories.replaceHosts(environment, last.getCommandSpec());
             if (discoveryFailure.isPresent()) {
                 return discoveryFailure.get().number();

@@ -74,7 +74,7 @@ record SshLoginSettings(List<ConnectionVariable> variables, Map<String, String> 
                                 "")));
         for (var text : assignments) {
             var equals = text.indexOf('=');
-            if (!text.startsWith("ansible_") || equals < 0) {
+            if (!(text.startsWith("ansible_") || text.startsWith(InventoryHost.ALLOW_VARIABLE + "=")) || equals < 0) {
                 throw new UsageException("-e " + text.replaceAll("=.*", "=...")
                         + " is not a connection variable; use -e ansible_NAME=VALUE, such as ansible_port=2222");
             }

@@ -11,6 +11,7 @@ import dev.runbook.cli.options.RunbookTargetOptions;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.language.RunbookLoader;
+import dev.runbook.engine.transport.SudoLogException;
 import dev.runbook.etcd.doctor.diagnosis.Cause;
 import dev.runbook.etcd.doctor.reports.DiagnosisJsonMapper;
 import dev.runbook.etcd.doctor.rounds.DoctorSession;
@@ -35,7 +36,9 @@ public final class RefusedRunDiagnosis {
     /** Diagnoses the cluster if a problem concerns its health, and prints the diagnosis if it has found a cause. */
     public static void printIfClusterIsUnhealthy(
             Terminal terminal, List<Problem> problems, RunbookOptions options, ConnectionOptions connections) {
+        // A diagnosis would read the keys that the refusal has kept out of sudo's log.
         if (connections.simulate()
+                || problems.stream().anyMatch(problem -> problem.code().equals(SudoLogException.CODE))
                 || problems.stream().noneMatch(problem -> problem.isError() && HEALTH_CODES.contains(problem.code()))) {
             return;
         }

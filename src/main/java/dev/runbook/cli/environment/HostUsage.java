@@ -1,6 +1,7 @@
 package dev.runbook.cli.environment;
 
 import dev.runbook.engine.transport.NodeSet;
+import dev.runbook.engine.transport.SudoLogPolicy;
 import dev.runbook.engine.transport.ssh.SshConnectionPool;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -10,10 +11,20 @@ public final class HostUsage {
     private final Queue<NodeSet> connections = new ConcurrentLinkedQueue<>();
     private final SshConnectionPool pool = SshConnectionPool.create();
     private volatile boolean mayHaveChanged;
+    private volatile SudoLogPolicy sudoLogPolicy = SudoLogPolicy.REFUSE;
 
     /** Returns the pool through which all phases of the command connect. */
     public SshConnectionPool pool() {
         return pool;
+    }
+
+    /** Returns the policy that the command line sets for all hosts, in all phases of the command. */
+    public SudoLogPolicy sudoLogPolicy() {
+        return sudoLogPolicy;
+    }
+
+    public void setSudoLogPolicy(SudoLogPolicy policy) {
+        sudoLogPolicy = policy;
     }
 
     /** Records that a host or a run's journal may have been changed. Call immediately before the first change. */

@@ -39,10 +39,14 @@ public record CliHostConnector(ConnectionOptions options, boolean allowsNewHostK
 
     /** Creates the host connections with a sudo password that the caller has already read. */
     public NodeSet open(List<InventoryHost> hosts, Optional<SensitiveString> password) throws UsageException {
-        return isSimulated(hosts)
-                ? new NodeSet(RecordedClusterFactory.createSimulatedCluster(hosts, options.facts())
-                        .asNodes())
-                : options.environment().hosts().track(createConnector(password).open(hosts));
+        if (isSimulated(hosts)) {
+            return new NodeSet(RecordedClusterFactory.createSimulatedCluster(hosts, options.facts())
+                    .asNodes());
+        }
+        var nodes =
+                options.environment().hosts().track(createConnector(password).open(hosts));
+        nodes.relaxSudoLogPolicy(options.environment().hosts().sudoLogPolicy());
+        return nodes;
     }
 
     @Override

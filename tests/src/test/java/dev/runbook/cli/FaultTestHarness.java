@@ -12,6 +12,7 @@ import dev.runbook.cli.testing.RunbookText;
 import dev.runbook.cli.testing.RunningCommand;
 import dev.runbook.fleet.LoginAccount;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -42,6 +43,11 @@ public record FaultTestHarness(ControlPlane controlPlane, Path snapshot, String 
     }
 
     public void assertFailsAndRollsBack(InjectedFault fault, Path directory) {
+        var _ = assertFailsAndRollsBack(fault, directory, controlPlane.connectionArguments(LoginAccount.ROOT));
+    }
+
+    /** Like {@link #assertFailsAndRollsBack(InjectedFault, Path)}, with the given inventory and options. */
+    CliResult assertFailsAndRollsBack(InjectedFault fault, Path directory, List<String> options) {
         var node = controlPlane.fleet().node(fault.host());
         controlPlane.awaitSettled();
         var runbook = fault.runbook().apply(runbook()).writeTo(directory);
@@ -49,8 +55,10 @@ public record FaultTestHarness(ControlPlane controlPlane, Path snapshot, String 
         fault.prepare().accept(node);
         CliResult result;
         try {
-            result = new CliRunner(directory.resolve("state"))
-                    .run(controlPlane.applyArguments(runbook, LoginAccount.ROOT, "snapshot=" + snapshot, "--timings"));
+            var arguments = new ArrayList<>(
+                    List.of("apply", runbook.toString(), "-e", "snapshot=" + snapshot, "-y", "--timings"));
+            arguments.addAll(options);
+            result = new CliRunner(directory.resolve("state")).run(arguments);
         } finally {
             fault.repair().accept(node);
         }
@@ -62,6 +70,7 @@ public record FaultTestHarness(ControlPlane controlPlane, Path snapshot, String 
                 .contains(fault.expectedOutput());
         state.assertUnchanged(controlPlane);
         assertThat(controlPlane.objectPresence(after)).isEqualTo(controlPlane.sameForAllNodes(true));
+        return result;
     }
 
     /** Asserts that a restore rolls back after external interference, which is timed by the run's events. */

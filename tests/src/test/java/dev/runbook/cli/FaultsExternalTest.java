@@ -10,8 +10,11 @@ import dev.runbook.cli.testing.FleetGuard;
 import dev.runbook.cli.testing.NodeFiles;
 import dev.runbook.fleet.DebianSuite;
 import dev.runbook.fleet.LoginAccount;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -110,8 +113,24 @@ public class FaultsExternalTest {
 
     @Test
     @Tag("smoke")
-    void rollsBackRestoreWhenMemberFailsToStart(@TempDir Path directory) {
-        harness.assertFailsAndRollsBack(corruptDatabaseFault(), directory);
+    void rollsBackRestoreWhenMemberFailsToStart(@TempDir Path directory) throws IOException {
+        try (var hosts = HardenedHosts.create(harness.controlPlane().fleet(), directory)) {
+            var options = new ArrayList<>(hosts.connectionArguments());
+            options.addAll(List.of("-e", "allow=sudo-io-log"));
+            var result = harness.assertFailsAndRollsBack(corruptDatabaseFault(), directory, options);
+            assertThat(result.stderr()).contains("warning[sudo-command-timeout]");
+            assertThat(hosts.countLoginsAtJumpHost()).isEqualTo(1);
+
+            var program = new CliRunner(directory.resolve("state"));
+            var plan = new ArrayList<>(List.of("plan", "restore", "-e", "snapshot=" + harness.snapshot()));
+            plan.addAll(hosts.connectionArguments());
+            assertThat(program.run(plan).expect(ExitCode.PREFLIGHT).stderr())
+                    .contains("error[sudo-io-log]", "log_input");
+            var doctor = new ArrayList<>(List.of("doctor", "--duration", "0s"));
+            doctor.addAll(hosts.connectionArguments());
+            assertThat(program.run(doctor).expect(ExitCode.CHANGES).stdout())
+                    .contains("log_input", "restores are refused");
+        }
     }
 
     @Test

@@ -274,8 +274,14 @@ class HintsTest {
                 "start_time",
                 "stop_time",
                 "sshd_config",
-                // An option of sudo.
+                // Options of sudo.
                 "log_input",
+                "log_output",
+                "log_stdin",
+                "log_stdout",
+                "log_servers",
+                "use_pty",
+                "command_timeout",
                 // Ansible variables that are not in the inventory schema.
                 "ansible_become_exe",
                 "ansible_become_flags",

@@ -100,6 +100,9 @@ public sealed interface Effect {
     /** Uses the controller's credentials for another system. A plan that was read from a host is not trusted with them. */
     record UsesControllerCredentials() implements Effect {}
 
+    /** The action sends the host a secret that is not an input of the run, such as a key that it has generated. */
+    record SendsSecret() implements Effect {}
+
     /** Gives the path of a {@link PathEffect} of the same action a mode, an owner or a group. */
     record SetsAttributes(RequestedFileAttributes attributes) implements Effect {}
 

@@ -55,6 +55,7 @@ import dev.runbook.engine.runtime.execute.RunExecutor;
 import dev.runbook.engine.runtime.execute.RunOutcome;
 import dev.runbook.engine.runtime.execute.RunOwnershipTransfer;
 import dev.runbook.engine.runtime.execute.ServiceHolds;
+import dev.runbook.engine.runtime.execute.SessionCheck;
 import dev.runbook.engine.runtime.execute.StageSource;
 import dev.runbook.engine.runtime.execute.UnknownOutcomeAction;
 import dev.runbook.engine.runtime.journal.JournalFile;
@@ -67,6 +68,7 @@ import dev.runbook.engine.runtime.planfile.SavedPlan;
 import dev.runbook.engine.runtime.text.MultiHostOutputLine;
 import dev.runbook.engine.transport.NodeLockRequest;
 import dev.runbook.engine.transport.NodeSet;
+import dev.runbook.engine.transport.SudoLogPolicy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Clock;
@@ -422,7 +424,9 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
      */
     public Optional<NodeSet> connect(PreviousRun run, RunbookLoadRequest inventory, PlanListener listener)
             throws UsageException {
-        return new PreviousRunConnector(context()).connect(run, inventory, listener);
+        var fleet = new PreviousRunConnector(context()).connect(run, inventory, listener);
+        fleet.ifPresent(new RecordedArguments(run.startEvent().call().inputs())::applySudoLogPolicy);
+        return fleet;
     }
 
     /**
@@ -569,6 +573,10 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
             run.releaseDirectoryLock();
             throw new UsageException("run " + run.runId() + " has already finished; there is nothing to do");
         }
+
+        if (!goesForward) {
+            fleet.relaxSudoLogPolicy(SudoLogPolicy.REPORT);
+        }
         var events = new ArrayList<>(run.events());
         run.setSecrets(run.secrets().with(HiddenText.load(store, run.runId()).toSecrets()));
         if (goesForward) {
@@ -587,6 +595,7 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
         deleteUnusableResults(run.runId(), events);
         new AbandonedRunTracker(store).markRunsOverwrittenBy(result, events, fleet, listener::onNotice);
         reportOmittedSteps(run, events, listener);
+        new SessionCheck(fleet).describeUnacceptedLogs().forEach(listener::onNotice);
         runFinallySection(result, run.startEvent().call(), run.secrets(), listener);
         new RunRetention(catalog, store, clock).removeExpiredRuns(result, events, fleet, listener::onNotice);
         return result;

@@ -3,6 +3,7 @@ package dev.runbook.engine.language;
 import dev.runbook.engine.language.CommandLineValues.ProvidedValue;
 import dev.runbook.engine.language.RunbookLoadRequest.InputArgument;
 import dev.runbook.engine.language.inventory.source.InvocationEnvironment;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -18,6 +19,9 @@ public final class AllowedProblems {
 
     /** The code of a value that has changed since a task read it. Only a resume accepts this code. */
     public static final String READ_CHANGED = "read-changed";
+
+    /** The code of a host whose sudo records confidential data. Every run and every resume accepts this code. */
+    public static final String SUDO_IO_LOG = "sudo-io-log";
 
     public static final String NAME = "allow";
 
@@ -37,7 +41,9 @@ public final class AllowedProblems {
 
     /** Returns whether a value from the command line is meant only for the engine, and so needs no declared input. */
     static boolean isForEngine(String name, ProvidedValue provided) {
-        return name.equals(NAME) && listCodes(provided).equals(List.of(LOGIN_CLOSED));
+        return name.equals(NAME)
+                && !listCodes(provided).isEmpty()
+                && Arrays.asList(LOGIN_CLOSED, SUDO_IO_LOG).containsAll(listCodes(provided));
     }
 
     /** Returns whether an argument sets {@link #NAME} only for the engine, and so must not set a playbook's variable. */

@@ -234,6 +234,27 @@ public interface Node extends HostConnection, AutoCloseable {
         return false;
     }
 
+    /** Returns the settings that the latest session has reported, without a request. */
+    default SessionLimits sessionLimits() {
+        return SessionLimits.NONE;
+    }
+
+    default SudoLogPolicy sudoLogPolicy() {
+        return SudoLogPolicy.REFUSE;
+    }
+
+    /** Sets the policy for sudo's I/O log, unless the current policy is less strict. */
+    default void relaxSudoLogPolicy(SudoLogPolicy policy) {}
+
+    /**
+     * Throws the {@link SudoLogException} with which this node would refuse the actions. Every batch, query and transfer
+     * is checked anyway, so this method only lets a command refuse before it changes anything.
+     */
+    default void checkSudoLog(List<Action> actions) throws NodeUnreachableException {}
+
+    /** Like {@link #checkSudoLog}, for a caller that will read the confidential {@code data} from the host. */
+    default void checkSudoLogBeforeReading(String data) throws NodeUnreachableException {}
+
     /** Fails the running action and skips the rest of the batch. May be called from any thread. */
     void cancel();
 

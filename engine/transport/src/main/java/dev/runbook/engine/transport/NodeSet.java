@@ -74,6 +74,10 @@ public record NodeSet(SequencedMap<String, Node> nodes) implements AutoCloseable
         return findVirtualClock().isPresent();
     }
 
+    public void relaxSudoLogPolicy(SudoLogPolicy policy) {
+        nodes.values().forEach(node -> node.relaxSudoLogPolicy(policy));
+    }
+
     public void cancel() {
         cancel(nodes.keySet());
     }

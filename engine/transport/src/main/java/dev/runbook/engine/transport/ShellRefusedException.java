@@ -2,8 +2,8 @@ package dev.runbook.engine.transport;
 
 import dev.runbook.api.action.NodeUnreachableException;
 
-/** Thrown when the connection works, but sudo or the login shell has refused to start our shell. */
-public final class ShellRefusedException extends NodeUnreachableException {
+/** Thrown when the connection works, but sudo or the login shell has refused to start our shell, or the shell must not be used. */
+public sealed class ShellRefusedException extends NodeUnreachableException permits SudoLogException {
     private final boolean concernsPassword;
 
     public ShellRefusedException(String summary, String advice, boolean concernsPassword) {

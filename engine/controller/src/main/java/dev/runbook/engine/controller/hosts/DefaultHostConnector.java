@@ -7,6 +7,8 @@ import dev.runbook.engine.language.catalog.Catalog;
 import dev.runbook.engine.language.inventory.InventoryHost;
 import dev.runbook.engine.transport.Node;
 import dev.runbook.engine.transport.NodeSet;
+import dev.runbook.engine.transport.SudoLogException;
+import dev.runbook.engine.transport.SudoLogPolicy;
 import dev.runbook.engine.transport.factory.NodeFactory;
 import dev.runbook.engine.transport.factory.TransportExtension;
 import dev.runbook.engine.transport.local.LocalEnvironment;
@@ -69,11 +71,13 @@ public record DefaultHostConnector(
         var factory = new NodeFactory(ssh, pool, shell, createServiceFactories().toArray(HostService.Factory[]::new));
         var nodes = new LinkedHashMap<String, Node>();
         for (var host : hosts) {
-            nodes.put(
-                    host.name(),
-                    host.isImplicitLocalhost()
-                            ? factory.createLocalhostNode(host.name(), localhostDirectory)
-                            : factory.createNode(host.name(), withSudoPassword(host.connection(), sudoPassword)));
+            var node = host.isImplicitLocalhost()
+                    ? factory.createLocalhostNode(host.name(), localhostDirectory)
+                    : factory.createNode(host.name(), withSudoPassword(host.connection(), sudoPassword));
+            if (host.allowsProblem(SudoLogException.CODE)) {
+                node.relaxSudoLogPolicy(SudoLogPolicy.ACCEPT);
+            }
+            nodes.put(host.name(), node);
         }
         return new NodeSet(nodes);
     }

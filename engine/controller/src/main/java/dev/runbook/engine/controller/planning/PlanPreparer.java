@@ -32,6 +32,7 @@ import dev.runbook.engine.language.inventory.InventoryFingerprint;
 import dev.runbook.engine.language.inventory.InventoryHost;
 import dev.runbook.engine.language.inventory.SecretResolver;
 import dev.runbook.engine.language.lint.Linter;
+import dev.runbook.engine.runtime.execute.SessionCheck;
 import dev.runbook.engine.runtime.facts.FactCollector;
 import dev.runbook.engine.runtime.facts.FactProvider;
 import dev.runbook.engine.runtime.journal.RunEvent;
@@ -231,6 +232,7 @@ public final class PlanPreparer {
                 .findHosts(hosts.stream().map(InventoryHost::name).distinct().toList());
         stages.ifPresent(known -> known.driver().releaseConnections());
         var fleet = engine.connector().open(selected);
+        RecordedArguments.of(request, loaded).applySudoLogPolicy(fleet);
         SimulatedNodeFactory.notifyIfHostsAreSimulated(fleet, listener::onNotice);
         var identity = fleet.isSimulated() ? RunIdentityGenerator.addSimulatedSuffix(run) : run;
         return runPhaseAndDisconnectOnFailure(fleet, () -> plan(loaded, stages, fleet, identity));
@@ -371,6 +373,14 @@ public final class PlanPreparer {
                                 new StagePlanner.PlannedStage(plan, first.layout(), files),
                                 files.listDigests());
             }
+            var sessions = new SessionCheck(fleet);
+            var refusals = sessions.findRefusals(plan);
+            if (!refusals.isEmpty()) {
+                return new PlanResult.PreflightFailure(refusals);
+            }
+            var warnings = new ArrayList<>(plan.warnings());
+            warnings.addAll(sessions.listWarnings(plan));
+            plan = new Plan(plan.run(), plan.runbook(), plan.steps(), plan.facts(), warnings, plan.forecast());
             return completePlan(loaded, plan, fleet, resolver, stages.map(Stages::driver));
         } catch (StagePlanner.RejectedStageException e) {
             return new PlanResult.PreflightFailure(e.problems);

@@ -21,6 +21,7 @@ import dev.runbook.engine.language.RunbookLoader;
 import dev.runbook.engine.language.inventory.Inventory;
 import dev.runbook.engine.language.inventory.InventoryFingerprint;
 import dev.runbook.engine.language.inventory.SecretResolver;
+import dev.runbook.engine.runtime.execute.SessionCheck;
 import dev.runbook.engine.runtime.facts.FactCollector;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.plan.Plan;
@@ -86,6 +87,7 @@ public record SavedPlanPreparer(EngineContext engine, PlanListener listener) {
         var declared = loaded.inventory().findHosts(plan.facts().unreachable());
         var excluded = ExcludedHosts.start(engine.connector(), declared);
         var fleet = engine.connector().open(hosts);
+        new RecordedArguments(saved.call().inputs()).applySudoLogPolicy(fleet);
         SimulatedNodeFactory.notifyIfHostsAreSimulated(fleet, listener::onNotice);
         return PlanPreparer.runPhaseAndDisconnectOnFailure(
                 fleet, () -> checkHosts(saved, fleet, secrets, excluded, decisions));
@@ -135,6 +137,7 @@ public record SavedPlanPreparer(EngineContext engine, PlanListener listener) {
 
         var problems = new ArrayList<Problem>(
                 PreApplyDriftCheck.checkPlanNotAlreadyApplied(fleet, plan.run().id()));
+        problems.addAll(new SessionCheck(fleet).findRefusals(plan));
         new StalePlanCheck(engine.catalog())
                 .findChanges(plan, saved.fingerprints(), gathered.facts())
                 .forEach(change -> problems.add(Problem.onHost(

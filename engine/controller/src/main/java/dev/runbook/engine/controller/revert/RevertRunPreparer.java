@@ -28,12 +28,14 @@ import dev.runbook.engine.language.inventory.SecretResolver;
 import dev.runbook.engine.language.inventory.pattern.HostPatternParser;
 import dev.runbook.engine.runtime.execute.RevertPlanBuilder;
 import dev.runbook.engine.runtime.execute.RunOwnershipTransfer;
+import dev.runbook.engine.runtime.execute.SessionCheck;
 import dev.runbook.engine.runtime.facts.FactCollector;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunPlan;
 import dev.runbook.engine.runtime.plan.Planner;
 import dev.runbook.engine.transport.LocalFileReader;
 import dev.runbook.engine.transport.NodeSet;
+import dev.runbook.engine.transport.SudoLogPolicy;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -93,6 +95,7 @@ public record RevertRunPreparer(EngineContext engine, PreviousRun earlier, PlanL
     }
 
     public PlanResult prepare(RunResult.LockOut lockOut) throws UsageException {
+
         return planThroughOpenSessions(
                 lockOut, new RevertPlanBuilder(lockOut.sessions(), earlier.runId(), earlier.state())::build);
     }
@@ -111,6 +114,8 @@ public record RevertRunPreparer(EngineContext engine, PreviousRun earlier, PlanL
 
     /** The login is closed already, so the new run must not roll back if the login stays closed. */
     private PlanResult planThroughOpenSessions(RunResult.LockOut lockOut, PlanBuilder builder) throws UsageException {
+        // These sessions are the only way back into the hosts.
+        lockOut.sessions().relaxSudoLogPolicy(SudoLogPolicy.REPORT);
         var call = earlier.startEvent().call();
         var options = new LinkedHashMap<>(RecordedArguments.selectConnectionSettings(call.inputs()));
         options.putAll(RecordedArguments.listAllowedProblems(true));
@@ -164,6 +169,10 @@ public record RevertRunPreparer(EngineContext engine, PreviousRun earlier, PlanL
         return switch (builder.build(identity, gathered.facts())) {
             case Planner.PlanningResult.RejectedPlan(var problems) -> new PlanResult.PreflightFailure(problems);
             case Planner.PlanningResult.SuccessfulPlan(var plan) -> {
+                var refusals = new SessionCheck(fleet).findRefusals(plan);
+                if (!refusals.isEmpty()) {
+                    yield new PlanResult.PreflightFailure(refusals);
+                }
                 var call = new RunEvent.RunInvocation(
                         earlier.startEvent().call().runbookFile(),
                         sources.inventories(),

@@ -11,6 +11,8 @@ import dev.runbook.engine.language.RunbookLoadResult;
 import dev.runbook.engine.language.inventory.AnsibleSettings;
 import dev.runbook.engine.language.inventory.InventoryLoader;
 import dev.runbook.engine.runtime.journal.RunEvent.RunInvocation;
+import dev.runbook.engine.transport.NodeSet;
+import dev.runbook.engine.transport.SudoLogPolicy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -43,6 +45,9 @@ public record RecordedArguments(Map<String, String> values) {
         });
         values.putAll(listConnectionSettings(request));
         values.putAll(listAllowedProblems(AllowedProblems.allowsClosedLogin(request, loaded.inputs())));
+        if (AllowedProblems.listCodes(request).contains(AllowedProblems.SUDO_IO_LOG)) {
+            values.merge(RunInvocation.ALLOW, AllowedProblems.SUDO_IO_LOG, (first, second) -> first + "," + second);
+        }
         request.limit().ifPresent(limit -> values.put(RunInvocation.LIMIT, limit));
         if (!request.options().tags().isEmpty()) {
             values.put(
@@ -69,7 +74,14 @@ public record RecordedArguments(Map<String, String> values) {
     }
 
     public boolean allowsClosedLogin() {
-        return AllowedProblems.LOGIN_CLOSED.equals(values.get(RunInvocation.ALLOW));
+        return listItems(RunInvocation.ALLOW).contains(AllowedProblems.LOGIN_CLOSED);
+    }
+
+    /** Applies the acceptance of sudo's I/O log, if the run has one, to its hosts. */
+    public void applySudoLogPolicy(NodeSet fleet) {
+        if (listItems(RunInvocation.ALLOW).contains(AllowedProblems.SUDO_IO_LOG)) {
+            fleet.relaxSudoLogPolicy(SudoLogPolicy.ACCEPT);
+        }
     }
 
     /** Returns the values that {@link #addConnectionSettings} reads. */

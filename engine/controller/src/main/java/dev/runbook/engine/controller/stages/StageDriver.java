@@ -27,6 +27,7 @@ import dev.runbook.engine.language.StepWhenCondition.TaskCondition;
 import dev.runbook.engine.language.inventory.SecretResolver;
 import dev.runbook.engine.runtime.execute.RunCancellationSignal;
 import dev.runbook.engine.runtime.execute.RunOutcome;
+import dev.runbook.engine.runtime.execute.SessionCheck;
 import dev.runbook.engine.runtime.execute.StageResults;
 import dev.runbook.engine.runtime.execute.StageSource;
 import dev.runbook.engine.runtime.journal.FailureReport;
@@ -786,7 +787,7 @@ public final class StageDriver implements StageSource, AutoCloseable {
                 RunSecrets.of(planned.plan(), SupplementaryPlanData.NONE).listSecretNames());
         RunSecrets.findMatchedSecrets(planned.plan().facts())
                 .ifPresent(byHost -> byHost.values().forEach(names::addAll));
-        var problems = new ArrayList<Problem>();
+        var problems = new ArrayList<>(new SessionCheck(fleet).findRefusals(planned.plan()));
         secrets = resolver.resolve(names, problems::add);
         if (!problems.isEmpty()) {
             throw new StagePlanner.RejectedStageException(problems);

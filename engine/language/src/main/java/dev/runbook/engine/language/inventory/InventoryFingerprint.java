@@ -32,7 +32,7 @@ public final class InventoryFingerprint {
         for (var host : declared.findHosts(names)) {
             text.append(host.name()).append(host.groups()).append('\n');
             new TreeMap<>(host.vars()).forEach((name, value) -> {
-                if (!name.startsWith("ansible_")) {
+                if (!name.startsWith("ansible_") && !name.equals(InventoryHost.ALLOW_VARIABLE)) {
                     text.append(name).append('=').append(value.toJavaValue()).append('\n');
                 }
             });
@@ -48,7 +48,7 @@ public final class InventoryFingerprint {
         }
         new TreeMap<>(host.vars()).forEach((name, value) -> {
             // A short secret could be guessed from its hash.
-            if (!SecretMasker.mentionsSecret(name)) {
+            if (!SecretMasker.mentionsSecret(name) && !name.equals(InventoryHost.ALLOW_VARIABLE)) {
                 text.append(name).append('=').append(value.toJavaValue()).append('\n');
             }
         });

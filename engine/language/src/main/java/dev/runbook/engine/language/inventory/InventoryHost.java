@@ -22,6 +22,9 @@ public record InventoryHost(
      */
     public static final String UNREADABLE_FILE = "<unreadable file>";
 
+    /** The variable that accepts a problem of the host for every command. It does not affect what a run does. */
+    public static final String ALLOW_VARIABLE = "runbook_allow";
+
     /**
      * The machine on which runbook runs. It is available as {@code localhost} unless the inventory uses that name.
      * {@link Inventory#findHost} returns it with its variables.
@@ -76,6 +79,15 @@ public record InventoryHost(
             // The variable may need the facts or the variables of a playbook that shares this inventory.
             return Optional.empty();
         }
+    }
+
+    /** Returns whether the variable {@link #ALLOW_VARIABLE} is the given problem code, or a list that contains it. */
+    public boolean allowsProblem(String code) {
+        var value = vars.get(ALLOW_VARIABLE);
+        return variableText(ALLOW_VARIABLE).equals(Optional.of(code))
+                || (value instanceof YamlValue.Sequence
+                        && value.toJavaValue() instanceof List<?> codes
+                        && codes.contains(code));
     }
 
     public boolean isImplicitLocalhost() {

@@ -47,6 +47,9 @@ $defs:
       expect:
         description: 'Set to unreachable if the host is down and runs should continue without it.'
         type: [string, number, boolean, 'null']
+      runbook_allow:
+        description: 'Set to sudo-io-log to accept that the I/O log of sudo receives confidential data.'
+        type: [string, array, 'null']
       ansible_connection:
         enum: [ssh, smart, paramiko, paramiko_ssh, ansible.builtin.ssh, openssh, local, ansible.builtin.local, simulated, null]
       # These are the spellings that Ansible accepts, so that the schema works in editors with any YAML version.

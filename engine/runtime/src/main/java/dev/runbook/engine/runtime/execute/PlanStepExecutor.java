@@ -16,6 +16,7 @@ import dev.runbook.engine.runtime.plan.RollbackLimits;
 import dev.runbook.engine.transport.NodeJournal;
 import dev.runbook.engine.transport.NodeLockRequest;
 import dev.runbook.engine.transport.NodeSet;
+import dev.runbook.engine.transport.SudoLogPolicy;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -89,6 +90,10 @@ final class PlanStepExecutor {
     }
 
     Observations.Performed perform(List<RunPlan.Step> steps, StepMode mode) {
+        if (mode == StepMode.COMMITTED) {
+            // A refusal would leave the services stopped, and the run can no longer roll back.
+            fleet.relaxSudoLogPolicy(SudoLogPolicy.REPORT);
+        }
         var step = steps.getFirst();
         ReconstructedJournal.createDowntimeStartEntry(step, clock.instant())
                 .ifPresent(note -> appendToHostJournals(step.actions().keySet(), note));

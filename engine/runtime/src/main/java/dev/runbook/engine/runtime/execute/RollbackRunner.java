@@ -13,6 +13,7 @@ import dev.runbook.engine.runtime.journal.StepState;
 import dev.runbook.engine.transport.ActionBatch;
 import dev.runbook.engine.transport.NodeLockRequest;
 import dev.runbook.engine.transport.NodeSet;
+import dev.runbook.engine.transport.SudoLogPolicy;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,9 +37,6 @@ import java.util.stream.Stream;
  */
 final class RollbackRunner {
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(20);
-
-    /** The number of times an undo action is retried after the connection to a host is lost. */
-    private static final int MAX_RETRIES = 2;
 
     private static final String PENDING_REBOOT_MESSAGE = "the reboot is still pending, so the host can go down at any"
             + " time. Wait until the host has rebooted. Alternatively, cancel the reboot and remove the file"
@@ -108,6 +106,7 @@ final class RollbackRunner {
 
     /** Undoes the steps of a run on all hosts except {@code skippedHosts}, which maps each host to a reason. */
     RollbackResult run(RunState state, Map<String, RunOutcome.UnresolvedAction> skippedHosts) {
+        fleet.relaxSudoLogPolicy(SudoLogPolicy.REPORT);
         var unresolved = new LinkedHashMap<>(skippedHosts);
         unresolved.keySet().retainAll(PendingRollbackHostFinder.findHostsToRollBack(state));
         unreachable.clear();
@@ -319,7 +318,7 @@ final class RollbackRunner {
         int number = work.number();
         var step = work.step();
         var host = work.host();
-        int attempts = 0;
+        var budget = new ReconnectBudget();
         var pending = undos;
         while (!pending.isEmpty()) {
             var remaining = pending;
@@ -343,7 +342,10 @@ final class RollbackRunner {
                         OperationFailure.of("the connection to the host was lost"), Duration.ZERO));
             }
             if (results.getLast() instanceof ActionResult.UnknownOutcomeResult
-                    && attempts++ < MAX_RETRIES
+                    && budget.allowsAnotherAttempt(
+                            remaining.get(results.size() - 1).index(),
+                            remaining.get(results.size() - 1).action(),
+                            results.getLast().took())
                     && !isStopRequested()) {
                 // Retry, because each undo action is idempotent and the host or its sshd may just be restarting.
                 var inDoubt = remaining.subList(results.size() - 1, remaining.size());

@@ -98,6 +98,15 @@ record RunGuard(String name, Moment moment, Set<Course> courses, String observes
                             .findRebootedHost(state)
                             .filter(_ -> new RollbackPrecheck(run.fleet).canRollBack(state)))),
             new RunGuard(
+                    "sudo log",
+                    Moment.AFTER_RECONCILING,
+                    EnumSet.of(Course.FORWARD, Course.AFTER_COMMIT, Course.AFTER_STOP, Course.RETRY),
+                    "The remaining steps would write confidential or large data to sudo's I/O log, and nobody has accepted that.",
+                    new Refuses(
+                            false,
+                            (run, state) ->
+                                    new SessionCheck(run.fleet).findRefusalsOfResume(state, run.listAvailableHosts()))),
+            new RunGuard(
                     "unknown outcome",
                     Moment.AFTER_RECONCILING,
                     EnumSet.of(Course.FORWARD, Course.AFTER_COMMIT, Course.AFTER_STOP),

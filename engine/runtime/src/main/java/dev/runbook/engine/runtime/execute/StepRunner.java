@@ -33,8 +33,6 @@ record StepRunner(
         RunCancellationSignal interrupt,
         NodeLockRequest claim,
         StageResultCollector collector) {
-    /** The maximum number of times that the actions on a host are retried after the connection to the host is lost. */
-    private static final int MAX_RETRIES = 2;
 
     static final String RECONNECTING_MESSAGE = "lost the connection to the host; reconnecting";
 
@@ -136,7 +134,7 @@ record StepRunner(
 
         Optional<StopCause> execute(
                 List<PendingAction> pending, Function<ActionBatch, Optional<NodeJournal>> reconnect) {
-            int attempts = 0;
+            var budget = new ReconnectBudget();
             var remaining = pending;
             while (!remaining.isEmpty()) {
                 var actionResults = sendActionBatch(remaining);
@@ -146,7 +144,11 @@ record StepRunner(
                     continue;
                 }
                 var inDoubt = remaining.subList(Math.max(0, actionResults.size() - 1), remaining.size());
-                var journal = isConnectionLost(actionResults) && attempts++ < MAX_RETRIES
+                var journal = isConnectionLost(actionResults)
+                                && budget.allowsAnotherAttempt(
+                                        inDoubt.getFirst().number(),
+                                        inDoubt.getFirst().action(),
+                                        actionResults.getLast().took())
                         ? reconnect.apply(buildBatch(inDoubt))
                         : Optional.<NodeJournal>empty();
                 if (journal.isEmpty()) {

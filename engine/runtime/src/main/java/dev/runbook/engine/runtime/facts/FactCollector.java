@@ -16,6 +16,7 @@ import dev.runbook.engine.transport.ConnectionFailedException;
 import dev.runbook.engine.transport.LoginRejectedException;
 import dev.runbook.engine.transport.Node;
 import dev.runbook.engine.transport.NodeSet;
+import dev.runbook.engine.transport.SudoLogException;
 import dev.runbook.engine.transport.UnknownHostKeyException;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -149,6 +150,8 @@ public final class FactCollector {
         for (var gatherer : gatherers) {
             try {
                 gatherer.gatherFromHost(node, login);
+            } catch (SudoLogException e) {
+                return new HostResult.UnreachableHost(e.toProblem(host));
             } catch (NodeUnreachableException e) {
                 return new HostResult.UnreachableHost(Problem.onHost(
                         host,

@@ -8,6 +8,7 @@ import dev.runbook.engine.language.RunbookLoadResult;
 import dev.runbook.engine.language.Step;
 import dev.runbook.engine.language.inventory.InventoryHost;
 import dev.runbook.engine.runtime.facts.FactCollector;
+import dev.runbook.engine.transport.SudoLogException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -30,7 +31,7 @@ public final class UnreachableHostPolicy {
 
     /** The problem codes for hosts that are reachable but cannot be used. */
     private static final Set<String> UNUSABLE_HOST_CODES =
-            Set.of(FactCollector.HOST_HANGS, FactCollector.LOGIN_REFUSED);
+            Set.of(FactCollector.HOST_HANGS, FactCollector.LOGIN_REFUSED, SudoLogException.CODE);
 
     private UnreachableHostPolicy() {}
 
@@ -199,7 +200,8 @@ public final class UnreachableHostPolicy {
                         Severity.WARNING,
                         "host-excluded",
                         problem.where(),
-                        (problem.code().equals(FactCollector.UNKNOWN_HOST_KEY)
+                        (Set.of(FactCollector.UNKNOWN_HOST_KEY, SudoLogException.CODE)
+                                                .contains(problem.code())
                                         ? "skipping this host: "
                                         : "skipping this host because it is unreachable: ")
                                 + problem.summary(),

@@ -1,5 +1,6 @@
 package dev.runbook.engine.transport.factory;
 
+import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.engine.formats.ssh.HostConnectionConfig;
 import dev.runbook.engine.transport.Node;
 import dev.runbook.engine.transport.local.LocalEnvironment;
@@ -8,6 +9,7 @@ import dev.runbook.engine.transport.shell.HostService;
 import dev.runbook.engine.transport.shell.RemoteShellNode;
 import dev.runbook.engine.transport.shell.SharedFileRegistry;
 import dev.runbook.engine.transport.shell.script.ShellSettings;
+import dev.runbook.engine.transport.shell.wire.HostTransport;
 import dev.runbook.engine.transport.shell.wire.NonceGenerator;
 import dev.runbook.engine.transport.ssh.SshConnectionPool;
 import dev.runbook.engine.transport.ssh.SshConnector;
@@ -30,10 +32,23 @@ public final class NodeFactory {
     /** Creates a factory whose nodes share their connections with the other nodes of the pool. */
     public NodeFactory(SshSettings ssh, SshConnectionPool pool, ShellSettings shell, HostService.Factory... services) {
         this.pool = pool;
-        this.ssh = new SshConnector(ssh);
+        this.ssh = new SshConnector(ssh, pool);
         this.environment = ssh.localEnvironment();
         this.shell = shell;
         this.services = services.clone();
+    }
+
+    private record SshLogin(SshConnector ssh, String name, HostConnectionConfig.SshConnection connection)
+            implements HostTransport.TransportFactory {
+        @Override
+        public HostTransport open() throws NodeUnreachableException {
+            return ssh.connect(name, connection);
+        }
+
+        @Override
+        public HostTransport openWithNewLogins() throws NodeUnreachableException {
+            return ssh.connect(name, connection, /* needsNewLogins= */ true);
+        }
     }
 
     public Node createNode(String name, HostConnectionConfig connection) {
@@ -43,7 +58,7 @@ public final class NodeFactory {
                         name,
                         sshConnection.user(),
                         sshConnection.become(),
-                        pool.share(name, sshConnection, () -> ssh.connect(name, sshConnection)),
+                        pool.share(name, sshConnection, new SshLogin(ssh, name, sshConnection)),
                         shell,
                         shared,
                         services);

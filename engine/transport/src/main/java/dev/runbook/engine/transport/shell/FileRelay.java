@@ -3,6 +3,7 @@ package dev.runbook.engine.transport.shell;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.action.TransferAction;
 import dev.runbook.engine.crypto.DecodingStreams;
+import dev.runbook.engine.transport.SudoLogException;
 import dev.runbook.engine.transport.shell.result.FileChecksum;
 import dev.runbook.engine.transport.shell.script.BatchScriptRenderer;
 import dev.runbook.engine.transport.shell.wire.Deadline;
@@ -46,10 +47,13 @@ record FileRelay(
         }
         try (var reader = source.openAdditionalShell();
                 var writer = target.openReceivingShell(run)) {
+            source.sudoLog().checkOutput(reader, SudoLogGuard.describeFile(relay.source()));
             if (cancelled.getAsBoolean()) {
                 throw new IOException("cancelled");
             }
             return transfer(reader, writer, progress);
+        } catch (SudoLogException e) {
+            throw new IOException(e.describeWithAdvice());
         } catch (NodeUnreachableException | ShellDisconnectedException e) {
             throw new IOException(e.getMessage(), e);
         } finally {

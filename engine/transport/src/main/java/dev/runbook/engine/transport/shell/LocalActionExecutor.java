@@ -11,6 +11,7 @@ import dev.runbook.api.model.Sha256;
 import dev.runbook.engine.crypto.DecodingStreams;
 import dev.runbook.engine.formats.io.DurableFile;
 import dev.runbook.engine.transport.ShellRefusedException;
+import dev.runbook.engine.transport.SudoLogException;
 import dev.runbook.engine.transport.shell.TaskWatchdog.TaskStoppedException;
 import dev.runbook.engine.transport.shell.result.ActionResultParser;
 import dev.runbook.engine.transport.shell.result.FileChecksum;
@@ -83,6 +84,8 @@ record LocalActionExecutor(RemoteShellNode node, SharedFileRegistry shared, Dura
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return Optional.of("interrupted");
+        } catch (SudoLogException e) {
+            return Optional.of(e.describeWithAdvice());
         } catch (ShellRefusedException e) {
             // A reconnection would be refused too, and would give up the only session that can roll the run back.
             return Optional.of("cannot upload " + send.path() + ": " + e.getMessage());
@@ -226,6 +229,8 @@ record LocalActionExecutor(RemoteShellNode node, SharedFileRegistry shared, Dura
         } catch (IOException e) {
             return ActionResultParser.createFailedResult(
                     "failed to download " + fetch.path() + " to " + target + ": " + e, watch);
+        } catch (SudoLogException e) {
+            return ActionResultParser.createRefusedResult(e.describeWithAdvice(), watch);
         } catch (NodeUnreachableException | ShellDisconnectedException e) {
             return ActionResultParser.createFailedResult(
                     "download of " + fetch.path() + " did not complete: " + e.getMessage(), watch);

@@ -55,7 +55,10 @@ public final class NodeFileReader extends BulkInputStream {
         this.path = path;
         this.start = start;
         this.stream = startStream(
-                node.openBulkShell(), node.stallLimit(), path, List.of("rb_stream_file", path, Long.toString(start)));
+                node.openShellToRead(path),
+                node.stallLimit(),
+                path,
+                List.of("rb_stream_file", path, Long.toString(start)));
     }
 
     /** Opens a file on the host. Throws {@link AccessDeniedException} if the file is not readable. */
@@ -114,7 +117,7 @@ public final class NodeFileReader extends BulkInputStream {
         stream.close();
         try {
             stream = startStream(
-                    node.openBulkShell(),
+                    node.openShellToRead(path),
                     node.stallLimit(),
                     path,
                     List.of("rb_stream_with_gzip", path, Long.toString(start + position)));

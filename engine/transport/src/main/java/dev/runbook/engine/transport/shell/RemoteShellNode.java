@@ -9,6 +9,7 @@ import dev.runbook.api.action.PluginProbe;
 import dev.runbook.api.action.Probe;
 import dev.runbook.api.action.ProbeResult;
 import dev.runbook.api.action.ShellCall;
+import dev.runbook.api.action.TransferAction;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.CommandResult;
 import dev.runbook.api.model.HostQueryResult;
@@ -28,7 +29,10 @@ import dev.runbook.engine.transport.NodeLockRequest;
 import dev.runbook.engine.transport.NodeLockResult;
 import dev.runbook.engine.transport.RetainedDirectory;
 import dev.runbook.engine.transport.RetentionRecords;
+import dev.runbook.engine.transport.SessionLimits;
 import dev.runbook.engine.transport.ShellRefusedException;
+import dev.runbook.engine.transport.SudoLogException;
+import dev.runbook.engine.transport.SudoLogPolicy;
 import dev.runbook.engine.transport.local.LocalEnvironment;
 import dev.runbook.engine.transport.local.LocalTransport;
 import dev.runbook.engine.transport.shell.result.ActionResultParser;
@@ -42,6 +46,7 @@ import dev.runbook.engine.transport.shell.wire.HostTransport;
 import dev.runbook.engine.transport.shell.wire.NodeConnection;
 import dev.runbook.engine.transport.shell.wire.NonceGenerator;
 import dev.runbook.engine.transport.shell.wire.PortForwardTunnel;
+import dev.runbook.engine.transport.shell.wire.ProcessTermination;
 import dev.runbook.engine.transport.shell.wire.RemoteShellSession;
 import dev.runbook.engine.transport.shell.wire.ScriptResult;
 import dev.runbook.engine.transport.shell.wire.ShellDisconnectedException;
@@ -58,6 +63,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -82,6 +88,7 @@ public final class RemoteShellNode implements Node {
     private final ShellSettings settings;
     private final List<HostService> services;
     private final SharedFileRegistry shared;
+    private final SudoLogGuard sudoLog = new SudoLogGuard();
 
     /** Each reader needs a session, and sshd allows ten on a connection by default (MaxSessions). */
     private final Semaphore relayPermits = new Semaphore(4, true);
@@ -104,7 +111,7 @@ public final class RemoteShellNode implements Node {
     private volatile Secrets maskedSecrets = Secrets.NONE;
 
     /** The state that is needed to cancel a running batch of actions. */
-    private record RunningBatch(String run, String token, NodeConnection link, AtomicBoolean cancelled) {}
+    private record RunningBatch(ActionBatch batch, String token, NodeConnection link, AtomicBoolean cancelled) {}
 
     /** Creates a standalone host. The login user name appears only in messages. */
     public RemoteShellNode(
@@ -178,13 +185,71 @@ public final class RemoteShellNode implements Node {
     @Override
     public List<HostQueryResult> query(List<HostQuery> queries, Duration deadline) throws NodeUnreachableException {
         var watch = Stopwatch.createStarted();
-        var results = runWithShell(shell -> new QueryExecution(shell, secrets, deadline, queries).run());
+        var results = repeatIfShellExits(shell -> runQueries(shell, queries, deadline));
         LOG.debug(
                 "{}: answered a batch of queries (size {}) in {} ms",
                 name,
                 queries.size(),
                 watch.elapsed().toMillis());
         return results;
+    }
+
+    private List<HostQueryResult> runQueries(RemoteShellSession shell, List<HostQuery> queries, Duration deadline)
+            throws ShellDisconnectedException {
+        var refusals = sudoLog.checkQueries(shell, queries);
+        if (refusals.isEmpty()) {
+            return new QueryExecution(shell, secrets, deadline, queries).run();
+        }
+        var allowed =
+                queries.stream().filter(query -> !refusals.containsKey(query)).toList();
+        var answers =
+                new QueryExecution(shell, secrets, deadline, allowed).run().iterator();
+        var results = new ArrayList<HostQueryResult>();
+        for (var query : queries) {
+            var refusal = refusals.get(query);
+            results.add(
+                    refusal == null ? answers.next() : new HostQueryResult.QueryFailure(refusal.describeWithAdvice()));
+        }
+        return results;
+    }
+
+    @Override
+    public SessionLimits sessionLimits() {
+        var current = link;
+        return current == null ? connector.lastLimits() : current.shell().limits();
+    }
+
+    @Override
+    public SudoLogPolicy sudoLogPolicy() {
+        return sudoLog.policy();
+    }
+
+    @Override
+    public void relaxSudoLogPolicy(SudoLogPolicy policy) {
+        sudoLog.relax(policy);
+    }
+
+    @Override
+    public void checkSudoLog(List<Action> actions) throws NodeUnreachableException {
+        if (sudoLog.appliesTo(ensureConnected().shell())) {
+            var _ = repeatIfShellExits(shell -> {
+                sudoLog.checkActions(shell, actions, secrets);
+                return true;
+            });
+        }
+        for (var action : actions) {
+            if (action instanceof TransferAction.RelayFile relay) {
+                var source = findPeer(relay.sourceHost()).orElse(null);
+                if (source != null && source.sessionLimits().logsOutput()) {
+                    source.checkSudoLogBeforeReading(SudoLogGuard.describeFile(relay.source()) + " on " + source.name);
+                }
+            }
+        }
+    }
+
+    @Override
+    public void checkSudoLogBeforeReading(String data) throws NodeUnreachableException {
+        sudoLog.checkOutput(ensureConnected().shell(), data);
     }
 
     @Override
@@ -254,7 +319,7 @@ public final class RemoteShellNode implements Node {
         if (LoginAttempts.sleep(login.delay(), cancelled::get)) {
             result = tryNewLogin(
                     request,
-                    () -> replaceConnection(connector.connectOnce(start)),
+                    () -> replaceConnection(connector.connectWithNewLogins(start)),
                     login.timeout().orElse(settings.reconnectTimeout()));
         }
         loginCancellation = null;
@@ -334,16 +399,19 @@ public final class RemoteShellNode implements Node {
         ActionBatchExecution execution;
         NodeConnection current;
         try {
+            checkSudoLog(batch.actions());
             current = ensureConnected();
             execution = new ActionBatchExecution(
                     batch, current.shell(), controllerActions, secrets, this::maskSecrets, settings.grace(), listener);
 
+        } catch (SudoLogException e) {
+            return reportSingleResult(ActionResultParser.createRefusedResult(e.describeWithAdvice(), watch), listener);
         } catch (NodeUnreachableException e) {
             return reportSingleResult(ActionResultParser.createNotSentResult(e.getMessage(), watch), listener);
         } catch (IllegalArgumentException e) {
             return reportSingleResult(ActionResultParser.createRefusedResult(e.getMessage(), watch), listener);
         }
-        running = new RunningBatch(batch.run(), token, current, cancelled);
+        running = new RunningBatch(batch, token, current, cancelled);
         try {
             execution.run(current.session(), token);
         } catch (ShellDisconnectedException e) {
@@ -427,39 +495,53 @@ public final class RemoteShellNode implements Node {
 
     @Override
     public void writeRunFile(NodeLockRequest claim, String fileName, String text) throws NodeUnreachableException {
-        runWithShell(shell -> new NodeLock(name, shell).writeRunFile(claim, fileName, text));
+        repeatIfShellExits(shell -> new NodeLock(name, shell).writeRunFile(claim, fileName, text));
     }
 
     @Override
     public Optional<String> readRunFile(String run, String fileName) throws NodeUnreachableException {
-        return runWithShell(shell -> new NodeLock(name, shell).readRunFile(run, fileName));
+        return repeatIfShellExits(shell -> new NodeLock(name, shell).readRunFile(run, fileName));
     }
 
     @Override
     public Optional<CommandResult> readCommandResult(String run, long number, Action action)
             throws NodeUnreachableException {
-        return runWithShell(shell -> new NodeLock(name, shell).readCommandResult(run, number))
+        return repeatIfShellExits(shell -> new NodeLock(name, shell).readCommandResult(run, number))
                 .map(result -> CommandResultParser.maskOutput(action, result, this::maskSecrets));
     }
 
     @Override
     public NodeJournal readJournal(String run) throws NodeUnreachableException {
-        return runWithShell(shell -> new NodeLock(name, shell).readJournal(run));
+        return repeatIfShellExits(shell -> new NodeLock(name, shell).readJournal(run));
     }
 
     @Override
     public NodeJournal awaitPendingActions(ActionBatch inDoubt) throws NodeUnreachableException {
-        var session = ensureConnected().session();
-        return runWithShell(shell -> {
-            var lock = new NodeLock(name, shell);
-            lock.awaitPendingActions(inDoubt, session);
-            return lock.readJournal(inDoubt.run());
-        });
+        var deadline = Deadline.after(BatchScriptRenderer.findLongestTimeoutOfBackgroundActions(inDoubt)
+                .plusMinutes(1));
+        while (true) {
+            var current = ensureConnected();
+            var watch = Stopwatch.createStarted();
+            try {
+                return runWithShell(shell -> {
+                    var lock = new NodeLock(name, shell);
+                    lock.awaitPendingActions(inDoubt, current.session());
+                    return lock.readJournal(inDoubt.run());
+                });
+            } catch (NodeUnreachableException e) {
+                // The host may end this session like the previous one. A shell that ends at once has another fault.
+                if (current.shell().findTermination().isEmpty()
+                        || deadline.isExpired()
+                        || watch.elapsed().toSeconds() == 0) {
+                    throw e;
+                }
+            }
+        }
     }
 
     @Override
     public List<String> listRuns() throws NodeUnreachableException {
-        return runWithShell(shell -> new NodeLock(name, shell).listRuns());
+        return repeatIfShellExits(shell -> new NodeLock(name, shell).listRuns());
     }
 
     @Override
@@ -494,7 +576,7 @@ public final class RemoteShellNode implements Node {
 
     @Override
     public void releaseLock(NodeLockRequest claim) throws NodeUnreachableException {
-        runWithShell(shell -> new NodeLock(name, shell).releaseLock(claim));
+        repeatIfShellExits(shell -> new NodeLock(name, shell).releaseLock(claim));
         mayHoldLock = false;
     }
 
@@ -512,7 +594,7 @@ public final class RemoteShellNode implements Node {
     }
 
     private ProbeResult evaluateShellProbe(Probe probe, Duration deadline) throws NodeUnreachableException {
-        return runWithShell(shell -> {
+        return repeatIfShellExits(shell -> {
             probe.findShellCall().ifPresent(shell::require);
             shell.sendScript(BatchScriptRenderer.renderQuery(0, ProbeScriptRenderer.render(probe, secrets)));
             var outcome = shell.awaitResult(0, Deadline.after(deadline));
@@ -549,7 +631,8 @@ public final class RemoteShellNode implements Node {
             transfer.close();
         }
         try (var side = start.launchShell(current.link().transport(), false)) {
-            side.sendScript(BatchScriptRenderer.renderQuery(0, List.of("rb_cancel", current.run(), current.token())));
+            side.sendScript(BatchScriptRenderer.renderQuery(
+                    0, List.of("rb_cancel", current.batch().run(), current.token())));
             side.awaitResult(0, Deadline.after(settings.startTimeout()));
         } catch (ShellRefusedException e) {
             // No other session could roll the run back, so the connection must stay open.
@@ -665,13 +748,61 @@ public final class RemoteShellNode implements Node {
         }
     }
 
+    /** Runs work that is safe to repeat. If the host ends the shell, as sudo does at its timeout, uses one more shell. */
+    private <T> T repeatIfShellExits(ShellOperation<T> work) throws NodeUnreachableException {
+        var used = new AtomicReference<RemoteShellSession>();
+        try {
+            return runWithShell(shell -> {
+                used.set(shell);
+                return work.apply(shell);
+            });
+        } catch (NodeUnreachableException e) {
+            var termination = Optional.ofNullable(used.get()).flatMap(RemoteShellSession::findTermination);
+            if (termination.isEmpty() || termination.get() instanceof ProcessTermination.UnknownExit) {
+                throw e;
+            }
+            return runWithShell(work);
+        }
+    }
+
     /** Returns a tunnel that forwards connections through this host to the given address. */
     public PortForwardTunnel getOrOpenTunnel(String host, int port) throws NodeUnreachableException {
         return ensureConnected().getOrOpenTunnel(host, port);
     }
 
-    /** Opens a second shell for bulk data. {@link #cancel} closes this shell. */
+    /**
+     * Opens a second shell that sends large or confidential data. {@link #cancel} closes this shell.
+     *
+     * @throws SudoLogException if sudo would record that data
+     */
     public RemoteShellSession openBulkShell() throws NodeUnreachableException {
+        var shell = launchBulkShell();
+        try {
+            sudoLog.checkOutput(shell, "confidential or large files");
+            return shell;
+        } catch (SudoLogException e) {
+            shell.close();
+            throw e;
+        }
+    }
+
+    /** Like {@link #openBulkShell}, for one file, which may be small and public. */
+    RemoteShellSession openShellToRead(String path) throws NodeUnreachableException, ShellDisconnectedException {
+        var shell = launchBulkShell();
+        try {
+            sudoLog.checkRead(shell, path);
+            return shell;
+        } catch (SudoLogException | ShellDisconnectedException e) {
+            shell.close();
+            throw e;
+        }
+    }
+
+    SudoLogGuard sudoLog() {
+        return sudoLog;
+    }
+
+    private RemoteShellSession launchBulkShell() throws NodeUnreachableException {
         var opened = start.launchShell(ensureConnected().transport(), true);
         bulk = opened;
         return opened;
@@ -679,12 +810,17 @@ public final class RemoteShellNode implements Node {
 
     /** Opens a shell that receives a file. The run can kill the processes of that shell if the transfer fails. */
     RemoteShellSession openReceivingShell(String run) throws NodeUnreachableException, ShellDisconnectedException {
-        var shell = openBulkShell();
+        var shell = launchBulkShell();
         try {
+            // An earlier step may have turned on the log, which then applies only to new shells.
+            var current = running;
+            if (current != null) {
+                sudoLog.checkUploads(shell, current.batch().actions());
+            }
             shell.sendScript(BatchScriptRenderer.renderReceiverStart(run));
             shell.awaitResult(0, Deadline.after(settings.startTimeout()));
             return shell;
-        } catch (ShellDisconnectedException e) {
+        } catch (SudoLogException | ShellDisconnectedException e) {
             shell.close();
             throw e;
         }

@@ -2,6 +2,7 @@ package dev.runbook.engine.transport.shell;
 
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.engine.transport.LoginRejectedException;
+import dev.runbook.engine.transport.SessionLimits;
 import dev.runbook.engine.transport.ShellRefusedException;
 import dev.runbook.engine.transport.shell.wire.Deadline;
 import dev.runbook.engine.transport.shell.wire.HostTransport;
@@ -35,6 +36,7 @@ final class RetryingConnector {
 
     private volatile boolean previouslyReachable;
     private volatile boolean aborted;
+    private volatile SessionLimits limits = SessionLimits.NONE;
     private volatile Optional<LoginCredentials> credentials = Optional.empty();
 
     /** Creates a connector that retries a previously reachable host for up to {@code retryTimeout}. */
@@ -51,6 +53,11 @@ final class RetryingConnector {
     /** Logs in once. Never reuses a connection. */
     NodeConnection connectOnce(ShellLauncher start) throws NodeUnreachableException {
         return startShell(opener, start);
+    }
+
+    /** Like {@link #connectOnce}, but does not reuse the connection to a jump host either. */
+    NodeConnection connectWithNewLogins(ShellLauncher start) throws NodeUnreachableException {
+        return startShell(opener::openWithNewLogins, start);
     }
 
     void release(NodeConnection connection) {
@@ -78,18 +85,24 @@ final class RetryingConnector {
             throws NodeUnreachableException {
         var opened = NodeConnection.open(transports, start);
         credentials = opened.transport().findCredentials();
+        limits = opened.shell().limits();
         previouslyReachable = true;
         return opened;
     }
 
     /** Logs in once, and closes the connection as soon as the shell runs. */
     void probe(ShellLauncher start) throws NodeUnreachableException {
-        NodeConnection.probe(opener, start);
+        NodeConnection.probe(opener::openWithNewLogins, start);
     }
 
     /** Returns the credentials of the last connection, or empty if that connection needed no login. */
     Optional<LoginCredentials> findCredentials() {
         return credentials;
+    }
+
+    /** Returns the limits of the first shell of the last connection. */
+    SessionLimits lastLimits() {
+        return limits;
     }
 
     /** Makes the next connection fail at once if the host is still unreachable, because the caller has waited. */

@@ -5,6 +5,7 @@ import dev.runbook.engine.formats.ssh.HostConnectionConfig;
 import dev.runbook.engine.transport.local.LocalEnvironment;
 import dev.runbook.engine.transport.local.LocalTransport;
 import dev.runbook.engine.transport.shell.wire.RemoteProcessChannel;
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
@@ -13,19 +14,25 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import net.schmizz.sshj.SSHClient;
+import net.schmizz.sshj.common.IOUtils;
+import net.schmizz.sshj.connection.channel.direct.DirectConnection;
 import net.schmizz.sshj.transport.TransportException;
+import org.jspecify.annotations.Nullable;
 
-/** An SSH client that also closes the jump host connections or the ProxyCommand process that it connects through. */
+/** An SSH client that also releases the jump host connection or the ProxyCommand process that it connects through. */
 final class JumpHostSshClient extends SSHClient {
     private final HostConnectionConfig.SshConnection host;
-    private final Optional<JumpHostSshClient> jumpClient;
+    private final Optional<JumpHostPool.Lease<JumpHostSshClient>> jump;
     private final Optional<ProxyCommand> proxyCommand;
     private boolean hasUsedSecurityKey;
+    private boolean hasReachedServer;
+    private volatile @Nullable DirectConnection jumpChannel;
 
-    JumpHostSshClient(SshTarget target, Optional<JumpHostSshClient> jumpClient, LocalEnvironment environment) {
+    JumpHostSshClient(
+            SshTarget target, Optional<JumpHostPool.Lease<JumpHostSshClient>> jump, LocalEnvironment environment) {
         super(new SshConfig());
         this.host = target.host();
-        this.jumpClient = jumpClient;
+        this.jump = jump;
         this.proxyCommand = target.proxyCommand().map(command -> new ProxyCommand(command, environment));
         setSocketFactory(new NoDelaySocketFactory());
         // Disable the socket's connect timeout, because a socket that was connected with a timeout makes three system
@@ -38,10 +45,16 @@ final class JumpHostSshClient extends SSHClient {
             deadline.start(timeout, proxyCommand.get()::close);
             var streams = proxyCommand.get().start();
             connectVia(streams.output(), streams.input());
-        } else if (jumpClient.isPresent()) {
-            var jumpChannel = jumpClient.get().newDirectConnection(host.address(), host.port());
-            deadline.start(timeout, jumpChannel::close);
-            connectVia(jumpChannel);
+        } else if (jump.isPresent()) {
+            var channel = jump.get().connection().newDirectConnection(host.address(), host.port());
+            jumpChannel = channel;
+            deadline.start(timeout, channel::close);
+            // sshj fails the whole connection, which other hosts share, if data arrives for a closed stream.
+            var input = new FilterInputStream(channel.getInputStream()) {
+                @Override
+                public void close() {}
+            };
+            connectVia(input, channel.getOutputStream());
         } else {
             deadline.start(timeout, () -> getSocket().close());
             connect(host.address(), host.port());
@@ -62,6 +75,17 @@ final class JumpHostSshClient extends SSHClient {
         }
     }
 
+    @Override
+    protected void onConnect() throws IOException {
+        hasReachedServer = true;
+        super.onConnect();
+    }
+
+    /** Returns whether a failed {@link #dial} has reached a server, but has not received its SSH banner. */
+    boolean wasDroppedBeforeBanner() {
+        return hasReachedServer && proxyCommand.isEmpty() && getTransport().getServerVersion() == null;
+    }
+
     void markSecurityKeyAsUsed() {
         hasUsedSecurityKey = true;
     }
@@ -69,7 +93,7 @@ final class JumpHostSshClient extends SSHClient {
     /** Returns whether the login to the host or to one of its jump hosts has needed a security key. */
     boolean hasUsedSecurityKey() {
         return hasUsedSecurityKey
-                || jumpClient.filter(JumpHostSshClient::hasUsedSecurityKey).isPresent();
+                || jump.filter(lease -> lease.connection().hasUsedSecurityKey()).isPresent();
     }
 
     String describeProxyErrors() {
@@ -91,12 +115,19 @@ final class JumpHostSshClient extends SSHClient {
     @Override
     public void disconnect() throws IOException {
         try {
+            closeOwnConnection();
+        } finally {
+            jump.ifPresent(JumpHostPool.Lease::close);
+        }
+    }
+
+    /** Closes this connection, and leaves the jump host connection to the caller. */
+    void closeOwnConnection() throws IOException {
+        try {
             super.disconnect();
         } finally {
             proxyCommand.ifPresent(ProxyCommand::close);
-            if (jumpClient.isPresent()) {
-                jumpClient.get().disconnect();
-            }
+            IOUtils.closeQuietly(jumpChannel);
         }
     }
 

@@ -38,7 +38,8 @@ record OpenSshTransport(
         Path socket,
         RemoteProcessChannel master,
         LocalTransport localTransport,
-        LoginCredentials credentials)
+        LoginCredentials credentials,
+        Optional<JumpHostPool.Lease<OpenSshTransport>> jump)
         implements HostTransport {
     /** The extra time allowed for an SSH login, because a hardware security key may wait for the user to touch it. */
     private static final Duration LOGIN_TIMEOUT = Duration.ofSeconds(30);
@@ -70,7 +71,45 @@ record OpenSshTransport(
         rm -r "$rb_directory"
         """;
 
-    static OpenSshTransport open(String node, List<SshTarget> route, SshSettings settings)
+    /** Logs in at the last hop of the route. Each earlier hop has a master connection of its own, which the pool shares. */
+    static OpenSshTransport open(
+            String node,
+            List<SshTarget> route,
+            SshSettings settings,
+            JumpHostPool<OpenSshTransport> pool,
+            boolean needsNewLogins)
+            throws NodeUnreachableException {
+        var jumps = route.subList(0, route.size() - 1);
+        Optional<JumpHostPool.Lease<OpenSshTransport>> jump = Optional.empty();
+        if (!jumps.isEmpty()) {
+            try {
+                jump = Optional.of(pool.acquire(
+                        jumps, node, needsNewLogins, () -> open(node, jumps, settings, pool, needsNewLogins)));
+            } catch (LoginRejectedException e) {
+                throw e.asJumpHostRejection();
+            }
+        }
+        var retry = new DroppedLoginRetry(settings);
+        while (true) {
+            try {
+                return startMaster(node, route, settings, jump);
+            } catch (NodeUnreachableException e) {
+                boolean wasDropped = e instanceof LoginRejectedException rejected
+                        && rejected.reason() == Reason.BUSY
+                        && route.getLast().proxyCommand().isEmpty();
+                if (!wasDropped || !retry.awaitNextAttempt()) {
+                    jump.ifPresent(JumpHostPool.Lease::close);
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private static OpenSshTransport startMaster(
+            String node,
+            List<SshTarget> route,
+            SshSettings settings,
+            Optional<JumpHostPool.Lease<OpenSshTransport>> jump)
             throws NodeUnreachableException {
         var localTransport = new LocalTransport(settings.localEnvironment());
         var timeout = settings.connectTimeout().multipliedBy(route.size()).plus(LOGIN_TIMEOUT);
@@ -81,7 +120,10 @@ record OpenSshTransport(
             var directory = Files.createTempDirectory("rb");
             var socket = directory.resolve("s");
             var commandLine = new ArrayList<>(List.of("sh", "-c", MASTER_SCRIPT, "sh", directory.toString()));
-            commandLine.addAll(new OpenSshCommand(settings, route)
+            commandLine.addAll(new OpenSshCommand(
+                            settings,
+                            route.getLast(),
+                            jump.map(lease -> lease.connection().socket()))
                     .buildCommandLine(List.of(
                             "-MNTS",
                             socket.toString(),
@@ -97,13 +139,16 @@ record OpenSshTransport(
             var output = new BufferedReader(new InputStreamReader(master.output(), StandardCharsets.UTF_8));
             for (var line = output.readLine(); line != null; line = output.readLine()) {
                 if (line.equals("ready")) {
-                    return new OpenSshTransport(node, socket, master, localTransport, credentials);
+                    return new OpenSshTransport(node, socket, master, localTransport, credentials, jump);
                 }
                 if (!line.isBlank()) {
                     outputLines.add(line.strip());
                 }
             }
             master.close();
+            if (jump.isPresent() && outputLines.stream().anyMatch(line -> line.contains("forwarding request failed"))) {
+                throw jump.get().connection().explainFailedForwarding(node, route);
+            }
             if (deadline.hasExpired() && credentials.needsPerson()) {
                 throw new LoginRejectedException(
                         node + ": the SSH login timed out after " + timeout.toSeconds() + " s",
@@ -119,6 +164,20 @@ record OpenSshTransport(
         } catch (IOException e) {
             throw createConnectionError(node, route, String.valueOf(e.getMessage()));
         }
+    }
+
+    /** Returns the error for a host that this jump host has not reached. Only the master of the jump host has the cause. */
+    private NodeUnreachableException explainFailedForwarding(String target, List<SshTarget> route) throws IOException {
+        var cause = Files.readAllLines(socket.resolveSibling("errors"), StandardCharsets.ISO_8859_1).reversed().stream()
+                .filter(line -> line.contains("open failed: "))
+                .findFirst()
+                .orElse("");
+        return createConnectionError(target, route, "the jump host has not opened the connection: " + cause.strip());
+    }
+
+    /** The script of the master removes the socket when the connection ends. */
+    boolean isConnected() {
+        return Files.exists(socket);
     }
 
     private static NodeUnreachableException createConnectionError(String node, List<SshTarget> route, String reason) {
@@ -204,6 +263,7 @@ record OpenSshTransport(
     public void close() {
         localTransport.close();
         master.close();
+        jump.ifPresent(JumpHostPool.Lease::close);
     }
 
     private record MultiplexedSession(RemoteProcessChannel process) implements RemoteProcessChannel {
@@ -243,11 +303,11 @@ record OpenSshTransport(
     }
 
     /**
-     * Builds the command line with which the system's {@code ssh} connects to a host through its jump hosts.
+     * Builds the command line with which the system's {@code ssh} connects to a host through the master of its jump host.
      * {@code ssh} still reads the user's configuration, but the options given first on this command line take
      * precedence.
      */
-    private record OpenSshCommand(SshSettings settings, List<SshTarget> route) {
+    private record OpenSshCommand(SshSettings settings, SshTarget target, Optional<Path> jumpSocket) {
         private static final int SERVER_ALIVE_COUNT_MAX = 3;
 
         /**
@@ -258,7 +318,6 @@ record OpenSshTransport(
 
         /** Returns the ssh command line, with the host as the last argument. */
         List<String> buildCommandLine(List<String> extraArguments) {
-            var target = route.getLast();
             var host = target.host();
             var commandLine = new ArrayList<>(List.of("ssh"));
             commandLine.addAll(extraArguments);
@@ -272,14 +331,12 @@ record OpenSshTransport(
                     commandLine,
                     "ServerAliveInterval=" + Math.max(1, settings.keepAlive().toSeconds()));
             addOption(commandLine, "ServerAliveCountMax=" + SERVER_ALIVE_COUNT_MAX);
-            if (route.size() > 1) {
-                var jumpCommand =
-                        new OpenSshCommand(settings, route.subList(0, route.size() - 1)).buildCommandLine(List.of());
-                var jump = jumpCommand.removeLast();
+            if (jumpSocket.isPresent()) {
+                // The inner ssh expands the tokens in the path of the socket again.
+                var socket = ShellQuoter.quote(jumpSocket.get().toString()).replace("%", "%%%%");
                 addOption(
                         commandLine,
-                        "ProxyCommand=" + ShellQuoter.quoteAll(jumpCommand).replace("%", "%%") + " -W '[%h]:%p' "
-                                + ShellQuoter.quote(jump).replace("%", "%%"));
+                        "ProxyCommand=ssh -F none -S " + socket + " -o ProxyCommand=false -W '[%h]:%p' jump");
             }
             host.keys().forEach(key -> commandLine.addAll(List.of("-i", key.toString())));
             if (settings.openSsh().isPresent() && !host.arguments().isEmpty()) {

@@ -34,6 +34,10 @@ public final class SshConnectionPool implements AutoCloseable {
     private static final long MAX_AGE_NANOS = Duration.ofSeconds(10).toNanos();
 
     private final Map<SshConnection, Host> hosts = new HashMap<>();
+    private final JumpHostPool<JumpHostSshClient> builtInJumpHosts =
+            new JumpHostPool<>(JumpHostSshClient::isConnected, SshTransport::disconnect);
+    private final JumpHostPool<OpenSshTransport> openSshJumpHosts =
+            new JumpHostPool<>(OpenSshTransport::isConnected, OpenSshTransport::close);
     private final LongSupplier nanoTime;
     private boolean keepsConnections;
 
@@ -50,6 +54,14 @@ public final class SshConnectionPool implements AutoCloseable {
     /** Creates a pool that shares only attempts, and therefore does not have to be closed. */
     public static SshConnectionPool withoutIdleConnections() {
         return new SshConnectionPool(false, System::nanoTime);
+    }
+
+    JumpHostPool<JumpHostSshClient> builtInJumpHosts() {
+        return builtInJumpHosts;
+    }
+
+    JumpHostPool<OpenSshTransport> openSshJumpHosts() {
+        return openSshJumpHosts;
     }
 
     /** The state of one login. The lock of the pool guards the fields. */
@@ -80,6 +92,8 @@ public final class SshConnectionPool implements AutoCloseable {
 
     /** Forgets the attempts that have failed, because a host may have returned while the command was paused. */
     public synchronized void forgetFailures() {
+        builtInJumpHosts.forgetFailures();
+        openSshJumpHosts.forgetFailures();
         for (var host : hosts.values()) {
             host.failure = null;
         }
@@ -132,14 +146,23 @@ public final class SshConnectionPool implements AutoCloseable {
 
         @Override
         public HostTransport open() throws NodeUnreachableException {
-            var transport = joinOrMakeAttempt();
+            return openWith(login);
+        }
+
+        @Override
+        public HostTransport openWithNewLogins() throws NodeUnreachableException {
+            return openWith(login::openWithNewLogins);
+        }
+
+        private HostTransport openWith(TransportFactory opener) throws NodeUnreachableException {
+            var transport = joinOrMakeAttempt(opener);
             synchronized (SshConnectionPool.this) {
                 hasConnectedBefore = true;
             }
             return transport;
         }
 
-        private HostTransport joinOrMakeAttempt() throws NodeUnreachableException {
+        private HostTransport joinOrMakeAttempt(TransportFactory opener) throws NodeUnreachableException {
             var own = new CompletableFuture<Optional<Failure>>();
             CompletableFuture<Optional<Failure>> running;
             boolean isRunningAttemptOld;
@@ -156,24 +179,25 @@ public final class SshConnectionPool implements AutoCloseable {
             }
 
             if (running == null) {
-                return attempt(own);
+                return attempt(opener, own);
             }
             var failure = running.join();
             if (failure.isPresent() && isRunningAttemptOld) {
-                return joinOrMakeAttempt();
+                return joinOrMakeAttempt(opener);
             }
             if (failure.isPresent()) {
                 throw failure.get().toException(node);
             }
             // The host responds, so the waiting nodes log in at the same time.
-            return login.open();
+            return opener.open();
         }
 
-        private HostTransport attempt(CompletableFuture<Optional<Failure>> result) throws NodeUnreachableException {
+        private HostTransport attempt(TransportFactory opener, CompletableFuture<Optional<Failure>> result)
+                throws NodeUnreachableException {
             long start = nanoTime.getAsLong();
             Failure failure = null;
             try {
-                return login.open();
+                return opener.open();
             } catch (ConnectionFailedException e) {
                 long end = nanoTime.getAsLong();
                 failure = new Failure(

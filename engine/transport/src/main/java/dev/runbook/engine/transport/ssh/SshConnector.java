@@ -45,25 +45,38 @@ public final class SshConnector {
     private final SshSettings settings;
     private final Set<String> contactedHosts = ConcurrentHashMap.newKeySet();
     private final JumpHostResolver routes;
+    private final SshConnectionPool pool;
     private final PrivateKeyLoader keys = new PrivateKeyLoader();
 
     public SshConnector(SshSettings settings) {
+        this(settings, SshConnectionPool.withoutIdleConnections());
+    }
+
+    /** Creates a connector that shares its jump host connections with the other users of the pool. */
+    public SshConnector(SshSettings settings, SshConnectionPool pool) {
+        this.pool = pool;
         this.settings = settings;
         this.routes = new JumpHostResolver(settings);
     }
 
     /** Connects to each jump host and then to the target host. Verifies the host key and logs in at every hop. */
     public HostTransport connect(String node, SshConnection ssh) throws NodeUnreachableException {
+        return connect(node, ssh, /* needsNewLogins= */ false);
+    }
+
+    /** Like {@link #connect(String, SshConnection)}. With {@code needsNewLogins}, uses no earlier jump host connection. */
+    public HostTransport connect(String node, SshConnection ssh, boolean needsNewLogins)
+            throws NodeUnreachableException {
         var route = routes.resolveRoute(ssh);
         return switch (ssh.client()) {
             case BUILT_IN -> {
-                var client = login(node, route);
+                var client = login(node, route, needsNewLogins);
                 yield new SshTransport(
                         node,
                         client,
                         SshLoginCredentials.ofBuiltInClient(route, settings, client.hasUsedSecurityKey()));
             }
-            case OPENSSH -> OpenSshTransport.open(node, route, settings);
+            case OPENSSH -> OpenSshTransport.open(node, route, settings, pool.openSshJumpHosts(), needsNewLogins);
         };
     }
 
@@ -72,38 +85,62 @@ public final class SshConnector {
      * closes the jump host connections. The {@code host} parameter appears in error messages.
      */
     public SSHClient login(String host, SshConnection ssh) throws NodeUnreachableException {
-        return login(host, routes.resolveRoute(ssh));
+        return login(host, routes.resolveRoute(ssh), /* needsNewLogins= */ false);
     }
 
-    private JumpHostSshClient login(String host, List<SshTarget> route) throws NodeUnreachableException {
-        // A reconnection never asks, because a run that is changing hosts must not wait for its terminal.
-        return loginAlongRoute(host, route, contactedHosts.add(host) ? 0 : route.size());
-    }
-
-    /** Logs in at every hop. Asks about an unknown key only from the hop with the index {@code firstHopToAsk} onward. */
-    private JumpHostSshClient loginAlongRoute(String host, List<SshTarget> route, int firstHopToAsk)
+    private JumpHostSshClient login(String host, List<SshTarget> route, boolean needsNewLogins)
             throws NodeUnreachableException {
-        Optional<JumpHostSshClient> last = Optional.empty();
-        for (int i = 0; i < route.size(); i++) {
-            var hop = route.get(i);
-            var precedingJumps =
-                    route.subList(0, i).stream().map(SshTarget::host).toList();
-            var isJump = i < route.size() - 1;
-            var name = isJump ? "jump host " + hop.host().address() + " for " + host : host;
+        // A reconnection never asks, because a run that is changing hosts must not wait for its terminal.
+        return loginAlongRoute(new LoginPurpose(host, contactedHosts.add(host), needsNewLogins), host, route);
+    }
+
+    /**
+     * The settings that all hops of one login share.
+     *
+     * @param mayAsk whether the user may be asked about an unknown host key
+     */
+    private record LoginPurpose(String host, boolean mayAsk, boolean needsNewLogins) {}
+
+    /** Logs in at the last hop of the route, which messages call {@code name}. */
+    private JumpHostSshClient loginAlongRoute(LoginPurpose purpose, String name, List<SshTarget> route)
+            throws NodeUnreachableException {
+        var hop = route.getLast();
+        var jumps = route.subList(0, route.size() - 1);
+        boolean mayAsk = purpose.mayAsk();
+        while (true) {
+            var jump = acquireJumpHost(purpose, jumps);
             try {
-                last = Optional.of(connectToHost(name, hop, precedingJumps, last));
+                return connectToHost(
+                        name, hop, jumps.stream().map(SshTarget::host).toList(), jump);
             } catch (NodeUnreachableException e) {
-                // No connection stays open during a question, so neither our timeouts nor LoginGraceTime can expire.
-                last.ifPresent(SshTransport::disconnect);
-                if (e instanceof UnknownHostKeyException unknown
-                        && i >= firstHopToAsk
-                        && askToAddKey(name, hop, unknown.key().orElseThrow())) {
-                    return loginAlongRoute(host, route, i + 1);
+                // This login keeps no connection open during a question, so no timeout can expire.
+                jump.ifPresent(JumpHostPool.Lease::close);
+                if (!(mayAsk
+                        && e instanceof UnknownHostKeyException unknown
+                        && askToAddKey(name, hop, unknown.key().orElseThrow()))) {
+                    throw e;
                 }
-                throw isJump && e instanceof LoginRejectedException rejected ? rejected.asJumpHostRejection() : e;
+                mayAsk = false;
             }
         }
-        return last.orElseThrow();
+    }
+
+    private Optional<JumpHostPool.Lease<JumpHostSshClient>> acquireJumpHost(LoginPurpose purpose, List<SshTarget> route)
+            throws NodeUnreachableException {
+        if (route.isEmpty()) {
+            return Optional.empty();
+        }
+        var name = "jump host " + route.getLast().host().address() + " for " + purpose.host();
+        try {
+            return Optional.of(pool.builtInJumpHosts()
+                    .acquire(
+                            route,
+                            purpose.host(),
+                            purpose.needsNewLogins(),
+                            () -> loginAlongRoute(purpose, name, route)));
+        } catch (LoginRejectedException e) {
+            throw e.asJumpHostRejection();
+        }
     }
 
     /** Returns whether known_hosts now has a key for the host, against which a new connection can be verified. */
@@ -126,7 +163,10 @@ public final class SshConnector {
     }
 
     private JumpHostSshClient connectToHost(
-            String node, SshTarget target, List<SshConnection> jumps, Optional<JumpHostSshClient> jumpClient)
+            String node,
+            SshTarget target,
+            List<SshConnection> jumps,
+            Optional<JumpHostPool.Lease<JumpHostSshClient>> jump)
             throws NodeUnreachableException {
         var credentials = SshCredentials.of(target, settings, keys);
         if (credentials.methods().isEmpty()) {
@@ -140,17 +180,23 @@ public final class SshConnector {
                 target.host().address(),
                 target.host().port(),
                 target.host().user());
-        var client = new JumpHostSshClient(target, jumpClient, settings.localEnvironment());
-        try {
-            openConnection(node, client, target, jumps, jumpClient);
-            authenticate(node, client, target.host(), credentials);
-            if (credentials.hasUsedSecurityKey()) {
-                client.markSecurityKeyAsUsed();
+        var retry = new DroppedLoginRetry(settings);
+        while (true) {
+            var client = new JumpHostSshClient(target, jump, settings.localEnvironment());
+            try {
+                openConnection(node, client, target, jumps, jump.map(JumpHostPool.Lease::connection));
+                authenticate(node, client, target.host(), credentials);
+                if (credentials.hasUsedSecurityKey()) {
+                    client.markSecurityKeyAsUsed();
+                }
+                return client;
+            } catch (NodeUnreachableException e) {
+                boolean wasDropped = client.wasDroppedBeforeBanner();
+                SshTransport.disconnect(client::closeOwnConnection);
+                if (!wasDropped || !retry.awaitNextAttempt()) {
+                    throw e;
+                }
             }
-            return client;
-        } catch (NodeUnreachableException e) {
-            SshTransport.disconnect(client);
-            throw e;
         }
     }
 

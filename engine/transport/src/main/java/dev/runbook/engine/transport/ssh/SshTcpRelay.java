@@ -1,6 +1,7 @@
 package dev.runbook.engine.transport.ssh;
 
 import dev.runbook.api.action.NodeUnreachableException;
+import dev.runbook.engine.transport.SessionLimitException;
 import dev.runbook.engine.transport.shell.script.TcpRelayCommandBuilder;
 import dev.runbook.engine.transport.shell.wire.NonceGenerator;
 import dev.runbook.engine.transport.shell.wire.RemoteProcessChannel;
@@ -46,6 +47,8 @@ record SshTcpRelay(RemoteProcessChannel channel) implements RemoteConnection {
         RemoteProcessChannel channel;
         try {
             channel = launcher.start(TcpRelayCommandBuilder.render(host, port, token));
+        } catch (SessionLimitException _) {
+            throw createSessionLimitError();
         } catch (NodeUnreachableException e) {
             throw createForwardingRefusedError(host, port, String.valueOf(e.getMessage()));
         }
@@ -74,6 +77,10 @@ record SshTcpRelay(RemoteProcessChannel channel) implements RemoteConnection {
         }
     }
 
+    private static RelayConnectException createSessionLimitError() {
+        return new RelayConnectException(TunnelFailure.Kind.SESSION_LIMIT, SessionLimitException.REASON);
+    }
+
     private static RelayConnectException createTimeoutError() {
         return new RelayConnectException(
                 TunnelFailure.Kind.TIMED_OUT, "connection timed out after " + CONNECT_TIMEOUT.toSeconds() + " s");
@@ -89,6 +96,9 @@ record SshTcpRelay(RemoteProcessChannel channel) implements RemoteConnection {
     }
 
     private static RelayConnectException classifyConnectError(String host, int port, String reason) {
+        if (reason.contains(SessionLimitException.OPENSSH_MESSAGE)) {
+            return createSessionLimitError();
+        }
         var lowerCaseReason = reason.toLowerCase(Locale.ROOT);
         if (lowerCaseReason.contains("refused")) {
             return new RelayConnectException(TunnelFailure.Kind.NOTHING_LISTENS, "connection refused");

@@ -1,11 +1,13 @@
 package dev.runbook.engine.transport.ssh;
 
 import dev.runbook.api.action.NodeUnreachableException;
+import dev.runbook.engine.transport.SessionLimitException;
 import dev.runbook.engine.transport.shell.wire.HostTransport;
 import dev.runbook.engine.transport.shell.wire.LoginCredentials;
 import dev.runbook.engine.transport.shell.wire.PortForwardTunnel;
 import dev.runbook.engine.transport.shell.wire.RemoteProcessChannel;
 import dev.runbook.engine.transport.ssh.SshTunnel.RemoteConnection;
+import java.io.Closeable;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
@@ -46,10 +48,11 @@ final class SshTransport implements HostTransport {
             // thread.
             var session = bulk ? client.startSession() : SshChannel.CallbackSessionChannel.open(connection);
             return new SshChannel(session, session.exec(command));
+        } catch (OpenFailException _) {
+            throw new SessionLimitException(node);
         } catch (IOException e) {
             throw new NodeUnreachableException(
-                    node + ": failed to open an SSH channel: " + e.getMessage(),
-                    "check the network connection, and the MaxSessions limit in the host's sshd configuration");
+                    node + ": failed to open an SSH channel: " + e.getMessage(), "check the network connection");
         } finally {
             connection.setWindowSize(defaultWindowSize);
             channelOpenLock.unlock();
@@ -99,7 +102,7 @@ final class SshTransport implements HostTransport {
     }
 
     /** Disconnects the SSH client on a separate thread, because a dead connection would block the caller. */
-    static void disconnect(SSHClient client) {
+    static void disconnect(Closeable client) {
         Thread.ofPlatform().daemon().name("ssh-disconnect").start(() -> IOUtils.closeQuietly(client));
     }
 

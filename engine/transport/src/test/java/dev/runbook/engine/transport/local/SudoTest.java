@@ -59,6 +59,11 @@ class SudoTest {
 
     private HostQueryResult queryIdentity(String sudo, String... password)
             throws NodeUnreachableException, IOException {
+        return query(new HostQuery.HostIdentityQuery(), sudo, password);
+    }
+
+    private HostQueryResult query(HostQuery query, String sudo, String... password)
+            throws NodeUnreachableException, IOException {
         var program = directory.resolve("sudo");
         Files.writeString(program, PARSE_ARGUMENTS + sudo);
         Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwxr-xr-x"));
@@ -67,8 +72,7 @@ class SudoTest {
         var settings = new ShellSettings(directory + "/state", List.of(), startTimeout, Duration.ofSeconds(1));
         try (var node = new RemoteShellNode(
                 "cp1", "sre", become, () -> new PathPrependingTransport(directory, new LocalTransport()), settings)) {
-            return node.query(List.of(new HostQuery.HostIdentityQuery()), Duration.ofSeconds(20))
-                    .getFirst();
+            return node.query(List.of(query), Duration.ofSeconds(20)).getFirst();
         }
     }
 
@@ -142,6 +146,19 @@ class SudoTest {
                 .contains("cp1", "not in the sudoers file");
         assertThat(rejectionMessage("echo 'sudo: sorry, you must have a tty to run sudo' >&2; exit 1"))
                 .contains("must have a tty");
+    }
+
+    @Test
+    void repeatsQueryWhoseShellSudoHasEnded() throws Exception {
+        var tool = Files.writeString(directory.resolve("tool"), """
+            #!/bin/sh
+            if mkdir "$0.once"; then kill -KILL "$(cat "$0.pid")"; fi
+            echo 1.0
+            """);
+        Files.setPosixFilePermissions(tool, PosixFilePermissions.fromString("rwxr-xr-x"));
+        var query = new HostQuery.BinaryLookupQuery(tool.toString(), List.of("--version"));
+        assertThat(query(query, "echo $$ >" + tool + ".pid; exec \"$@\"")).isInstanceOf(HostQueryResult.ToolInfo.class);
+        assertThat(directory.resolve("tool.once")).exists();
     }
 
     @Test

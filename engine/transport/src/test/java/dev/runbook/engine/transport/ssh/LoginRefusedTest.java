@@ -38,8 +38,9 @@ class LoginRefusedTest {
     void suggestsRetryingLaterWhenSshServerTemporarilyRejectsConnections() throws Exception {
         TestSshd.generateKey(directory.resolve("id"), "ed25519", "");
         try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            Thread.ofVirtual().start(() -> rejectConnections(server));
             var host = connectionTo(server.getLocalPort(), List.of());
-            var refused = captureRejection(server, host);
+            var refused = captureRejection(host);
             assertThat(refused)
                     .hasMessageContaining(
                             "is temporarily rejecting connections from this machine: \"Not allowed at this time\"");
@@ -47,23 +48,27 @@ class LoginRefusedTest {
             assertThat(refused.isRejectedByTargetHost()).isTrue();
 
             // If a jump host rejects the login, it is still unknown whether the target host is up.
-            assertThat(captureRejection(server, connectionTo(1, List.of(host))).isRejectedByTargetHost())
+            assertThat(captureRejection(connectionTo(1, List.of(host))).isRejectedByTargetHost())
                     .isFalse();
         }
     }
 
-    private static LoginRejectedException captureRejection(
-            ServerSocket server, HostConnectionConfig.SshConnection host) {
-        Thread.ofVirtual().start(() -> rejectConnection(server));
+    private static LoginRejectedException captureRejection(HostConnectionConfig.SshConnection host) {
+
         return Objects.requireNonNull(catchThrowableOfType(
                 LoginRejectedException.class, () -> new SshConnector(settings()).connect("cp1", host)));
     }
 
-    private static void rejectConnection(ServerSocket server) {
-        try (var socket = server.accept()) {
-            socket.getOutputStream().write("Not allowed at this time\r\n".getBytes(StandardCharsets.US_ASCII));
-        } catch (IOException e) {
-            throw new java.io.UncheckedIOException(e);
+    private static void rejectConnections(ServerSocket server) {
+        while (!server.isClosed()) {
+            try (var socket = server.accept()) {
+                socket.getOutputStream().write("Not allowed at this time\r\n".getBytes(StandardCharsets.US_ASCII));
+                // Closing a socket with unread input could discard the message.
+                socket.shutdownOutput();
+                var _ = socket.getInputStream().readAllBytes();
+            } catch (IOException _) {
+                // The client has reset its connection, or the test has ended.
+            }
         }
     }
 

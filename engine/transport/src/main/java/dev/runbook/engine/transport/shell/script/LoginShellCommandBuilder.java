@@ -28,7 +28,10 @@ public final class LoginShellCommandBuilder {
     private static final String ARGUMENTS =
             "rb_token=$1 rb_user=$2 rb_loop=$3 rb_locale=${LC_ALL-}; shift 3; LC_ALL=C; export LC_ALL; "
                     // These values travel through the controller, because `pgrep -f` would find PATH in an argument.
-                    + "printf \"\\n%s text\\n%s\\n%s login \" \"$rb_token\" \"$PATH\" \"$rb_token\"; umask; ";
+                    + "printf \"\\n%s text\\n%s\\n%s login \" \"$rb_token\" \"$PATH\" \"$rb_token\"; umask; "
+                    // session.sh explains what these names show.
+                    + "printf \"\\n%s text\\n\" \"$rb_token\"; readlink /proc/self/fd/0 /proc/self/fd/1 2>/dev/null; "
+                    + "printf \"\\n%s login-streams\\n\" \"$rb_token\"; ";
     private static final String SUDO = ARGUMENTS
             + "exec \"$@\" -S -p \"$(printf \"\\n%s password\\n:\" \"$rb_token\")\" -u \"$rb_user\""
             + " -- sh -c \"$rb_loop\" sh \"$rb_token\" \"$rb_locale\"";

@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 public final class ShellLibrary {
     private static final String FUNCTIONS = Stream.of(
                     "core.sh",
+                    "session.sh",
                     "batch.sh",
                     "lock.sh",
                     "commands.sh",
@@ -56,6 +57,11 @@ public final class ShellLibrary {
 
     /** Returns the initialization script for a new shell. */
     public static String buildInitScript(ShellSettings settings) {
+        return buildInitScript(settings, List.of());
+    }
+
+    /** Returns an initialization script that also calls the given functions of {@code session.sh}. */
+    public static String buildInitScript(ShellSettings settings, List<String> reports) {
         var tools = String.join(":", settings.toolDirectories());
         return String.join(
                 "\n",
@@ -70,7 +76,9 @@ public final class ShellLibrary {
                 "rb_data_directories=" + quoteAsLines(ConfigurationConventions::dataDirectoryPatterns),
                 "rb_data_files=" + quoteAsLines(ConfigurationConventions::dataFilePatterns),
                 tools.isEmpty() ? "" : "PATH=" + ShellQuoter.quote(tools) + ":$PATH",
-                START);
+                START,
+                String.join("\n", reports),
+                "rb_print_mark prepared");
     }
 
     /** Returns a line that tells a shell under sudo how to give a command of the login user the PATH and the umask of the login. */

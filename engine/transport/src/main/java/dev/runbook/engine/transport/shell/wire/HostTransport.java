@@ -10,6 +10,11 @@ public interface HostTransport extends AutoCloseable {
     interface TransportFactory {
         HostTransport open() throws NodeUnreachableException;
 
+        /** Like {@link #open}, but also logs in again at the jump hosts, to find out whether a new login works. */
+        default HostTransport openWithNewLogins() throws NodeUnreachableException {
+            return open();
+        }
+
         /** Returns a connection that another node has released. The host may have closed that connection since. */
         default Optional<HostTransport> takeIdleTransport() {
             return Optional.empty();

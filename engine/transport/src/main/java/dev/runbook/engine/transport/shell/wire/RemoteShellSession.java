@@ -1,6 +1,7 @@
 package dev.runbook.engine.transport.shell.wire;
 
 import dev.runbook.api.action.ShellCall;
+import dev.runbook.engine.transport.SessionLimits;
 import dev.runbook.engine.transport.shell.script.PluginScriptLoader;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -42,7 +43,8 @@ public final class RemoteShellSession implements AutoCloseable {
     private volatile Optional<BytePipe> pipe = Optional.empty();
     private volatile boolean started;
     private volatile boolean closed;
-    private volatile boolean exited;
+    private volatile Optional<ProcessTermination> termination = Optional.empty();
+    private volatile SessionLimits limits = SessionLimits.NONE;
 
     /**
      * Creates a remote shell session and starts reading from the channel.
@@ -168,7 +170,20 @@ public final class RemoteShellSession implements AutoCloseable {
 
     /** Returns whether the reported disconnect was an exit of the process, as opposed to a lost connection. */
     boolean hasExited() {
-        return exited;
+        return termination.orElse(null) instanceof ProcessTermination.NormalExit;
+    }
+
+    /** Returns how the shell has ended by itself, or empty after a timeout or {@link #close}. */
+    public Optional<ProcessTermination> findTermination() {
+        return termination;
+    }
+
+    public SessionLimits limits() {
+        return limits;
+    }
+
+    void setLimits(SessionLimits reported) {
+        limits = reported;
     }
 
     private ShellOutputDelimiter takeMarker(BlockingQueue<ShellOutputDelimiter> queue, Deadline deadline)
@@ -190,9 +205,8 @@ public final class RemoteShellSession implements AutoCloseable {
     }
 
     private String describeDisconnect() throws InterruptedException {
-        var termination = channel.awaitTermination(SHORT_TIMEOUT);
-        exited = termination instanceof ProcessTermination.NormalExit;
-        var ending = termination.describe();
+        termination = Optional.of(channel.awaitTermination(SHORT_TIMEOUT));
+        var ending = termination.get().describe();
         errors.awaitEndOfStream(SHORT_TIMEOUT);
         var last = errors.trailingText().strip();
         if (last.isEmpty() && !started) {

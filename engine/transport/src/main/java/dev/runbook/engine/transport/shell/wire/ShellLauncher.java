@@ -2,11 +2,13 @@ package dev.runbook.engine.transport.shell.wire;
 
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.engine.formats.ssh.HostConnectionConfig.PrivilegeEscalation;
+import dev.runbook.engine.transport.SessionLimitException;
 import dev.runbook.engine.transport.ShellRefusedException;
 import dev.runbook.engine.transport.shell.script.LoginShellCommandBuilder;
 import dev.runbook.engine.transport.shell.script.ShellLibrary;
 import dev.runbook.engine.transport.shell.script.ShellSettings;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 
 /**
  * Starts a shell with the requested privileges. If sudo needs the login user's password, it is passed only over the
@@ -18,12 +20,25 @@ public record ShellLauncher(String host, String login, PrivilegeEscalation becom
                     + " RUNBOOK_BECOME_PASSWORD";
 
     public RemoteShellSession launchShell(HostTransport transport, boolean bulk) throws NodeUnreachableException {
-        return launch(transport, bulk, this::prepare);
+        var reports = new ArrayList<String>();
+        boolean usesSudo = become instanceof PrivilegeEscalation.SudoEscalation;
+        if (usesSudo) {
+            reports.add("rb_report_streams");
+        }
+        if (usesSudo && !bulk) {
+            reports.add("rb_report_sudo_rules");
+        }
+        // The processes of a local shell do not belong to a connection.
+        if (!bulk && transport.findCredentials().isPresent()) {
+            reports.add("rb_report_logind_settings");
+        }
+        var script = ShellLibrary.buildInitScript(settings, reports);
+        return launch(transport, bulk, (shell, deadline) -> prepare(shell, script, deadline));
     }
 
     /** Starts a shell without our functions. Such a shell only shows that the login and sudo work. */
     RemoteShellSession launchBareShell(HostTransport transport) throws NodeUnreachableException {
-        return launch(transport, false, this::awaitReady);
+        return launch(transport, false, (shell, deadline) -> awaitReady(shell, new SessionLimitsParser(), deadline));
     }
 
     @FunctionalInterface
@@ -57,32 +72,40 @@ public record ShellLauncher(String host, String login, PrivilegeEscalation becom
         }
     }
 
-    private void prepare(RemoteShellSession shell, Deadline deadline)
+    private void prepare(RemoteShellSession shell, String script, Deadline deadline)
             throws ShellDisconnectedException, NodeUnreachableException {
+        var limits = new SessionLimitsParser();
         switch (become) {
             // Without sudo, no password prompt can consume the input, so the helper functions can be sent before the
             // shell is ready.
             case PrivilegeEscalation.NoPrivilegeEscalation() -> {
-                initializeShell(shell, "");
-                awaitReady(shell, deadline);
+                initializeShell(shell, script);
+                awaitReady(shell, limits, deadline);
             }
-            case PrivilegeEscalation.SudoEscalation _ -> initializeShell(shell, awaitReady(shell, deadline));
+            case PrivilegeEscalation.SudoEscalation _ ->
+                initializeShell(shell, awaitReady(shell, limits, deadline) + script);
         }
-        shell.awaitMarker("prepared", deadline);
+        for (var mark = shell.readNextMarker(deadline);
+                !mark.hasType("prepared");
+                mark = shell.readNextMarker(deadline)) {
+            limits.add(mark);
+        }
+        shell.setLimits(limits.parse());
     }
 
-    private void initializeShell(RemoteShellSession shell, String loginSetup) {
+    private static void initializeShell(RemoteShellSession shell, String script) {
         shell.sendNonce();
-        shell.sendScript(loginSetup + ShellLibrary.buildInitScript(settings));
+        shell.sendScript(script);
     }
 
     /** Returns {@link ShellLibrary#renderLoginSetup}, or an empty string without sudo. */
-    private String awaitReady(RemoteShellSession shell, Deadline deadline)
+    private String awaitReady(RemoteShellSession shell, SessionLimitsParser limits, Deadline deadline)
             throws ShellDisconnectedException, NodeUnreachableException {
         var sent = false;
         var loginSetup = "";
         while (true) {
             var mark = shell.readNextMarker(deadline);
+            limits.add(mark);
             if (mark.hasType(ShellOutputFrameReader.READY)) {
                 return loginSetup;
             }
@@ -124,6 +147,9 @@ public record ShellLauncher(String host, String login, PrivilegeEscalation becom
     }
 
     private NodeUnreachableException toStartupError(String output, boolean hasTimedOut) {
+        if (output.contains(SessionLimitException.OPENSSH_MESSAGE)) {
+            return new SessionLimitException(host);
+        }
         if (become instanceof PrivilegeEscalation.SudoEscalation) {
             // Each condition below checks for two error messages: the first is printed by sudo and the second by
             // sudo-rs.

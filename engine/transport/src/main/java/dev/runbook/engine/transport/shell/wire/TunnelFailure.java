@@ -6,6 +6,8 @@ public record TunnelFailure(Kind kind, String message) {
         NOTHING_LISTENS,
         /** The host's sshd refuses TCP forwarding, and the host has no tool that can relay the connection instead. */
         FORWARDING_REFUSED,
+        /** The connection needs a session of its own, and the host's sshd allows no further session. */
+        SESSION_LIMIT,
         TIMED_OUT,
         OTHER
     }

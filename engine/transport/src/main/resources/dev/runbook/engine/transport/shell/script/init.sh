@@ -43,4 +43,3 @@ rb_pipes_here_documents=
 { [ ! -p /proc/self/fd/0 ] || rb_pipes_here_documents=yes; } 2>/dev/null <<END || :
 probe
 END
-rb_print_mark prepared

@@ -139,6 +139,20 @@ public final class ArchiveSettingsStep extends AbstractStepType<ArchiveSettingsS
         if (parameters.joining() && own.get().hasTimer()) {
             return skip("the host already has the continuous backup", List.of());
         }
+        var missing = general.findResult(QUERY).orElse(null) instanceof HostQueryResult.TextResult(var text)
+                ? InstalledArchive.listMissingTools(text)
+                : List.<String>of();
+        if (!missing.isEmpty()) {
+            var problem = Problem.onHost(
+                    context.host(),
+                    "no-tool",
+                    "the host lacks tools that the continuous backup needs: " + String.join(", ", missing),
+                    "install them, and run "
+                            + SuggestedCommand.apply("continuous-backup").inBackticks());
+            return parameters.joining()
+                    ? skip("the archiver is not installed", List.of(problem.asWarning()))
+                    : StepPlan.PlanningFailure.createFailure(problem);
+        }
         var limits = parameters.override(own.get().limits().orElseGet(() -> chooseLimits(others)));
         long needed = ArchiveLimits.computeMinSizeMb(context.cluster().largestDatabaseBytes());
         if (!parameters.joining() && limits.maxSizeMb() < needed) {

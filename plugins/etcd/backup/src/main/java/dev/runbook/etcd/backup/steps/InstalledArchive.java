@@ -1,6 +1,7 @@
 package dev.runbook.etcd.backup.steps;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -16,6 +17,14 @@ import org.jspecify.annotations.Nullable;
 record InstalledArchive(boolean hasTimer, Optional<ArchiveLimits> limits, int ageInDays, int sizeMb) {
     private static final Pattern ASSIGNMENT =
             Pattern.compile("^(?<name>\\w+)=['\"]?(?<value>\\d{1,9})['\"]?(\\s+#.*)?\\s*$", Pattern.MULTILINE);
+
+    /** Returns the tools that the archiver needs and the host lacks, from the result of {@link InstalledArchiveQuery}. */
+    static List<String> listMissingTools(String text) {
+        return text.lines()
+                .filter(line -> line.startsWith("missing="))
+                .map(line -> line.substring("missing=".length()))
+                .toList();
+    }
 
     /** Parses the result of {@link InstalledArchiveQuery}. As in a shell, the last assignment counts. */
     static InstalledArchive parse(String text) {

@@ -49,6 +49,7 @@ public final class MemberTunnel {
         return switch (kind) {
             case NOTHING_LISTENS -> MemberUnreachableReason.NOTHING_LISTENS;
             case FORWARDING_REFUSED -> MemberUnreachableReason.FORWARDING_REFUSED;
+            case SESSION_LIMIT -> MemberUnreachableReason.SESSION_LIMIT;
             case TIMED_OUT -> MemberUnreachableReason.TIMED_OUT;
             case OTHER -> MemberUnreachableReason.TUNNEL_FAILED;
         };

@@ -8,6 +8,8 @@ public enum MemberUnreachableReason {
     TLS,
     /** The host's sshd refuses TCP forwarding, and the host has no tool that can relay the connection instead. */
     FORWARDING_REFUSED,
+    /** The connection needs an SSH session of its own, and the host's sshd allows no further session. */
+    SESSION_LIMIT,
     /** The member accepts connections but times out, because it is hung, overloaded or waiting for quorum. */
     TIMED_OUT,
     /** The member rejects the client's request for lack of permission. */
@@ -23,7 +25,7 @@ public enum MemberUnreachableReason {
     /** Returns whether this connection problem would remain after a restore and prevent verifying the member. */
     public boolean preventsVerificationAfterRestore() {
         return switch (this) {
-            case TLS, FORWARDING_REFUSED, DENIED -> true;
+            case TLS, FORWARDING_REFUSED, SESSION_LIMIT, DENIED -> true;
             case NOTHING_LISTENS, TIMED_OUT, LEARNER, COMPACTED, TUNNEL_FAILED, OTHER -> false;
         };
     }

@@ -155,7 +155,9 @@ final class LiveHandshake {
             }
             // Without a failure of the tunnel, the server may only lack a cipher suite that Java permits.
             Optional<TunnelFailure> failure = tunnel.lastFailure();
-            return failure.isPresent() && failure.get().kind() != TunnelFailure.Kind.FORWARDING_REFUSED
+            return failure.isPresent()
+                            && failure.get().kind() != TunnelFailure.Kind.FORWARDING_REFUSED
+                            && failure.get().kind() != TunnelFailure.Kind.SESSION_LIMIT
                     ? new Outcome.Unreachable("this host cannot connect to that port")
                     : new Outcome.NoObjection();
         }

@@ -1,6 +1,7 @@
 package dev.runbook.etcd.cluster.planning;
 
 import dev.runbook.api.model.Problem;
+import dev.runbook.engine.transport.SessionLimitException;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
 import dev.runbook.etcd.cluster.facts.MemberStatusResult.UnreachableMemberStatus;
@@ -94,7 +95,8 @@ public final class MemberDiagnostics {
         return isMemberRunning(host)
                 && findUnreachableMember(host)
                         .filter(unreachable -> unreachable.cause() == MemberUnreachableReason.TUNNEL_FAILED
-                                || unreachable.cause() == MemberUnreachableReason.FORWARDING_REFUSED)
+                                || unreachable.cause() == MemberUnreachableReason.FORWARDING_REFUSED
+                                || unreachable.cause() == MemberUnreachableReason.SESSION_LIMIT)
                         .isPresent();
     }
 
@@ -181,6 +183,7 @@ public final class MemberDiagnostics {
                 "check the member's log and disk; a hung process or a member without quorum accepts connections but"
                         + " does not respond";
             case TUNNEL_FAILED -> TUNNEL_HINT;
+            case SESSION_LIMIT -> SessionLimitException.ADVICE;
             case LEARNER -> "promote or remove the learner";
             case NOTHING_LISTENS, COMPACTED, OTHER ->
                 "check the member's log with `crictl logs` for a container, or with `journalctl -u etcd`";

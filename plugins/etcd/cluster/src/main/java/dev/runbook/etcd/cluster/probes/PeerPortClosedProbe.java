@@ -68,7 +68,8 @@ public record PeerPortClosedProbe(String host, int port) implements SshTunnelPro
         }
         return switch (failure.get().kind()) {
             case NOTHING_LISTENS, FORWARDING_REFUSED -> new ProbeResult.ProbeSuccess();
-            case TIMED_OUT, OTHER -> new ProbeResult.ProbeFailure(failure.get().message());
+            case SESSION_LIMIT, TIMED_OUT, OTHER ->
+                new ProbeResult.ProbeFailure(failure.get().message());
         };
     }
 

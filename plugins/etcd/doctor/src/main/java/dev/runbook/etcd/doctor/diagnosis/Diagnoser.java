@@ -186,6 +186,7 @@ public final class Diagnoser {
         var status = determineClusterStatus(causes);
 
         var notes = new ArrayList<>(runs.listNotes());
+        cluster.reachableHosts().forEach(host -> notes.addAll(new HostChecks(cluster, commands, host).listNotes()));
         Stream.of(certificates.listNotes(), latency.listNotes(), services.listNotes())
                 .forEach(notes::addAll);
         Stream.of(

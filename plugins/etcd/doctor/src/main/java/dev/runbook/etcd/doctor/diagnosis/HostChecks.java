@@ -2,9 +2,11 @@ package dev.runbook.etcd.doctor.diagnosis;
 
 import dev.runbook.api.model.HostQueryResult.FileSystemInfo;
 import dev.runbook.api.model.MissingMount;
+import dev.runbook.api.model.Severity;
 import dev.runbook.engine.formats.text.ByteSizeFormatter;
 import dev.runbook.engine.formats.text.CountFormatter;
 import dev.runbook.engine.runtime.facts.CachingHostQueryClient;
+import dev.runbook.engine.transport.SudoLogException;
 import dev.runbook.etcd.cluster.datadir.DefragTempFileCheck;
 import dev.runbook.etcd.cluster.facts.ControlPlaneComponent;
 import dev.runbook.etcd.cluster.facts.HostFacts;
@@ -48,7 +50,18 @@ record HostChecks(ClusterView cluster, ShellCommandBuilder commands, HostFacts h
         host.problems().stream()
                 .filter(problem -> problem.code().equals("bad-certificate"))
                 .forEach(problem -> causes.add(Cause.fromProblem(CauseKind.MISSING_FILE, problem)));
+        host.problems().stream()
+                .filter(problem ->
+                        problem.code().equals(SudoLogException.CODE) && problem.severity() == Severity.WARNING)
+                .forEach(problem -> causes.add(Cause.fromProblem(CauseKind.SUDO_IO_LOG, problem)));
         return causes;
+    }
+
+    List<String> listNotes() {
+        return host.problems().stream()
+                .filter(problem -> problem.code().equals(SudoLogException.CODE) && problem.severity() == Severity.NOTE)
+                .map(problem -> "On " + host.host() + ", " + problem.summary() + ". You have accepted that.")
+                .toList();
     }
 
     private HostEvidence hostEvidence() {

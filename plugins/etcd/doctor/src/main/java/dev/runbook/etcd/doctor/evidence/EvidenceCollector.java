@@ -6,6 +6,8 @@ import dev.runbook.api.model.Problem;
 import dev.runbook.engine.runtime.facts.FactCollector;
 import dev.runbook.engine.transport.Node;
 import dev.runbook.engine.transport.NodeSet;
+import dev.runbook.engine.transport.SudoLogException;
+import dev.runbook.engine.transport.SudoLogPolicy;
 import dev.runbook.etcd.cluster.client.EtcdMemberClient;
 import dev.runbook.etcd.cluster.client.MemberComparison;
 import dev.runbook.etcd.cluster.client.MemberUnreachableException;
@@ -58,7 +60,11 @@ public record EvidenceCollector(
         Clock clock,
         ExaminationSchedule schedule) {
     private static final Set<String> CONNECTION_CODES = Set.of(
-            "unreachable", FactCollector.UNKNOWN_HOST_KEY, FactCollector.LOGIN_REFUSED, FactCollector.HOST_HANGS);
+            "unreachable",
+            FactCollector.UNKNOWN_HOST_KEY,
+            FactCollector.LOGIN_REFUSED,
+            FactCollector.HOST_HANGS,
+            SudoLogException.CODE);
 
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration WATCH_INTERVAL = Duration.ofSeconds(2);
@@ -274,7 +280,31 @@ public record EvidenceCollector(
         remaining.keySet().removeAll(failures.keySet());
         var result = ClusterFactCollector.collectFacts(new NodeSet(remaining), groups, clock, onHostFinished);
         failures.putAll(findConnectionFailures(result.unreachable()));
-        return result.facts();
+        var facts = result.facts();
+        for (var host : result.facts().hosts().values()) {
+            var node = nodes.node(host.host());
+            if (node.sessionLimits().hasSudoLog()) {
+                var problems = new ArrayList<>(host.problems());
+                problems.add(describeSudoLog(node));
+                facts = facts.withHost(host.withProblems(problems));
+            }
+        }
+        return facts;
+    }
+
+    /** Returns a warning, or a note if the inventory accepts the log. */
+    private static Problem describeSudoLog(Node node) {
+        var limits = node.sessionLimits();
+        if (node.sudoLogPolicy() == SudoLogPolicy.ACCEPT) {
+            return Problem.onHost(node.name(), SudoLogException.CODE, limits.describeSudoLog(), "")
+                    .asNote();
+        }
+        var effect = limits.logsOutput()
+                ? ", so backups and restores are refused. This diagnosis has read private keys, which are now in that log"
+                : ", so restores are refused";
+        return Problem.onHost(
+                        node.name(), SudoLogException.CODE, limits.describeSudoLog() + effect, SudoLogException.ADVICE)
+                .asWarning();
     }
 
     /** Returns the problems that say why a host cannot be examined, by host. */

@@ -6,6 +6,7 @@ import static dev.runbook.engine.transport.shell.script.ScriptArguments.formatOw
 import static dev.runbook.engine.transport.shell.script.ScriptArguments.normalizePath;
 
 import dev.runbook.api.action.ActionId;
+import dev.runbook.api.action.Effect;
 import dev.runbook.api.action.Execution;
 import dev.runbook.api.action.FileAction;
 import dev.runbook.api.action.NodeUnreachableException;
@@ -21,6 +22,7 @@ import dev.runbook.engine.transport.shell.wire.Stopwatch;
 import dev.runbook.etcd.cluster.client.TunnelledMemberConnector;
 import dev.runbook.etcd.cluster.simulation.SimulatedControlPlane;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -86,6 +88,11 @@ record StageEncryptionConfig(
     @Override
     public PredictedHostState applyToPredictedState(PredictedHostState before) {
         return before.withPath(staged, new PathState.FileWithUnknownContent(attributes));
+    }
+
+    @Override
+    public List<Effect> effects() {
+        return List.of(new Effect.SendsSecret());
     }
 
     @Override

@@ -9,6 +9,7 @@ import dev.runbook.engine.runtime.facts.FactCollector;
 import dev.runbook.engine.runtime.facts.FactGatherer;
 import dev.runbook.engine.transport.Node;
 import dev.runbook.engine.transport.NodeSet;
+import dev.runbook.engine.transport.SessionLimitException;
 import dev.runbook.etcd.cluster.client.EtcdMemberClient;
 import dev.runbook.etcd.cluster.client.MemberUnreachableException;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
@@ -17,6 +18,7 @@ import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberDataOnDisk;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
 import dev.runbook.etcd.cluster.facts.MemberStatusResult;
+import dev.runbook.etcd.cluster.facts.MemberUnreachableReason;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -219,8 +221,11 @@ public final class ClusterFactCollector implements FactGatherer {
                     "cannot reach the etcd member on " + host + " from this host at its advertised client URL "
                             + access.url() + ", so the members cannot be compared after a restore: "
                             + e.getMessage(),
-                    "make sure that every member is reachable at its --advertise-client-urls with the"
-                            + " certificates of the other members"));
+                    e instanceof MemberUnreachableException failure
+                                    && failure.reason() == MemberUnreachableReason.SESSION_LIMIT
+                            ? SessionLimitException.ADVICE
+                            : "make sure that every member is reachable at its --advertise-client-urls with the"
+                                    + " certificates of the other members"));
         }
     }
 }

@@ -106,6 +106,8 @@ public final class HostFactCollector {
     }
 
     HostFacts collectFacts(LoginFacts login, boolean isReturning) throws NodeUnreachableException {
+        // A refusal of the single reads would look like a member that is down or has no data.
+        host.node().checkSudoLogBeforeReading("the private keys and the data of etcd");
         host.addResult(new HostQuery.HostIdentityQuery(), login.identity());
         host.query(buildInitialQueries());
         var configured = findManifestDirectory();
