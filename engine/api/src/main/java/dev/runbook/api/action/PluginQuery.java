@@ -1,5 +1,6 @@
 package dev.runbook.api.action;
 
+import java.util.List;
 import dev.runbook.api.model.HostQueryResult;
 
 /** A query that a plugin defines. Queries are not stored. */
@@ -14,6 +15,11 @@ public non-sealed interface PluginQuery extends HostQuery {
      */
     default HostQueryResult parse(String output) {
         return new HostQueryResult.TextResult(output);
+    }
+
+    /** Returns the files whose content the call prints. The query fails if sudo would record a confidential one. */
+    default List<String> listPrintedFiles() {
+        return List.of();
     }
 
     /** Answers the query for a simulated host. */

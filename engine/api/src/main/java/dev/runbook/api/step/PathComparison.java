@@ -1,5 +1,6 @@
 package dev.runbook.api.step;
 
+import java.util.List;
 import dev.runbook.api.action.ComparisonQuery;
 import dev.runbook.api.action.PathAction;
 import dev.runbook.api.action.PathPrediction;
@@ -43,6 +44,11 @@ final class PathComparison {
         @Override
         public ShellCall call() {
             return SCRIPT.call("compare_print_encoded_file", path, Integer.toString(MAX_COMPARED_BYTES));
+        }
+
+        @Override
+        public List<String> listPrintedFiles() {
+            return List.of(path);
         }
 
         @Override

@@ -82,24 +82,21 @@ final class SudoLogGuard {
         }
         var limits = shell.limits();
         var refusals = new HashMap<HostQuery, SudoLogException>();
-        var reads = new HashMap<HostQuery, String>();
+        var confidential = listConfidentialFiles(
+                shell,
+                limits.logsOutput()
+                        ? queries.stream().flatMap(query -> listPrintedFiles(query).stream()).toList()
+                        : List.of());
         for (var query : queries) {
-            if (query instanceof HostQuery.TextFileQuery read && limits.logsOutput()) {
-                reads.put(query, read.path());
-            } else if (query instanceof HostQuery.FileBlocksQuery read && limits.logsOutput()) {
-                reads.put(query, read.path());
-            } else if (query instanceof PluginQuery plugin
-                    && limits.logsInput()
+            if (limits.logsInput()
+                    && query instanceof PluginQuery plugin
                     && plugin.call().streamSecretNames().findAny().isPresent()) {
                 refusals.put(query, new SudoLogException(limits, "a secret"));
             }
+            listPrintedFiles(query).stream()
+                    .filter(confidential::contains)
+                    .forEach(path -> refusals.put(query, refuseFile(limits, path)));
         }
-        var confidential = listConfidentialFiles(shell, List.copyOf(reads.values()));
-        reads.forEach((query, path) -> {
-            if (confidential.contains(path)) {
-                refusals.put(query, refuseFile(limits, path));
-            }
-        });
         return refusals;
     }
 
@@ -219,6 +216,15 @@ final class SudoLogGuard {
             // An earlier step may create the file. The check is repeated before the upload.
             return true;
         }
+    }
+
+    private static List<String> listPrintedFiles(HostQuery query) {
+        return switch (query) {
+            case HostQuery.TextFileQuery read -> List.of(read.path());
+            case HostQuery.FileBlocksQuery read -> List.of(read.path());
+            case PluginQuery plugin -> plugin.listPrintedFiles();
+            case HostQuery _ -> List.of();
+        };
     }
 
     private static List<String> listPrintedFiles(Action action) {

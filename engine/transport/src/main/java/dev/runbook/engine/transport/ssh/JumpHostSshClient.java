@@ -25,7 +25,7 @@ final class JumpHostSshClient extends SSHClient {
     private final Optional<JumpHostPool.Lease<JumpHostSshClient>> jump;
     private final Optional<ProxyCommand> proxyCommand;
     private boolean hasUsedSecurityKey;
-    private boolean hasReachedServer;
+    private boolean isAwaitingBanner;
     private volatile @Nullable DirectConnection jumpChannel;
 
     JumpHostSshClient(
@@ -67,6 +67,7 @@ final class JumpHostSshClient extends SSHClient {
      */
     @Override
     protected void doKex() throws TransportException {
+isAwaitingBanner = false;
         try {
             super.doKex();
         } catch (IllegalStateException e) {
@@ -77,13 +78,13 @@ final class JumpHostSshClient extends SSHClient {
 
     @Override
     protected void onConnect() throws IOException {
-        hasReachedServer = true;
+        isAwaitingBanner = true;
         super.onConnect();
     }
 
     /** Returns whether a failed {@link #dial} has reached a server, but has not received its SSH banner. */
     boolean wasDroppedBeforeBanner() {
-        return hasReachedServer && proxyCommand.isEmpty() && getTransport().getServerVersion() == null;
+        return isAwaitingBanner && proxyCommand.isEmpty();
     }
 
     void markSecurityKeyAsUsed() {

@@ -156,7 +156,7 @@ class SudoTest {
             echo 1.0
             """);
         Files.setPosixFilePermissions(tool, PosixFilePermissions.fromString("rwxr-xr-x"));
-        var query = new HostQuery.BinaryLookupQuery(tool.toString(), List.of("--version"));
+        var query = new HostQuery.BinaryLookupQuery("tool", List.of("--version"));
         assertThat(query(query, "echo $$ >" + tool + ".pid; exec \"$@\"")).isInstanceOf(HostQueryResult.ToolInfo.class);
         assertThat(directory.resolve("tool.once")).exists();
     }
