@@ -174,6 +174,14 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
     }
 
     @Override
+    public void onReconnecting(String host) {
+        RunListener.super.onReconnecting(host);
+        if (!terminal.isJsonEnabled()) {
+            terminal.printLines(List.of("        " + host + " has lost its session; reconnecting"));
+        }
+    }
+
+    @Override
     public void onTransferProgress(String host, long bytes, OptionalLong total) {
         live.ifPresent(run -> run.onTransferProgress(host, bytes, total));
     }

@@ -22,9 +22,8 @@ public final class SudoLogOption {
                     .filter(value -> !value.startsWith("@") && value.contains(AllowedProblems.SUDO_IO_LOG))
                     .toList();
             if (!arguments.isEmpty()
-                    && AllowedProblems.listCodes(RunbookTargetOptions.buildInventoryRequest(environment, List.of())
-                                    .withValues(RunbookTargetOptions.toInputArguments(arguments)))
-                            .contains(AllowedProblems.SUDO_IO_LOG)) {
+                    && AllowedProblems.allowsSudoLog(RunbookTargetOptions.buildInventoryRequest(environment, List.of())
+                            .withValues(RunbookTargetOptions.toInputArguments(arguments)))) {
                 return SudoLogPolicy.ACCEPT;
             }
         }

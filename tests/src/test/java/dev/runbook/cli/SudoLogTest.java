@@ -101,6 +101,7 @@ class SudoLogTest {
         stdin  | {command: echo CANARY, no_log: true}
         stdout | lineinfile: {path: FILES/private, line: more}
         stdout | fetch: {src: FILES/private, dest: FILES/new, flat: true}
+        stdout | shell: cat FILES/private
         stdout | fetch: {src: FILES/key, dest: FILES/new, flat: true}
         stdout | {slurp: {src: FILES/private}, register: read}, debug: {var: read.source}
         """)

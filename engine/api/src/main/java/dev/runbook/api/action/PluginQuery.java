@@ -1,7 +1,7 @@
 package dev.runbook.api.action;
 
-import java.util.List;
 import dev.runbook.api.model.HostQueryResult;
+import java.util.List;
 
 /** A query that a plugin defines. Queries are not stored. */
 public non-sealed interface PluginQuery extends HostQuery {

@@ -1,6 +1,5 @@
 package dev.runbook.api.step;
 
-import java.util.List;
 import dev.runbook.api.action.ComparisonQuery;
 import dev.runbook.api.action.PathAction;
 import dev.runbook.api.action.PathPrediction;
@@ -20,6 +19,7 @@ import dev.runbook.api.model.Sha256;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.List;
 import java.util.Optional;
 
 /**

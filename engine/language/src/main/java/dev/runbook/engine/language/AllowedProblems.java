@@ -33,6 +33,10 @@ public final class AllowedProblems {
                 || (inputs.get(NAME) instanceof List<?> codes && codes.contains(LOGIN_CLOSED));
     }
 
+    public static boolean allowsSudoLog(RunbookLoadRequest request) {
+        return listCodes(request).contains(SUDO_IO_LOG);
+    }
+
     /** Returns the codes that the command line accepts. */
     public static List<?> listCodes(RunbookLoadRequest request) {
         var provided = findValue(request.values(), request.environment());

@@ -78,7 +78,10 @@ public record RevertRunPreparer(EngineContext engine, PreviousRun earlier, PlanL
                 .toList();
         var options =
                 new LinkedHashMap<>(RecordedArguments.listConnectionSettings(earlier.completeInventories(request)));
-        options.putAll(RecordedArguments.listAllowedProblems(AllowedProblems.allowsClosedLogin(request, Map.of())));
+        options.putAll(RecordedArguments.listAllowedProblems(
+                AllowedProblems.allowsClosedLogin(request, Map.of()),
+                AllowedProblems.allowsSudoLog(request)
+                        || new RecordedArguments(earlier.startEvent().call().inputs()).allowsSudoLog()));
         var sources = new Sources(
                 inventories,
                 options,
@@ -118,7 +121,8 @@ public record RevertRunPreparer(EngineContext engine, PreviousRun earlier, PlanL
         lockOut.sessions().relaxSudoLogPolicy(SudoLogPolicy.REPORT);
         var call = earlier.startEvent().call();
         var options = new LinkedHashMap<>(RecordedArguments.selectConnectionSettings(call.inputs()));
-        options.putAll(RecordedArguments.listAllowedProblems(true));
+        options.putAll(
+                RecordedArguments.listAllowedProblems(/* allowsClosedLogin= */ true, /* allowsSudoLog= */ false));
         return plan(
                 lockOut.sessions(),
                 new Sources(call.inventories(), options, Map.of(), TreeMap::new, _ -> lockOut.secrets()),
@@ -169,6 +173,7 @@ public record RevertRunPreparer(EngineContext engine, PreviousRun earlier, PlanL
         return switch (builder.build(identity, gathered.facts())) {
             case Planner.PlanningResult.RejectedPlan(var problems) -> new PlanResult.PreflightFailure(problems);
             case Planner.PlanningResult.SuccessfulPlan(var plan) -> {
+                new RecordedArguments(sources.options()).applySudoLogPolicy(fleet);
                 var refusals = new SessionCheck(fleet).findRefusals(plan);
                 if (!refusals.isEmpty()) {
                     yield new PlanResult.PreflightFailure(refusals);

@@ -44,10 +44,8 @@ public record RecordedArguments(Map<String, String> values) {
             }
         });
         values.putAll(listConnectionSettings(request));
-        values.putAll(listAllowedProblems(AllowedProblems.allowsClosedLogin(request, loaded.inputs())));
-        if (AllowedProblems.listCodes(request).contains(AllowedProblems.SUDO_IO_LOG)) {
-            values.merge(RunInvocation.ALLOW, AllowedProblems.SUDO_IO_LOG, (first, second) -> first + "," + second);
-        }
+        values.putAll(listAllowedProblems(
+                AllowedProblems.allowsClosedLogin(request, loaded.inputs()), AllowedProblems.allowsSudoLog(request)));
         request.limit().ifPresent(limit -> values.put(RunInvocation.LIMIT, limit));
         if (!request.options().tags().isEmpty()) {
             values.put(
@@ -68,9 +66,20 @@ public record RecordedArguments(Map<String, String> values) {
         return new RecordedArguments(values);
     }
 
-    /** Returns the value that {@link #allowsClosedLogin} reads. */
-    public static Map<String, String> listAllowedProblems(boolean allowsClosedLogin) {
-        return allowsClosedLogin ? Map.of(RunInvocation.ALLOW, AllowedProblems.LOGIN_CLOSED) : Map.of();
+    /** Returns the value that {@link #allowsClosedLogin} and {@link #allowsSudoLog} read. */
+    public static Map<String, String> listAllowedProblems(boolean allowsClosedLogin, boolean allowsSudoLog) {
+        var codes = new ArrayList<String>();
+        if (allowsClosedLogin) {
+            codes.add(AllowedProblems.LOGIN_CLOSED);
+        }
+        if (allowsSudoLog) {
+            codes.add(AllowedProblems.SUDO_IO_LOG);
+        }
+        return codes.isEmpty() ? Map.of() : Map.of(RunInvocation.ALLOW, String.join(",", codes));
+    }
+
+    public boolean allowsSudoLog() {
+        return listItems(RunInvocation.ALLOW).contains(AllowedProblems.SUDO_IO_LOG);
     }
 
     public boolean allowsClosedLogin() {
@@ -79,7 +88,7 @@ public record RecordedArguments(Map<String, String> values) {
 
     /** Applies the acceptance of sudo's I/O log, if the run has one, to its hosts. */
     public void applySudoLogPolicy(NodeSet fleet) {
-        if (listItems(RunInvocation.ALLOW).contains(AllowedProblems.SUDO_IO_LOG)) {
+        if (allowsSudoLog()) {
             fleet.relaxSudoLogPolicy(SudoLogPolicy.ACCEPT);
         }
     }

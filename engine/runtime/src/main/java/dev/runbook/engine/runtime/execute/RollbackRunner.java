@@ -385,7 +385,7 @@ final class RollbackRunner {
     /** Records the undo actions that the host completed after the connection was lost, and returns their count. */
     private int recordCompletedUndoActions(int step, String host, List<StepRollbackActions.UndoAction> inDoubt) {
         var batch = buildBatch(step, inDoubt);
-        log.observer().onWaiting(host, StepRunner.RECONNECTING_MESSAGE);
+        log.observer().onReconnecting(host);
         try {
             int completed = new InterruptedBatchReconciler(fleet.node(host).awaitPendingActions(batch), claim.epoch())
                     .countCompleted(batch.numbers());

@@ -100,7 +100,7 @@ record RunGuard(String name, Moment moment, Set<Course> courses, String observes
             new RunGuard(
                     "sudo log",
                     Moment.AFTER_RECONCILING,
-                    EnumSet.of(Course.FORWARD, Course.AFTER_COMMIT, Course.AFTER_STOP, Course.RETRY),
+                    EnumSet.of(Course.FORWARD, Course.AFTER_STOP, Course.RETRY),
                     "The remaining steps would write confidential or large data to sudo's I/O log, and nobody has accepted that.",
                     new Refuses(
                             false,

@@ -26,6 +26,11 @@ public interface RunObserver {
     /** Called while a host waits for a condition. {@code observed} may contain arbitrary output from the host. */
     default void onWaiting(String host, String observed) {}
 
+    /** Reports that a host has lost its session during an action, and that the run tries to continue on a new one. */
+    default void onReconnecting(String host) {
+        onWaiting(host, StepRunner.RECONNECTING_MESSAGE);
+    }
+
     /** Called during a file transfer with the number of bytes transferred so far, and the total if it is known. */
     default void onTransferProgress(String host, long bytes, OptionalLong total) {}
 }

@@ -68,7 +68,7 @@ public record SessionCheck(NodeSet fleet) {
         }
     }
 
-    /** Returns a warning for each setting that can end an action of the plan. */
+    /** Returns a warning for each setting that can end an action of the plan, or that records its output. */
     public List<Problem> listWarnings(Plan plan) {
         var warnings = new ArrayList<Problem>();
         fleet.nodes().forEach((host, node) -> {
@@ -86,11 +86,22 @@ public record SessionCheck(NodeSet fleet) {
                                 "the run reconnects and continues, but a single query or download that needs more time fails."
                                         + " In that case, ask the administrator of the host to raise the limit for this login user"));
             }
+            if (limits.logsOutput()
+                    && node.sudoLogPolicy() == SudoLogPolicy.REFUSE
+                    && listActions(plan, host).stream()
+                            .anyMatch(action -> action.hasEffect(Effect.RunsAuthorCommand.class))) {
+                warnings.add(Problem.onHost(
+                        host,
+                        SudoLogException.CODE,
+                        limits.describeSudoLog() + ", which receives everything that the commands of this run print",
+                        "set `no_log` on each task that prints a secret, so that the run is refused instead"));
+            }
             if (limits.killsProcesses() && listActions(plan, host).stream().anyMatch(SessionCheck::outlivesSession)) {
                 warnings.add(Problem.onHost(
                         host,
                         "session-kills-commands",
-                        "systemd-logind ends a running command if the connection is lost (KillUserProcesses)",
+                        "systemd-logind ends a running command if the connection is lost"
+                                + (timeout == null ? "" : " or sudo's timeout expires") + " (KillUserProcesses)",
                         "the outcome of such a command is unknown. To let commands finish, ask the administrator of"
                                 + " the host to add the login user to KillExcludeUsers in logind.conf"));
             }

@@ -100,7 +100,7 @@ record StepRunner(
         if (aborted || interrupt.requestedMode() != RunCancellationSignal.CancellationMode.NONE) {
             return Optional.empty();
         }
-        log.observer().onWaiting(host, RECONNECTING_MESSAGE);
+        log.observer().onReconnecting(host);
         try {
             var journal = fleet.node(host).awaitPendingActions(remaining);
             boolean canRollBack = scope == FailureScope.ALL_HOSTS

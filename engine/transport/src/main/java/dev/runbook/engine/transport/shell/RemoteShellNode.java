@@ -475,12 +475,13 @@ public final class RemoteShellNode implements Node {
             throws NodeUnreachableException {
         services.forEach(HostService::onLocking);
         mayHoldLock = true;
+        var _ = connectForSingleAttempt();
         return runWithShell(shell -> new NodeLock(name, shell).acquireLock(claim, records, text));
     }
 
     @Override
     public void appendJournalNote(NodeLockRequest claim, String line) throws NodeUnreachableException {
-        var session = ensureConnected().session();
+        var session = connectForSingleAttempt().session();
         runWithShell(shell -> new NodeLock(name, shell).appendJournalNote(claim, line, session));
     }
 
@@ -488,7 +489,7 @@ public final class RemoteShellNode implements Node {
     public void appendRunFile(NodeLockRequest claim, String fileName, String text, int records)
             throws NodeUnreachableException {
         if (keepsLock) {
-            var session = ensureConnected().session();
+            var session = connectForSingleAttempt().session();
             runWithShell(shell -> new NodeLock(name, shell).appendRunFile(claim, fileName, text, records, session));
         }
     }
@@ -710,6 +711,14 @@ public final class RemoteShellNode implements Node {
             }
             return current;
         }
+    }
+
+    /** Connects for a request that is not safe to repeat, and so must not meet the timeout of sudo. */
+    private NodeConnection connectForSingleAttempt() throws NodeUnreachableException {
+        if (ensureConnected().shell().expiresSoon()) {
+            renewSudoSession();
+        }
+        return ensureConnected();
     }
 
     private void logLostConnection(ShellDisconnectedException cause) {

@@ -44,6 +44,8 @@ final class SudoLogGuard {
     /** The words of commands that print the files which their arguments name. The script of a module has its name. */
     private static final List<String> FILE_PRINTERS = List.of("cat", "slurp");
 
+    private static final Pattern PRINTING_SCRIPT = Pattern.compile("\\s*cat\\s+(/\\S+)\\s*");
+
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private volatile SudoLogPolicy policy = SudoLogPolicy.REFUSE;
@@ -85,7 +87,9 @@ final class SudoLogGuard {
         var confidential = listConfidentialFiles(
                 shell,
                 limits.logsOutput()
-                        ? queries.stream().flatMap(query -> listPrintedFiles(query).stream()).toList()
+                        ? queries.stream()
+                                .flatMap(query -> listPrintedFiles(query).stream())
+                                .toList()
                         : List.of());
         for (var query : queries) {
             if (limits.logsInput()
@@ -230,14 +234,24 @@ final class SudoLogGuard {
     private static List<String> listPrintedFiles(Action action) {
         return switch (action) {
             case TransferAction.FetchFile fetch -> List.of(fetch.path());
-            case RunCommandAction command
-            when command.argv().stream().anyMatch(FILE_PRINTERS::contains) ->
-                command.argv().stream()
-                        .dropWhile(word -> !FILE_PRINTERS.contains(word))
-                        .filter(word -> word.startsWith("/"))
-                        .toList();
+            case RunCommandAction command -> listPrintedFiles(command.argv());
             case Action _ -> List.of();
         };
+    }
+
+    /** Finds the usual ways to print a file. The plan warns that other commands can print secrets too. */
+    private static List<String> listPrintedFiles(List<String> argv) {
+        var paths = new ArrayList<>(argv.stream()
+                .dropWhile(word -> !FILE_PRINTERS.contains(word))
+                .filter(word -> word.startsWith("/"))
+                .toList());
+        for (var word : argv) {
+            var script = PRINTING_SCRIPT.matcher(word);
+            if (script.matches()) {
+                paths.add(script.group(1));
+            }
+        }
+        return paths;
     }
 
     private static void requirePublicFiles(RemoteShellSession shell, List<String> paths)

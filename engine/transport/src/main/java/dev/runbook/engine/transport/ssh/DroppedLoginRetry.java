@@ -10,17 +10,22 @@ import java.util.concurrent.ThreadLocalRandom;
  */
 final class DroppedLoginRetry {
     private final Deadline deadline;
-    private long pauseMillis = 200;
+    private long pauseMillis = 400;
 
     DroppedLoginRetry(SshSettings settings) {
         deadline = Deadline.after(settings.connectTimeout().dividedBy(2));
+    }
+
+    /** Returns whether the error output of ssh says that a server has dropped its login. */
+    static boolean isReportedIn(String errors) {
+        return errors.contains("kex_exchange_identification") && !errors.contains("Permission denied");
     }
 
     /** Waits before the next attempt. Returns false if no time remains for one. */
     boolean awaitNextAttempt() {
         // The random part keeps the dropped logins from returning together.
         var pause = Duration.ofMillis(ThreadLocalRandom.current().nextLong(pauseMillis / 2, pauseMillis));
-        pauseMillis = Math.min(2 * pauseMillis, 1000);
+        pauseMillis *= 2;
         if (pause.compareTo(deadline.remainingTime()) > 0) {
             return false;
         }

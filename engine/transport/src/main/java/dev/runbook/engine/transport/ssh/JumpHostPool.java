@@ -1,8 +1,10 @@
 package dev.runbook.engine.transport.ssh;
 
 import dev.runbook.api.action.NodeUnreachableException;
+import dev.runbook.engine.transport.ChangedHostKeyException;
 import dev.runbook.engine.transport.ConnectionFailedException;
 import dev.runbook.engine.transport.LoginRejectedException;
+import dev.runbook.engine.transport.UnknownHostKeyException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,12 +54,17 @@ final class JumpHostPool<C> {
      * @param host the name of the host behind the route, which the messages of {@code login} contain
      * @param needsNewLogin whether only a login that begins after this call counts
      */
-    Lease<C> acquire(List<SshTarget> route, String host, boolean needsNewLogin, Login<C> login)
+    Lease<C> acquire(List<SshTarget> route, String host, SshSettings settings, boolean needsNewLogin, Login<C> login)
             throws NodeUnreachableException {
         long requestNanos = System.nanoTime();
         return jumpHosts
                 .computeIfAbsent(List.copyOf(route), _ -> new JumpHost())
-                .acquire(host, requestNanos, needsNewLogin, login);
+                .acquire(
+                        host,
+                        requestNanos,
+                        needsNewLogin,
+                        settings.acceptNew() || settings.prompt().isPresent(),
+                        login);
     }
 
     void forgetFailures() {
@@ -65,8 +72,8 @@ final class JumpHostPool<C> {
     }
 
     private record Failure(String host, NodeUnreachableException cause, long startNanos, long expiryNanos) {
-        /** Returns empty for a cause that depends on the caller, such as an unknown host key that it may ask about. */
-        Optional<NodeUnreachableException> copyFor(String other) {
+        /** Returns empty for a cause that may not apply to the other host. */
+        Optional<NodeUnreachableException> copyFor(String other, boolean canAddKey) {
             var message = String.valueOf(cause.getMessage());
             message = message.startsWith(host + ":")
                     ? other + message.substring(host.length())
@@ -74,6 +81,12 @@ final class JumpHostPool<C> {
             if (cause instanceof LoginRejectedException rejected) {
                 return Optional.of(
                         new LoginRejectedException(message, cause.advice(), rejected.reason()).asJumpHostRejection());
+            }
+            if (cause instanceof ChangedHostKeyException) {
+                return Optional.of(new ChangedHostKeyException(message, cause.advice()));
+            }
+            if (cause instanceof UnknownHostKeyException && !canAddKey) {
+                return Optional.of(new UnknownHostKeyException(message, cause.advice()));
             }
             return cause instanceof ConnectionFailedException
                     ? Optional.of(new ConnectionFailedException(message, cause.advice()))
@@ -98,7 +111,8 @@ final class JumpHostPool<C> {
 
         private volatile @Nullable Failure failure;
 
-        synchronized Lease<C> acquire(String host, long requestNanos, boolean needsNewLogin, Login<C> login)
+        synchronized Lease<C> acquire(
+                String host, long requestNanos, boolean needsNewLogin, boolean canAddKey, Login<C> login)
                 throws NodeUnreachableException {
             synchronized (connections) {
                 for (var shared : connections.reversed()) {
@@ -109,7 +123,7 @@ final class JumpHostPool<C> {
             }
             var last = failure;
             if (last != null && (needsNewLogin ? last.startNanos() : last.expiryNanos()) - requestNanos > 0) {
-                var copy = last.copyFor(host);
+                var copy = last.copyFor(host, canAddKey);
                 if (copy.isPresent()) {
                     throw copy.get();
                 }

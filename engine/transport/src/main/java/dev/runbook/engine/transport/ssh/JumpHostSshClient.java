@@ -67,7 +67,7 @@ final class JumpHostSshClient extends SSHClient {
      */
     @Override
     protected void doKex() throws TransportException {
-isAwaitingBanner = false;
+        isAwaitingBanner = false;
         try {
             super.doKex();
         } catch (IllegalStateException e) {
@@ -84,7 +84,8 @@ isAwaitingBanner = false;
 
     /** Returns whether a failed {@link #dial} has reached a server, but has not received its SSH banner. */
     boolean wasDroppedBeforeBanner() {
-        return isAwaitingBanner && proxyCommand.isEmpty();
+        // A proxy command may also have failed because its own login was denied, which must not be repeated.
+        return isAwaitingBanner && (proxyCommand.isEmpty() || DroppedLoginRetry.isReportedIn(describeProxyErrors()));
     }
 
     void markSecurityKeyAsUsed() {

@@ -84,7 +84,11 @@ record OpenSshTransport(
         if (!jumps.isEmpty()) {
             try {
                 jump = Optional.of(pool.acquire(
-                        jumps, node, needsNewLogins, () -> open(node, jumps, settings, pool, needsNewLogins)));
+                        jumps,
+                        node,
+                        settings,
+                        needsNewLogins,
+                        () -> open(node, jumps, settings, pool, needsNewLogins)));
             } catch (LoginRejectedException e) {
                 throw e.asJumpHostRejection();
             }
@@ -96,7 +100,10 @@ record OpenSshTransport(
             } catch (NodeUnreachableException e) {
                 boolean wasDropped = e instanceof LoginRejectedException rejected
                         && rejected.reason() == Reason.BUSY
-                        && route.getLast().proxyCommand().isEmpty();
+                        && (route.getLast().proxyCommand().isEmpty()
+                                // The last report is that of our own ssh, and any earlier one is that of the proxy.
+                                || DroppedLoginRetry.isReportedIn(String.valueOf(e.getMessage())
+                                        .replaceFirst("(?s)(.*)kex_exchange_identification.*", "$1")));
                 if (!wasDropped || !retry.awaitNextAttempt()) {
                     jump.ifPresent(JumpHostPool.Lease::close);
                     throw e;

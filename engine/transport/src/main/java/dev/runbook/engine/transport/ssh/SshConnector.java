@@ -136,6 +136,7 @@ public final class SshConnector {
                     .acquire(
                             route,
                             purpose.host(),
+                            settings,
                             purpose.needsNewLogins(),
                             () -> loginAlongRoute(purpose, name, route)));
         } catch (LoginRejectedException e) {

@@ -190,9 +190,18 @@ class NewLoginTest {
     private RemoteShellNode connect(SshSettings settings, SshConnection ssh) throws NodeUnreachableException {
         var connector = new SshConnector(settings);
         var shell = ShellSettings.forDirectory(directory + "/state").withReconnectTimeout(reconnectTimeout);
-        HostTransport.TransportFactory opener = () -> {
-            attempts.incrementAndGet();
-            return connector.connect("cp1", ssh);
+        var opener = new HostTransport.TransportFactory() {
+            @Override
+            public HostTransport open() throws NodeUnreachableException {
+                attempts.incrementAndGet();
+                return connector.connect("cp1", ssh);
+            }
+
+            @Override
+            public HostTransport openWithNewLogins() throws NodeUnreachableException {
+                attempts.incrementAndGet();
+                return connector.connect("cp1", ssh, /* needsNewLogins= */ true);
+            }
         };
         var node = new RemoteShellNode("cp1", ssh.user(), ssh.become(), opener, shell);
         node.listRuns();

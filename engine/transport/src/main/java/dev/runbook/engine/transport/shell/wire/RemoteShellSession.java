@@ -33,6 +33,7 @@ public final class RemoteShellSession implements AutoCloseable {
 
     private final RemoteProcessChannel channel;
     private final String nonce;
+    private final Stopwatch age = Stopwatch.createStarted();
     private final BlockingQueue<ShellOutputDelimiter> marks = new LinkedBlockingQueue<>();
     private final BlockingQueue<ShellOutputDelimiter> errorMarks = new LinkedBlockingQueue<>();
     private final ShellOutputFrameReader output;
@@ -180,6 +181,13 @@ public final class RemoteShellSession implements AutoCloseable {
 
     public SessionLimits limits() {
         return limits;
+    }
+
+    /** Returns whether sudo is about to end the shell. */
+    public boolean expiresSoon() {
+        return limits.commandTimeout()
+                .filter(timeout -> timeout.minus(age.elapsed()).compareTo(SHORT_TIMEOUT) < 0)
+                .isPresent();
     }
 
     void setLimits(SessionLimits reported) {

@@ -300,7 +300,7 @@ public record EvidenceCollector(
                     .asNote();
         }
         var effect = limits.logsOutput()
-                ? ", so backups and restores are refused. This diagnosis has read private keys, which are now in that log"
+                ? ", so backups, restores and all other commands that examine etcd are refused. This diagnosis has written private keys, and possibly parts of the database, to that log"
                 : ", so restores are refused";
         return Problem.onHost(
                         node.name(), SudoLogException.CODE, limits.describeSudoLog() + effect, SudoLogException.ADVICE)
