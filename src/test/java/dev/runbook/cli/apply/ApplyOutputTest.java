@@ -1,5 +1,6 @@
 package dev.runbook.cli.apply;
 
+import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.environment.CommandEnvironment;
@@ -274,6 +275,48 @@ class ApplyOutputTest {
     }
 
     @Test
+void printsPlaysAndDelegatesAndFoldsRollbackByTask() throws Exception {
+    var output = apply("""
+        - name: Prepare
+          hosts: web1
+          gather_facts: false
+          tasks:
+            - {name: Write, copy: {dest: "DIR/{{ item }}", content: x}, loop: [one, two], delegate_to: web2}
+        - hosts: web2
+          gather_facts: false
+          tasks:
+            - {name: Look, command: "test {{ item }} != 3", loop: [1, 2, 3], changed_when: false}
+        """, CONFIRMED, ExitCode.ROLLED_BACK);
+
+    assertThat(output)
+        .containsSubsequence("PLAY [Prepare] (DIR/runbook.yml:1)", "PLAY [web2] (DIR/runbook.yml:6)",
+            "A rollback relies on `changed_when: false` of task \"Look\"",
+            "PLAY [Prepare]  (DIR/runbook.yml:1)\nTASK [Write]  changed: web1 -> web2 ", "PLAY [web2]  (DIR/runbook.yml:6)\nTASK [Look]")
+        .containsOnlyOnce("TASK [Write]  rolling back: web2")
+        .containsOnlyOnce("is assumed to have changed nothing");
+}
+
+@ParameterizedTest
+@CsvSource(delimiter = '|', textBlock = """
+    command: "touch DIR/{{ day.stdout }}"                              | Once that task has started, a failure stops the run
+    shell: "true", environment: {DAY: "{{ day.stdout }}"}              | Once that task has started, a failure stops the run
+    command: "true", when: day.stdout == 'never'                       | That task may make a change without an undo
+    include_tasks: "{{ day.stdout }}.yml"                              | That task may make a change without an undo
+    uri: {url: "http://a.invalid", method: POST}, changed_when: true   | That task may make a change without an undo
+    """)
+void namesEarliestTaskThatMayPreventRollback(String task, String statement) throws Exception {
+    var output = apply("""
+        - hosts: web1
+          gather_facts: false
+          tasks:
+            - {command: echo monday, register: day, changed_when: false}
+            - {copy: {dest: "DIR/{{ day.stdout }}", content: x}}
+            - {name: Limit, %s}
+            - {name: Later, command: "true"}
+        """.formatted(task), UNCONFIRMED, ExitCode.BAD_INPUT); assertThat(output).contains("A failure before task \"Limit\" (DIR/runbook.yml:6) rolls back. " + statement);
+}
+
+@Test
     void printsFailureOfPlaybookOnceAndOmitsLaterTasks() throws Exception {
         var output = apply("""
             - hosts: web1,web2

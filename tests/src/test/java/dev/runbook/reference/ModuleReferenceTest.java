@@ -248,7 +248,7 @@ class ModuleReferenceTest extends LocalShellsTestBase {
         var names = new TreeSet<>(listOptions(entry).keySet());
         if (entry.isEmpty()) {
             names.addAll(listed);
-            names.addAll(reference.differences().keySet());
+            
         }
         rows.put("Supported", new ArrayList<>());
         for (var name : names) {
@@ -256,11 +256,20 @@ class ModuleReferenceTest extends LocalShellsTestBase {
             if (!isRefused && listed.contains(name)) {
                 errors.add(module + "." + name + " is accepted, but listed as refused");
             }
-            var status = Optional.ofNullable((isRefused ? reference.refused() : reference.differences()).get(name))
-                    .map(reason -> (isRefused ? "Refused: " : "Differs: ") + reason)
-                    .orElse("Supported");
-            addRow(rows, status, name);
-        }
+            if (isRefused) {
+    addRow(rows, "Refused: " + reference.refused().get(name), name);
+} else if (reference.differences().stream().noneMatch(difference -> difference.names().contains(name))) {
+    addRow(rows, "Supported", name);
+}
+}
+for (var difference : reference.differences()) {
+    var status = switch (difference.handling()) {
+        case WARNS -> "Differs, and the plan warns: " + difference.text();
+        case REFUSES -> "Limited, and the plan refuses: " + difference.text();
+        case HARMLESS -> "Differs: " + difference.text() + ". No warning is needed: " + difference.note();
+    };
+    difference.names().forEach(name -> addRow(rows, status, name));
+}
         var supplied = reference.fields();
         var missing = reference.missingFields();
         supplied.forEach(

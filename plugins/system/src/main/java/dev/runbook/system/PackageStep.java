@@ -121,7 +121,12 @@ public final class PackageStep extends SystemChangeStep<PackageStep.Parameters> 
             return name.orElse(List.of());
         }
 
-        /** Returns the command of apt-get for a step that acts on all packages. */
+        /** Returns whether the step concerns no package. */
+public boolean isEmpty() {
+    return packages().isEmpty() && findGlobalCommand().isEmpty();
+}
+
+/** Returns the command of apt-get for a step that acts on all packages. */
         Optional<String> findGlobalCommand() {
             if (upgrade.isPresent()) {
                 return Optional.of(upgrade.get() == Upgrade.DIST ? "dist-upgrade" : "upgrade");
@@ -140,11 +145,7 @@ public final class PackageStep extends SystemChangeStep<PackageStep.Parameters> 
 
     @Override
     public StepPlan plan(Parameters parameters, StepContext context) {
-        return parameters.packages().isEmpty() && parameters.findGlobalCommand().isEmpty()
-                ? StepPlan.PlannedActions.noOp(
-                        parameters.updateCache()
-                                ? "the package lists are updated before a later step looks up a package"
-                                : "the list of packages is empty")
+        return parameters.isEmpty() ? StepPlan.PlannedActions.noOp("the list of packages is empty")
                 : super.plan(parameters, context);
     }
 

@@ -39,7 +39,7 @@ record SystemChange(Kind kind, String description, Map<String, String> options) 
             "apt-keys.sh",
             "locales.sh",
             "tempfiles.sh",
-            "packages.sh",
+            "packages.sh", "package-units.sh",
             "apt.sh",
             "dnf.sh");
 
@@ -53,9 +53,7 @@ record SystemChange(Kind kind, String description, Map<String, String> options) 
         KEY,
         MOUNT,
         HOSTNAME,
-        LOCALE,
-        TEMPFILE
-    }
+        LOCALE, TEMPFILE, LISTS }
 
     SystemChange {
         // A journal on a host is untrusted, and the names become names of shell variables.
@@ -112,7 +110,8 @@ record SystemChange(Kind kind, String description, Map<String, String> options) 
             // The mount point may be read-only, which does not prevent a remount.
             case MOUNT -> List.of(getOption("fstab"));
             case TEMPFILE -> List.of(getOption("name"));
-            case HOSTNAME -> List.of("/etc/hostname");
+            case LISTS -> List.of();
+case HOSTNAME -> List.of("/etc/hostname");
             case LOCALE -> List.of("/etc/locale.gen");
         };
     }
@@ -130,6 +129,7 @@ record SystemChange(Kind kind, String description, Map<String, String> options) 
                             : host.state().getOrDefault(key, "present");
                 case SYSCTL -> "=" + getOption("value");
                 case USER, GROUP, MODULE, SELECTION, KEY, MOUNT, HOSTNAME, LOCALE, TEMPFILE -> getOption("state");
+case LISTS -> "current";
             };
             goal.put(key, getOption("state").equals("absent") ? "" : value);
         }

@@ -26,7 +26,10 @@ abstract class SystemChangeStep<P extends Record> extends AbstractStepType<P> {
     /** Starts each line that {@code system_warn} in change.sh prints. Every other line is a difference. */
     private static final String WARNING_MARKER = "@warning ";
 
-    SystemChangeStep(String name, Class<P> parameters, String summary) {
+    /** Starts each line that names a unit which the step may restart. */
+private static final String RESTART_MARKER = "@restart ";
+
+SystemChangeStep(String name, Class<P> parameters, String summary) {
         super(name, parameters, summary);
     }
 
@@ -53,7 +56,12 @@ abstract class SystemChangeStep<P extends Record> extends AbstractStepType<P> {
         return Optional.empty();
     }
 
-    /** Adds a problem code and a hint to a warning that the host reports together with the differences. */
+    /** Describes the services that the step may restart, for a plan that cannot know them. */
+Optional<String> describeUnknownRestarts(P parameters) {
+    return Optional.empty();
+}
+
+/** Adds a problem code and a hint to a warning that the host reports together with the differences. */
     Problem explainWarning(String host, String summary) {
         return Problem.onHost(host, "invalid-value", summary, "");
     }
@@ -111,7 +119,8 @@ abstract class SystemChangeStep<P extends Record> extends AbstractStepType<P> {
                 .orElseGet(HostQueryResult.NotFoundResult::new);
         var state = context.predictedHostState();
         boolean isHostUnchanged = state.hasInitialFiles();
-        var plan = StepPlan.PlannedActions.builder();
+        var restarts = new ArrayList<String>();
+var plan = StepPlan.PlannedActions.builder();
         if (result instanceof HostQueryResult.QueryFailure(var reason)) {
             // For another user, the planner reports the missing privileges, which are the likely cause.
             if (isHostUnchanged && context.identity().uid() == 0) {
@@ -120,9 +129,9 @@ abstract class SystemChangeStep<P extends Record> extends AbstractStepType<P> {
             plan.notes(List.of("this step fails unless an earlier step resolves the following: " + reason));
         } else if (result instanceof HostQueryResult.TextResult(var text)) {
             var differences = text.lines()
-                    .filter(line -> !line.startsWith(WARNING_MARKER))
-                    .toList();
-            plan.warnings(isHostUnchanged || !differences.isEmpty() ? listWarnings(text, context) : List.of());
+                    .filter(line -> !line.startsWith(WARNING_MARKER) && !line.startsWith(RESTART_MARKER)).toList();
+text.lines().filter(line -> line.startsWith(RESTART_MARKER)).forEach(line -> restarts.add(line.substring(RESTART_MARKER.length())));
+plan.warnings(isHostUnchanged || change.kind() == SystemChange.Kind.PACKAGE || !differences.isEmpty() ? listWarnings(text, context) : List.of());
             if (!differences.isEmpty()) {
                 plan.notes(differences);
                 if (isHostUnchanged && change.kind() == SystemChange.Kind.PACKAGE) {
@@ -138,7 +147,13 @@ abstract class SystemChangeStep<P extends Record> extends AbstractStepType<P> {
                         .build();
             }
         }
-        var timeout = context.timeoutOrDefault(Duration.ofMinutes(10));
+        if (!isHostUnchanged) {
+describeUnknownRestarts(parameters).ifPresent(restarts::add);
+}
+if (!restarts.isEmpty()) {
+change = change.with("restarts", String.join("\n", restarts));
+}
+var timeout = context.timeoutOrDefault(Duration.ofMinutes(10));
         return plan.actions(List.of(new SystemChangeAction.Apply(change, timeout, findPassword(parameters))))
                 .build();
     }

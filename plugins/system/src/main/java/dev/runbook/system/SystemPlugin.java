@@ -21,7 +21,7 @@ public final class SystemPlugin implements Plugin {
         return List.of(
                 SystemChangeAction.class,
                 UnitEnablementAction.class,
-                CommandFileAction.class,
+                CommandFileAction.class, BackupStep.WriteBackup.class,
                 RevertRecordedChange.class,
                 HttpProbe.class,
                 LineEdit.class,

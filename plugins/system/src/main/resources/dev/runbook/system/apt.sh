@@ -59,7 +59,7 @@ system_apt_is_installed() { # package[=version] or package>=version
 # A plan downloads the package lists to a temporary directory. A new host often has no lists at all.
 system_apt_refresh() {
     eval "$(apt-config shell system_directory Dir::State::lists/d)"
-    [ -n "${system_opt_update_cache-}" ] || [ -z "$(find "$system_directory" -maxdepth 1 -name '*_Packages*' 2>/dev/null)" ] || return 0
+    system_needs_new_lists || [ -z "$(find "$system_directory" -maxdepth 1 -name '*_Packages*' 2>/dev/null)" ] || return 0
     # A package file may need no repository, so a host that reaches no mirror can still install it.
     case ${system_opt_update_cache-}:$system_opt_name in :/*) set -- persistent ;; *) set -- any ;; esac
     if [ -n "$system_record" ]; then
@@ -74,6 +74,37 @@ system_apt_refresh() {
     printf '#clear APT::Update::%s;\n' Pre-Invoke Post-Invoke Post-Invoke-Success >"$system_lists/no-hooks"
     system_output=$(umask 022 && system_apt_get command -c "$system_lists/no-hooks" -o "APT::Update::Error-Mode=$1" update 2>&1) ||
         system_apt_refuse
+}
+
+# As in Ansible, the stamp of the last successful update counts if there is one.
+system_apt_has_old_lists() (
+    eval "$(apt-config shell system_directory Dir::State::lists/d)"
+    system_time=$(stat -c %Y -- /var/lib/apt/periodic/update-success-stamp 2>/dev/null || stat -c %Y -- "$system_directory" 2>/dev/null || echo 0)
+    [ "$system_opt_max_list_age" = 0 ] || [ $((system_time + system_opt_max_list_age)) -lt "$(date +%s)" ]
+)
+
+# apt-get does not wait for the lock of the lists, which the daily update holds.
+system_apt_update_lists() {
+    system_deadline=$(($(date +%s) + system_opt_timeout / 2))
+    while system_apt_get system_try -o APT::Update::Error-Mode=any update && [ "$system_status" != 0 ] &&
+        grep -q '^E: Could not get lock' "$system_record/output" && [ "$(date +%s)" -lt "$system_deadline" ]; do
+        sleep 2
+    done
+    system_require_success apt-get
+}
+
+# Ansible marks every named package as manually installed. A step that installs nothing has no record for that change.
+system_apt_warn_of_marks() {
+    [ "$system_opt_state" != absent ] && [ -r /var/lib/apt/extended_states ] || return 0
+    system_item=$(awk -v named=" $system_opt_name " -v marked="${system_transaction:+$system_pending} " '$1 == "Package:" { name = $2 }
+        $0 == "Auto-Installed: 1" && index(named, " " name " ") && !index(marked, " " name " ") { print name }' /var/lib/apt/extended_states | paste -s -d ' ')
+    [ -z "$system_item" ] ||
+        system_warn "unlike in Ansible, these packages stay marked as automatically installed, so \`autoremove\` may remove them: $system_item. run \`apt-mark manual\` for them"
+}
+
+# The other calls of systemctl pass through the wrapper.
+system_apt_print_scripts() { # package...
+    for system_package; do dpkg-query --control-show -- "$system_package" postinst 2>/dev/null | grep /bin/systemctl || :; done
 }
 
 system_apt_refuse() {
@@ -229,13 +260,13 @@ system_apt_list_archive() { # file
 }
 
 # With SYSTEMD_OFFLINE, systemd 257 refuses `enable --now`, where it ignores `start`. So the scripts of packages get a
-# systemctl that drops --now. The step itself starts and stops their units.
+# systemctl that drops --now, and records the call. The step itself starts and stops their units.
 system_apt_wrap_systemctl() {
     [ -x /bin/systemctl ] || return 0
     if [ ! -x "$system_record/bin/systemctl" ]; then
         mkdir -p -- "$system_record/bin"
         printf '%s\n' '#!/bin/sh' 'for word; do shift; [ "$word" = --now ] || set -- "$@" "$word"; done' \
-            'exec /bin/systemctl "$@"' >"$system_record/bin/systemctl.part"
+            'printf "%s\n" "$*" >>"${0%/bin/*}/calls"' 'exec /bin/systemctl "$@"' >"$system_record/bin/systemctl.part"
         chmod 700 "$system_record/bin/systemctl.part"
         system_commit_file "$system_record/bin/systemctl"
     fi

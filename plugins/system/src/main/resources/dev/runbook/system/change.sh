@@ -144,6 +144,10 @@ system_try() { # program argument...
 
 system_run() { # program argument...
     system_try "$@"
+    system_require_success "$1"
+}
+
+system_require_success() { # program
     [ "$system_status" != 0 ] || return 0
     tail -n 20 -- "$system_record/output" >&2
     case $system_status in 124 | 137) rb_refuse "$1 timed out after $system_opt_timeout s" ;; esac

@@ -32,7 +32,17 @@ system_dnf_is_installed() { # package[=version]
 }
 
 system_dnf_refresh() {
-    [ -z "${system_opt_update_cache-}" ] || system_output=$(dnf -q --refresh makecache 2>&1) || system_dnf_refuse
+    if system_needs_new_lists; then system_dnf_update_lists; fi
+}
+
+system_dnf_has_old_lists() { :; }
+
+system_dnf_update_lists() {
+    system_output=$(dnf -q --refresh makecache 2>&1) || system_dnf_refuse
+}
+
+system_dnf_print_scripts() { # package...
+    [ $# = 0 ] || rpm -q --scripts -- "$@" || :
 }
 
 system_dnf_refuse() {

@@ -61,6 +61,7 @@ system_prepare_opposite_transaction() {
     system_manager record_states
     cp -- "$system_earlier/old-files" "$system_record/new-files"
     cp -- "$system_earlier/new-files" "$system_record/old-files"
+    [ ! -e "$system_earlier/restarted" ] || cp -- "$system_earlier/restarted" "$system_record"
     system_record_transaction
 }
 

@@ -78,31 +78,64 @@ system_list_running_units() { # pattern...
 # Prints the running units that are defined in the given installed packages.
 system_list_units_of() { # package=version...
     [ $# != 0 ] || return 0
-    set -- $(system_manager list_files "$@" | sed -nE 's/@\./@*./; s,^.*/systemd/system/([^/]+\.(service|socket|timer|path))$,\1,p')
+    set -- $(system_manager list_files "$@" |
+        sed -nE 's/@\./@*./; s,^/etc/init\.d/([^/]+)$,\1.service,p; s,^.*/systemd/system/([^/]+\.(service|socket|timer|path))$,\1,p')
     [ $# = 0 ] || system_list_running_units "$@"
 }
 
 # Sets system_units to the running units that stop when the transaction removes their packages.
 system_find_units_to_stop() {
     system_units=$(system_list_units_of $(system_select removed))
+    system_add_dependent_units
+    if system_has_critical_unit; then
+        rb_refuse "removing the packages would stop $system_item. Stop it in an earlier step, so that the plan can check availability"
+    fi
+}
+
+# Adds the running units that stop or restart together with those in system_units.
+system_add_dependent_units() {
     system_known=
     while [ "$system_units" != "$system_known" ]; do
         system_known=$system_units
         system_units=$(system_list_running_units $system_known \
             $(system_systemctl show --value --property=RequiredBy,RequisiteOf,BoundBy,ConsistsOf,PropagatesStopTo -- $system_known))
     done
-    [ -n "$system_units" ] || return 0
+}
+
+# Succeeds if the control plane needs one of system_units, and sets system_item to that unit.
+system_has_critical_unit() {
+    [ -n "$system_units" ] || return 1
     for system_item in $(system_systemctl show --value --property=Names -- $system_units); do
-        case " $system_opt_critical_units " in *" $system_item "*)
-            rb_refuse "removing the packages would stop $system_item. Stop it in an earlier step, so that the plan can check availability"
-            ;;
-        esac
+        case " $system_opt_critical_units " in *" $system_item "*) return 0 ;; esac
     done
+    return 1
+}
+
+system_lists_plan() {
+    system_choose_manager
+    if system_manager has_old_lists; then echo 'update the package lists'; fi
+}
+
+system_update_lists() { # kind record option...
+    system_record=$rb_run/$2
+    shift 2
+    system_read_options "$@"
+    system_choose_manager
+    mkdir -p -- "$system_record"
+    system_await_program
+    system_manager has_old_lists || rb_exit_already_done
+    system_manager update_lists
+}
+
+# Succeeds if the lookup needs new lists. For a task, only the plan does, because another action updates the lists.
+system_needs_new_lists() {
+    [ -n "${system_opt_update_cache-}" ] || { [ -z "$system_record" ] && [ -n "${system_opt_max_list_age-}" ] && system_manager has_old_lists; }
 }
 
 system_package_plan() {
     system_choose_manager
     system_resolve_packages refresh
+    [ "${system_opt_task-}/$system_opt_use" != yes/apt ] || system_apt_warn_of_marks
     [ -n "$system_transaction" ] || return 0
     system_manager check
     if [ -z "${system_opt_irreversible-}" ]; then
@@ -113,6 +146,7 @@ system_package_plan() {
     system_find_units_to_stop
     system_describe_transaction
     for system_item in $system_units; do printf '%s\n' "stop $system_item"; done
+    [ -z "${system_opt_restart_services-}" ] || system_plan_restarts
 }
 
 # Prints the scope for what the scripts of packages change, and the package managers do not restore.
@@ -190,9 +224,13 @@ system_package_apply() {
         system_begin_snapshot "$(system_print_package_scope)"
     fi
     system_control_units stop $(cat "$system_record/stopped")
+    system_record_scripted_restarts
     [ -z "$system_pending${system_opt_global_command-}" ] || system_manager commit
     system_manager keep_holds
     system_systemctl daemon-reload
+    # A socket of another package may have started a unit again before its package was gone.
+    [ ! -s "$system_record/stopped" ] || system_stop_remaining_units $(cat "$system_record/stopped")
+    [ -z "${system_opt_restart_services-}" ] || system_restart_upgraded_units
     [ -z "${system_opt_start_services-}" ] || system_start_new_units
     system_resolve_packages cached
     [ -z "$system_transaction" ] || rb_fail "$system_opt_use succeeded, but did not $(system_describe_transaction | head -n 1)"
@@ -288,7 +326,7 @@ system_package_undo() {
         system_require_unused_packages
         system_require_trusted_links
         system_restore_removed_accounts
-        system_control_units stop $(system_list_units_of $(system_select added) | grep -vxF -f "$system_record/running")
+        system_stop_new_units
         system_retain_edited_package_files
         # The scripts that run during the undo have side effects too.
         system_begin_snapshot "$(cat "$system_record/1/scope")"
@@ -300,6 +338,9 @@ system_package_undo() {
     fi
     system_revert_snapshots
     system_systemctl daemon-reload
+    system_check_new_units
     system_control_units start $(cat "$system_record/stopped")
+    system_repeat_restarts "$system_record/restarted"
+    [ -z "$system_failures" ] || system_note "$system_failures"
     rm -rf -- "$system_record/packages"
 }

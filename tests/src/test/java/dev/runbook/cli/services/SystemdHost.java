@@ -1,5 +1,6 @@
 package dev.runbook.cli.services;
 
+import dev.runbook.api.module.ModuleReference;
 import static org.assertj.core.api.Assertions.fail;
 
 import dev.runbook.api.model.ActionResult;
@@ -49,7 +50,7 @@ record SystemdHost(TestCluster fleet, TestClusterNode node, Path directory, Path
         }
     }
 
-    /** The end of a run. {@code details} contains the problems of a refused plan, or the outcomes and rollback notes. */
+    /** The end of a run. {@code details} contains the problems of a refused plan, or the differences from Ansible, the notes and the outcomes. */
     record Result(Ending ending, String details, long plannedActions, boolean hasChanges, Callable<Result> revert) {}
 
     SystemdHost(TestCluster fleet, TestClusterNode node, Path directory) {
@@ -142,7 +143,11 @@ record SystemdHost(TestCluster fleet, TestClusterNode node, Path directory, Path
         }
         try (plan) {
             var details = new CopyOnWriteArrayList<String>();
-            RunListener listener = event -> {
+            plan.plan().warnings().stream().filter(warning -> warning.code().equals(ModuleReference.Difference.CODE)).forEach(warning -> details.add(warning.summary()));
+RunListener listener = event -> {
+if (event instanceof RunEvent.ActionEnded ended && ended.result() instanceof ActionResult.SuccessResult success) {
+success.note().ifPresent(details::add);
+}
                 if (event instanceof RunEvent.UndoEnded ended
                         && ended.result() instanceof ActionResult.SuccessResult success) {
                     success.note().ifPresent(details::add);

@@ -61,7 +61,12 @@ public interface AnsibleModule<A extends Record> {
         return Set.of();
     }
 
-    default ModuleSyntax syntax() {
+    /** Returns whether the step of a task with the given arguments may have no undo. A forecast asks if it lacks their values. */
+default boolean mayLackUndo(Set<String> argumentNames) {
+    return false;
+}
+
+default ModuleSyntax syntax() {
         return ModuleSyntax.USUAL;
     }
 

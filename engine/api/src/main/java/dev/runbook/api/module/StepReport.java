@@ -40,10 +40,8 @@ public interface StepReport {
         return false;
     }
 
-    /** Reads the state before the step. Returns a step that must run first, such as a backup. It may be called several times, and only the last call counts. */
-    default Optional<ModuleCall.Step> prepare() {
-        return Optional.empty();
-    }
+    /** Reads the state before the step. It may be called several times, and only the last call counts. */
+default void prepare() {}
 
     /** Returns the fields for the result of the step's command, if it has one. */
     default Map<String, Object> describeCommand(CommandResult output) {
@@ -55,10 +53,7 @@ public interface StepReport {
      */
     default void addFields(Ending ending, Map<Object, Object> result) {}
 
-    /** Returns a step that removes what {@link #prepare} has created in vain, given the complete result. */
-    default Optional<ModuleCall.Step> cleanUp(Map<Object, Object> result) {
-        return Optional.empty();
-    }
+    
 
     /** Returns the fields {@code rc}, {@code stdout}, {@code stdout_lines}, {@code stderr} and {@code stderr_lines}. */
     static Map<String, Object> describeOutput(CommandResult output) {

@@ -1,5 +1,6 @@
 package dev.runbook.engine.interpreter;
 
+import java.util.HashSet;
 import dev.runbook.api.step.RunIdentity;
 import dev.runbook.engine.interpreter.run.PlaybookRun;
 import dev.runbook.engine.interpreter.stage.Forecast;
@@ -55,7 +56,7 @@ public final class Interpreter implements AutoCloseable {
                 run,
                 hosts -> taskListener.accept(hosts),
                 new HostReads.FirstStage(),
-                new HashMap<>());
+                new HashMap<>(), new HashSet<>());
         thread = Thread.ofPlatform()
                 .name("interpreter")
                 .daemon()
@@ -90,6 +91,11 @@ public final class Interpreter implements AutoCloseable {
         }
         return resume(new Stages.Reply(Stages.Reply.Kind.FINISHED, results, Map.of()));
     }
+
+/** Like {@link #next} after a failure, for a run that will stop instead of rolling back. */
+public Progress cleanUpBeforeStop() {
+    return resume(new Stages.Reply(Stages.Reply.Kind.STOPPING, Map.of(), Map.of()));
+}
 
     /** Continues after a stage that could not be planned or finished, with the results that exist. */
     public Progress.Failure abort(Map<StepResult.Key, StepResult> results) {

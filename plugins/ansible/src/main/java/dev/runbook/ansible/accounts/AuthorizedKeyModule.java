@@ -1,5 +1,6 @@
 package dev.runbook.ansible.accounts;
 
+import dev.runbook.ansible.support.Tasks;
 import dev.runbook.ansible.support.Conversions;
 import dev.runbook.ansible.support.SharedNotes;
 import dev.runbook.ansible.support.StepModule;
@@ -25,7 +26,14 @@ public final class AuthorizedKeyModule extends StepModule<AuthorizedKeyStep.Para
         arguments.values().putIfAbsent("path", account.home() + "/.ssh/authorized_keys");
     }
 
-    @Override
+    private static boolean wouldReplaceLink(ModuleContext context) {
+    var given = context.givenArguments();
+    var home = context.host().getAccount(String.valueOf(given.get("user"))).home();
+    var path = context.host().resolvePath(String.valueOf(given.getOrDefault("path", home + "/.ssh/authorized_keys")));
+    return !Conversions.isSet(given, "follow") && Tasks.testHost(context, "readlink -- \"$1\"", path);
+}
+
+@Override
     protected Optional<String> findDestination(AuthorizedKeyStep.Parameters parameters) {
         return Optional.of(parameters.path());
     }
@@ -33,7 +41,7 @@ public final class AuthorizedKeyModule extends StepModule<AuthorizedKeyStep.Para
     @Override
     public ModuleReference reference() {
         return ModuleReference.EMPTY
-                .differs("key validate_certs", "a URL is refused. Read it with `uri` first")
-                .differs("follow", SharedNotes.DIFFERENT_FOLLOW);
+                .limits("key validate_certs", "a URL is refused. Read it with `uri` first")
+                .warnsIf(AuthorizedKeyModule::wouldReplaceLink, "follow", SharedNotes.DIFFERENT_FOLLOW, "set `follow: true`, or remove the link first");
     }
 }

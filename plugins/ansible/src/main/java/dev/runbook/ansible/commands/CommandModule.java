@@ -1,5 +1,6 @@
 package dev.runbook.ansible.commands;
 
+import dev.runbook.ansible.support.Tasks;
 import dev.runbook.ansible.support.ArgumentRules;
 import dev.runbook.ansible.support.SharedNotes;
 import dev.runbook.api.module.AnsibleModule;
@@ -52,7 +53,7 @@ public final class CommandModule implements AnsibleModule<CommandArguments> {
 
     @Override
     public Set<ModuleTrait> traits() {
-        return Set.of(ModuleTrait.CAN_DETACH);
+        return Set.of(ModuleTrait.CAN_DETACH, ModuleTrait.RUNS_PROGRAM);
     }
 
     @Override
@@ -85,11 +86,9 @@ public final class CommandModule implements AnsibleModule<CommandArguments> {
 
     @Override
     public ModuleReference reference() {
-        return ModuleReference.EMPTY
-                .differs(
-                        "strip_empty_ends",
-                        "with `false`, a shell starts the command, so `rc` is 127 for a missing binary and above 128 "
-                                + "after a signal")
+        return Program.REFERENCE
+                .warnsIf(Tasks.has("strip_empty_ends", "(?i)false|no").and(ModuleContext::handlesFailure), "strip_empty_ends", "with `false`, a shell starts the command, so `rc` is 127 for a missing binary and above 128 "
+                                + "after a signal", "remove the argument if a task tests such a status")
                 .returns("rc stdout stdout_lines stderr stderr_lines", ModuleReference.ALWAYS)
                 .returns("cmd msg", ModuleReference.ALWAYS)
                 .lacks("start end delta", SharedNotes.MISSING_START);

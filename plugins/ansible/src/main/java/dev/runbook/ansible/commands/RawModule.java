@@ -1,5 +1,8 @@
 package dev.runbook.ansible.commands;
 
+import java.util.Set;
+import dev.runbook.api.module.ModuleTrait;
+import dev.runbook.ansible.support.Tasks;
 import dev.runbook.api.module.AnsibleModule;
 import dev.runbook.api.module.ModuleCall;
 import dev.runbook.api.module.ModuleContext;
@@ -32,12 +35,15 @@ public final class RawModule implements AnsibleModule<CommandArguments> {
     }
 
     @Override
+public Set<ModuleTrait> traits() { return Set.of(ModuleTrait.RUNS_PROGRAM); }
+
+@Override
     public ModuleSyntax syntax() {
         return ModuleSyntax.USUAL.withText(ModuleSyntax.Text.COMMAND_LINE);
     }
 
     @Override
     public ModuleReference reference() {
-        return ModuleReference.EMPTY.returns("rc stdout stdout_lines stderr stderr_lines", ModuleReference.ALWAYS);
+        return ModuleReference.EMPTY.warnsIf(Tasks.reads("stdout", "stderr"), "stdout stderr", "the command has no terminal, so its two outputs stay apart, and have no carriage returns or trailing line breaks", "trim the output, or use `stdout_lines`").returns("rc stdout stdout_lines stderr stderr_lines", ModuleReference.ALWAYS);
     }
 }

@@ -1,5 +1,8 @@
 package dev.runbook.ansible.commands;
 
+import java.util.Set;
+import dev.runbook.api.module.ModuleTrait;
+import dev.runbook.ansible.support.Tasks;
 import dev.runbook.ansible.support.ArgumentRules;
 import dev.runbook.ansible.support.Script;
 import dev.runbook.api.model.SecretMasker;
@@ -28,6 +31,9 @@ public final class ScriptModule implements AnsibleModule<CommandArguments> {
     }
 
     @Override
+public Set<ModuleTrait> traits() { return Set.of(ModuleTrait.RUNS_PROGRAM); }
+
+@Override
     public ModuleSyntax syntax() {
         return ModuleSyntax.USUAL.withText(ModuleSyntax.Text.COMMAND_LINE);
     }
@@ -86,9 +92,7 @@ public final class ScriptModule implements AnsibleModule<CommandArguments> {
                 .refuses(
                         "decrypt",
                         "a file that Ansible Vault has encrypted is refused. Put the content into an encrypted variable")
-                .differs(
-                        "cmd",
-                        "the script must be text. It has no terminal, and its output has no trailing line breaks")
+                .limits("cmd", "the script must be text").warnsIf(Tasks.reads("stdout", "stderr"), "stdout stderr", "the script has no terminal, so its two outputs stay apart, and have no carriage returns or trailing line breaks", "trim the output, or use `stdout_lines`")
                 .returns("rc stdout stdout_lines stderr stderr_lines", ModuleReference.ALWAYS);
     }
 }

@@ -48,7 +48,7 @@ public final class ShellModule implements AnsibleModule<CommandArguments> {
 
     @Override
     public Set<ModuleTrait> traits() {
-        return Set.of(ModuleTrait.CAN_DETACH);
+        return Set.of(ModuleTrait.CAN_DETACH, ModuleTrait.RUNS_PROGRAM);
     }
 
     @Override
@@ -58,7 +58,7 @@ public final class ShellModule implements AnsibleModule<CommandArguments> {
 
     @Override
     public ModuleReference reference() {
-        return ModuleReference.EMPTY
+        return Program.REFERENCE
                 .returns("rc stdout stdout_lines stderr stderr_lines", ModuleReference.ALWAYS)
                 .returns("cmd msg", ModuleReference.ALWAYS)
                 .lacks("start end delta", SharedNotes.MISSING_START);

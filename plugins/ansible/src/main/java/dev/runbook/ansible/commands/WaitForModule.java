@@ -1,5 +1,7 @@
 package dev.runbook.ansible.commands;
 
+import dev.runbook.ansible.support.SharedNotes;
+import dev.runbook.ansible.support.Tasks;
 import dev.runbook.ansible.support.Conversions;
 import dev.runbook.ansible.support.Script;
 import dev.runbook.api.action.CommandOptions;
@@ -116,12 +118,10 @@ public final class WaitForModule implements AnsibleModule<WaitForModule.Wait> {
     @Override
     public ModuleReference reference() {
         return ModuleReference.EMPTY
-                .differs("port", "the host needs bash, or ss for `drained`")
-                .differs(
-                        "search_regex",
-                        "the host's grep matches with PCRE, and a match in a file cannot span a NUL byte. A port gets two"
-                                + " connections for each attempt")
-                .differs("timeout", "the condition is checked at least once, even if `delay` is longer")
+                .differsHarmlessly("port", "the host needs bash, or ss for `drained`", SharedNotes.FAILS_INSTEAD)
+                .warnsIf(Tasks.hasPythonSyntax("search_regex"), "search_regex", "the host's grep matches with PCRE, and a match in a file cannot span a NUL byte. A port gets two"
+                                + " connections for each attempt", "write the expression in the syntax that both share")
+                .differsHarmlessly("timeout", "the condition is checked at least once, even if `delay` is longer", "the task succeeds only if the condition holds")
                 .returns("elapsed path port search_regex", ModuleReference.ALWAYS)
                 .returns("match_groups match_groupdict", ModuleReference.ON_DEMAND);
     }

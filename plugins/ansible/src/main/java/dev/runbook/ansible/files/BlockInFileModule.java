@@ -61,9 +61,9 @@ public final class BlockInFileModule implements AnsibleModule<FileArguments<Bloc
     public ModuleReference reference() {
         return ModuleReference.EMPTY
                 .refuses("attributes attr", SharedNotes.REFUSED_ATTRIBUTES)
-                .differs("unsafe_writes", SharedNotes.DIFFERENT_UNSAFE_WRITES)
-                .differs("backup", SharedNotes.DIFFERENT_BACKUP_OF_BLOCKINFILE)
-                .differs("encoding", SharedNotes.DIFFERENT_ENCODING)
+                .differsHarmlessly("unsafe_writes", SharedNotes.DIFFERENT_UNSAFE_WRITES, SharedNotes.FAILS_INSTEAD)
+                .warnsIf(ModuleReference.Difference.REPORTED_ELSEWHERE, "backup", SharedNotes.DIFFERENT_BACKUP, "")
+                .limits("encoding", SharedNotes.DIFFERENT_ENCODING)
                 .returns("diff", SharedNotes.SUPPLIED_DIFF)
                 .returns("rc", SharedNotes.SUPPLIED_RC)
                 .returns("msg backup_file", ModuleReference.ON_DEMAND);

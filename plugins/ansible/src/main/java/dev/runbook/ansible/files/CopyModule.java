@@ -68,13 +68,11 @@ public final class CopyModule implements AnsibleModule<FileArguments<CopyFileSte
                 .refuses(
                         "checksum",
                         "every transfer is verified with SHA-256. To check the source, use `stat` and `assert`")
-                .differs("unsafe_writes", SharedNotes.DIFFERENT_UNSAFE_WRITES)
-                .differs("backup", SharedNotes.DIFFERENT_BACKUP_OF_BLOCKINFILE)
-                .differs("follow", SharedNotes.DIFFERENT_FOLLOW_OF_COPY)
-                .differs("decrypt", SharedNotes.DIFFERENT_DECRYPT)
-                .differs(
-                        "local_follow",
-                        "with `remote_src`, `true` fails at a link that does not lead to a regular file")
+                .differsHarmlessly("unsafe_writes", SharedNotes.DIFFERENT_UNSAFE_WRITES, SharedNotes.FAILS_INSTEAD)
+                .warnsIf(ModuleReference.Difference.REPORTED_ELSEWHERE, "backup", SharedNotes.DIFFERENT_BACKUP, "")
+                .limits("follow", SharedNotes.DIFFERENT_FOLLOW_OF_COPY)
+                .limits("decrypt", SharedNotes.DIFFERENT_DECRYPT)
+                .differsHarmlessly("local_follow", "with `remote_src`, `true` fails at a link that does not lead to a regular file", SharedNotes.FAILS_INSTEAD)
                 .returns("dest", ModuleReference.ALWAYS)
                 .returns("uid gid owner group mode size state", ModuleReference.ON_DEMAND)
                 .returns("checksum md5sum backup_file", ModuleReference.ON_DEMAND)

@@ -1,5 +1,6 @@
 package dev.runbook.ansible.files;
 
+import dev.runbook.ansible.support.SharedNotes;
 import dev.runbook.ansible.support.ArgumentRules;
 import dev.runbook.ansible.support.Conversions;
 import dev.runbook.ansible.support.Script;
@@ -164,10 +165,8 @@ public final class FetchModule implements AnsibleModule<FetchModule.Arguments> {
     @Override
     public ModuleReference reference() {
         return ModuleReference.EMPTY
-                .differs("validate_checksum", "every transfer is verified")
-                .differs(
-                        "dest",
-                        "a new copy is readable only by its owner, and a rollback does not restore an earlier copy")
+                .differsHarmlessly("validate_checksum", "every transfer is verified", SharedNotes.FAILS_INSTEAD)
+                .warnsIf(_ -> true, "dest", "a new copy is readable only by its owner", "if other users need the copy, set its mode with `file` on localhost").differsHarmlessly("dest", "a rollback does not restore an earlier copy", "Ansible has no rollback")
                 .returns("dest", ModuleReference.ALWAYS)
                 .returns("checksum remote_checksum md5sum", ModuleReference.ON_DEMAND);
     }

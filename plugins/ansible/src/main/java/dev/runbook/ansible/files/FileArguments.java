@@ -1,5 +1,7 @@
 package dev.runbook.ansible.files;
 
+import dev.runbook.system.BackupStep;
+import java.util.Optional;
 import dev.runbook.ansible.support.Conversions;
 import dev.runbook.api.module.ModuleArguments;
 import dev.runbook.api.module.ModuleCall;
@@ -76,7 +78,7 @@ public record FileArguments<P extends Record>(P step, FileRequest request) {
     }
 
     ModuleCall.Step toStep(StepType<P> type, StepReport report) {
-        return ModuleCall.step(type, step).writingTo(request.path()).reporting(report);
+        return ModuleCall.step(request.wantsBackup() ? new BackupStep<>(type, Optional.empty()) : type, step).writingTo(request.path()).reporting(report);
     }
 
     /** Returns the call of a step that only changes paths, and so can run for another user than root. */

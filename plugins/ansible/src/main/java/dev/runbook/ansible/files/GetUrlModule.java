@@ -25,7 +25,8 @@ public final class GetUrlModule implements AnsibleModule<FileArguments<GetUrlSte
         FileArguments.dropIneffective(context.arguments())
                 .ignore("timeout", "backup", "tmp_dest")
                 .ignoreIf("use_proxy", "true", "yes");
-        Conversions.resolvePaths(context, "dest");
+        BasicAuthentication.addHeader(context);
+Conversions.resolvePaths(context, "dest");
         return FileArguments.bind(context, STEP);
     }
 
@@ -54,21 +55,19 @@ public final class GetUrlModule implements AnsibleModule<FileArguments<GetUrlSte
 
     @Override
     public ModuleReference reference() {
-        return ModuleReference.EMPTY
+        return BasicAuthentication.REFERENCE
                 .refuses("attributes attr", SharedNotes.REFUSED_ATTRIBUTES)
-                .refuses(
-                        "url_username url_password username user password force_basic_auth use_netrc use_gssapi",
-                        SharedNotes.REFUSED_URL_USERNAME)
+                
                 .refuses("http_agent", SharedNotes.REFUSED_HTTP_AGENT)
                 .refuses("ciphers decompress unredirected_headers", SharedNotes.REFUSED_CIPHERS)
                 .refuses(
                         "client_cert client_key",
                         "a download authenticates only through its URL and `headers`. Run curl with `command`")
                 .refuses("use_proxy", "curl takes its proxy from the environment. Set no_proxy in `environment`")
-                .differs("unsafe_writes", SharedNotes.DIFFERENT_UNSAFE_WRITES)
-                .differs("backup", SharedNotes.DIFFERENT_BACKUP_OF_BLOCKINFILE)
-                .differs("timeout", SharedNotes.DIFFERENT_TIMEOUT)
-                .differs("tmp_dest", "has no effect, because the download goes to the run's directory")
+                .differsHarmlessly("unsafe_writes", SharedNotes.DIFFERENT_UNSAFE_WRITES, SharedNotes.FAILS_INSTEAD)
+                .warnsIf(ModuleReference.Difference.REPORTED_ELSEWHERE, "backup", SharedNotes.DIFFERENT_BACKUP, "")
+                .differsHarmlessly("timeout", "has no effect. A download ends after 30 s without a connection or 60 s without progress", SharedNotes.FAILS_INSTEAD)
+                .differsHarmlessly("tmp_dest", "has no effect, because the download goes to the run's directory", SharedNotes.NOT_ON_HOST)
                 .returns("dest", ModuleReference.ALWAYS)
                 .returns("uid gid owner group mode size state", ModuleReference.ON_DEMAND)
                 .returns("url", ModuleReference.ALWAYS)

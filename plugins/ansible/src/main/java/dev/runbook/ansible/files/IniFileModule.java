@@ -1,5 +1,6 @@
 package dev.runbook.ansible.files;
 
+import dev.runbook.ansible.support.Tasks;
 import dev.runbook.ansible.support.Conversions;
 import dev.runbook.ansible.support.ModuleReport;
 import dev.runbook.ansible.support.SharedNotes;
@@ -36,7 +37,7 @@ public final class IniFileModule implements AnsibleModule<FileArguments<IniFileS
     public ModuleCall call(FileArguments<IniFileStep.Parameters> arguments, ModuleContext context) {
         return arguments.toStepOfAnyUser(
                 STEP,
-                new ModuleReport(context, "").with("path", arguments.request().path()));
+                new ModuleReport(context, "backup_file").with("path", arguments.request().path()));
     }
 
     @Override
@@ -46,8 +47,8 @@ public final class IniFileModule implements AnsibleModule<FileArguments<IniFileS
                         "section_has_values",
                         "the edit identifies a section only by its name, so it cannot choose among sections with the same"
                                 + " name. Use `blockinfile` or `template`")
-                .differs("follow", SharedNotes.DIFFERENT_FOLLOW)
-                .differs("backup", SharedNotes.DIFFERENT_BACKUP)
-                .returns("path", ModuleReference.ALWAYS);
+                .warnsIf(Tasks.enables("follow").negate().and(context -> Tasks.testPath(context, "readlink -- \"$1\"", "path", "dest")), "follow", SharedNotes.DIFFERENT_FOLLOW, "set `follow: true`, or remove the link first")
+                .warnsIf(ModuleReference.Difference.REPORTED_ELSEWHERE, "backup", SharedNotes.DIFFERENT_BACKUP, "")
+                .returns("path", ModuleReference.ALWAYS).returns("backup_file", ModuleReference.ON_DEMAND);
     }
 }

@@ -20,8 +20,7 @@ class PathReport extends ModuleReport {
     static final String STATUS_FIELDS = "uid gid owner group mode size state";
     static final Script WRITTEN = new Script(PathReport.class, "written");
 
-    private static final CopyFileStep COPY = new CopyFileStep();
-    private static final FileStep REMOVAL = new FileStep();
+    
 
     final FileRequest request;
 
@@ -30,7 +29,7 @@ class PathReport extends ModuleReport {
 
     Optional<PathInspector.Snapshot> snapshot = Optional.empty();
 
-    private Optional<String> backup = Optional.empty();
+    
     private Optional<Object> diff = Optional.empty();
     private boolean isDiffKnown;
 
@@ -108,61 +107,18 @@ class PathReport extends ModuleReport {
     }
 
     @Override
-    public Optional<ModuleCall.Step> prepare() {
-        if (!context.host().isUpToDate()) {
-            return Optional.empty();
-        }
+    public void prepare() { if (!context.host().isUpToDate()) { return; }
         before = readState();
         if (observed.contains("diff") || needsEarlierText()) {
             snapshot = Optional.of(createInspector().takeSnapshot(needsEarlierText()));
         }
-        backup = Optional.empty();
-        if (!request.wantsBackup()
-                || Collections.disjoint(observed, List.of("backup", "backup_file"))
-                || !before.containsKey("checksum")) {
-            return Optional.empty();
         }
-        // The kubelet would start a backup in its directory of manifests, unless the name begins with a dot.
-        var path = subject();
-        int name = path.lastIndexOf('/') + 1;
-        var copy = path.substring(0, name) + "." + path.substring(name) + "."
-                + context.run().id() + "." + context.nextNumber() + "~";
-        backup = Optional.of(copy);
-        var parameters = context.convert(
-                COPY.parameters(),
-                Map.of(
-                        "src",
-                        path,
-                        "remote_src",
-                        true,
-                        "dest",
-                        copy,
-                        "mode",
-                        "preserve",
-                        "owner",
-                        before.getOrDefault("uid", ""),
-                        "group",
-                        before.getOrDefault("gid", "")));
-        return Optional.of(ModuleCall.step(COPY, parameters).writingTo(copy));
-    }
-
-    /** Removes the backup again if the task has left the content as it was. */
-    @Override
-    public Optional<ModuleCall.Step> cleanUp(Map<Object, Object> result) {
-        if (backup.isEmpty() || result.containsValue(backup.get())) {
-            return Optional.empty();
-        }
-        var parameters = context.convert(REMOVAL.parameters(), Map.of("path", backup.get(), "state", "absent"));
-        return Optional.of(ModuleCall.step(REMOVAL, parameters).writingTo(backup.get()));
-    }
 
     @Override
     protected Map<String, Object> observe() {
         var after = readState();
         var fields = toFields(after, "uid|gid|size");
-        var kept = backup.filter(_ -> hasNewContent(after));
-        kept.ifPresent(path -> fields.put("backup_file", path));
-        fields.put("backup", kept.orElse(""));
+        
         describe(after, fields);
         if (after.isEmpty()) {
             // Nothing is concluded if the host has not answered.

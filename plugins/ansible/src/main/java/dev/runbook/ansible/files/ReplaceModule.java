@@ -97,9 +97,9 @@ public final class ReplaceModule implements AnsibleModule<FileArguments<ReplaceS
     public ModuleReference reference() {
         return ModuleReference.EMPTY
                 .refuses("attributes attr", SharedNotes.REFUSED_ATTRIBUTES)
-                .differs("unsafe_writes", SharedNotes.DIFFERENT_UNSAFE_WRITES)
-                .differs("backup", SharedNotes.DIFFERENT_BACKUP_OF_BLOCKINFILE)
-                .differs("encoding", SharedNotes.DIFFERENT_ENCODING)
+                .differsHarmlessly("unsafe_writes", SharedNotes.DIFFERENT_UNSAFE_WRITES, SharedNotes.FAILS_INSTEAD)
+                .warnsIf(ModuleReference.Difference.REPORTED_ELSEWHERE, "backup", SharedNotes.DIFFERENT_BACKUP, "")
+                .limits("encoding", SharedNotes.DIFFERENT_ENCODING)
                 .returns("diff", SharedNotes.SUPPLIED_DIFF)
                 .returns("rc", SharedNotes.SUPPLIED_RC)
                 .returns("backup_file", ModuleReference.ON_DEMAND)

@@ -46,7 +46,13 @@ class TransferReport extends PathReport {
         return answer.strip().equals("tree") ? prefix : prefix + name;
     }
 
-    @Override
+    /** The field {@code dest} depends on whether the destination is a directory, which a later task may move. */
+@Override
+public boolean readsHost() {
+    return super.readsHost() || (fileName.isPresent() && context.usesResultField("dest"));
+}
+
+@Override
     public void addFields(Ending ending, Map<Object, Object> result) {
         if (!ending.hasFailed() && context.keywords().registersResult()) {
             constants.put("dest", subject());

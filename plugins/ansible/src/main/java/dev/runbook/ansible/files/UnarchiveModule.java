@@ -1,5 +1,6 @@
 package dev.runbook.ansible.files;
 
+import dev.runbook.ansible.support.Tasks;
 import dev.runbook.ansible.support.ArgumentRules;
 import dev.runbook.ansible.support.Conversions;
 import dev.runbook.ansible.support.Script;
@@ -65,10 +66,10 @@ public final class UnarchiveModule implements AnsibleModule<FileArguments<Unarch
     public ModuleReference reference() {
         return ModuleReference.EMPTY
                 .refuses("attributes attr", SharedNotes.REFUSED_ATTRIBUTES)
-                .differs("unsafe_writes", SharedNotes.DIFFERENT_UNSAFE_WRITES)
-                .differs("decrypt", SharedNotes.DIFFERENT_DECRYPT)
-                .differs("keep_newer", "a file that is kept counts as a change only if it gets another owner or mode")
-                .differs("io_buffer_size", "has no effect")
+                .differsHarmlessly("unsafe_writes", SharedNotes.DIFFERENT_UNSAFE_WRITES, SharedNotes.FAILS_INSTEAD)
+                .limits("decrypt", SharedNotes.DIFFERENT_DECRYPT)
+                .warnsIf(Tasks.enables("keep_newer"), "keep_newer", "a file that is kept counts as a change only if it gets another owner or mode", "set `changed_when: true` if a handler must run in any case")
+                .differsHarmlessly("io_buffer_size", "has no effect", SharedNotes.NOT_ON_HOST)
                 .returns("dest", ModuleReference.ALWAYS)
                 .returns("uid gid owner group mode size state", ModuleReference.ON_DEMAND)
                 .returns("files", "on demand, if `src` is a path on the host")

@@ -1,5 +1,9 @@
 package dev.runbook.ansible.packages;
 
+import java.time.Duration;
+import dev.runbook.system.PackageStep;
+import dev.runbook.ansible.support.Tasks;
+import dev.runbook.system.ListUpdateStep;
 import dev.runbook.ansible.support.ModuleReport;
 import dev.runbook.ansible.support.Script;
 import dev.runbook.ansible.support.SharedNotes;
@@ -20,13 +24,15 @@ import java.util.Optional;
 public final class AptRepositoryModule extends StepModule<LineInFileStep.Parameters> {
     private static final Script SCRIPT = new Script(AptRepositoryModule.class, "sources");
 
-    public AptRepositoryModule() {
+    private static final SourceListsStep LISTS = new SourceListsStep();
+
+public AptRepositoryModule() {
         super(new LineInFileStep(), "apt_repository");
     }
 
     @Override
     protected void translate(ModuleArguments arguments, ModuleContext context) {
-        var line = arguments.takeText("repo").replaceFirst("#.*", "").strip().replaceAll("\\s+", " ");
+        var line = normalize(arguments.takeText("repo"));
         if (!line.matches("deb(-src)? .*")) {
             throw new IllegalArgumentException("`repo` must be a line of sources.list. A PPA is not supported");
         }
@@ -42,33 +48,43 @@ public final class AptRepositoryModule extends StepModule<LineInFileStep.Paramet
                 .put("path", "/etc/apt/sources.list.d/" + name + ".list")
                 .put("line", line)
                 .put("create", true)
-                .flags()
-                .add(PackageModule.LISTS_OUTDATED);
+                ;
         if (!"absent".equals(arguments.values().get("state"))) {
             arguments.values().putIfAbsent("mode", "0644");
         }
     }
 
-    @Override
-    public ModuleCall call(LineInFileStep.Parameters parameters, ModuleContext context) {
-        var source = parameters.line().orElseThrow().findPlainText();
-        if (source.isEmpty() || context.isPrivate()) {
-            // The search would put the secret into the arguments of a command.
-            return super.call(parameters, context);
-        }
-        var matches = context.host()
-                .inspect(
-                        "the lists of apt that have the repository",
-                        ModuleHost.createScript(SCRIPT.text(), SCRIPT.name(), source.get(), "/etc/apt"));
-        if (matches.isBlank()) {
-            return super.call(parameters, context);
-        }
-        var edits = SourceListsStep.Parameters.of(
-                source.get(), parameters.state() == LineInFileStep.State.PRESENT, matches);
-        return ModuleCall.step(new SourceListsStep(), edits)
-                .reporting(createReport(parameters, context))
-                .writingTo("/etc/apt");
+    private static String normalize(String source) {
+    return source.replaceFirst("#.*", "").strip().replaceAll("\\s+", " ");
+}
+
+/** Returns the output of sources.sh, or empty if the search would put a secret into the arguments of a command. */
+private static Optional<String> findMatches(ModuleContext context) {
+    if (!(context.givenArguments().get("repo") instanceof String source) || context.isPrivate()) {
+        return Optional.empty();
     }
+    return Optional.of(context.host().inspect("the lists of apt that have the repository", ModuleHost.createScript(SCRIPT.text(), SCRIPT.name(), normalize(source), "/etc/apt")));
+}
+
+@Override
+public ModuleCall call(LineInFileStep.Parameters parameters, ModuleContext context) {
+    var matches = findMatches(context).orElse("");
+    boolean isPresent = parameters.state() == LineInFileStep.State.PRESENT;
+    var step = (ModuleCall.Step) super.call(parameters, context);
+    boolean changes = isPresent;
+    if (!matches.isBlank()) {
+        var edits = SourceListsStep.Parameters.of(parameters.line().orElseThrow().toString(), isPresent, matches);
+        changes = !edits.paths().isEmpty();
+        step = ModuleCall.step(LISTS, edits).reporting(step.report()).writingTo("/etc/apt");
+    }
+    var given = context.givenArguments();
+    var updates = given.getOrDefault("update_cache", given.getOrDefault("update-cache", true));
+    if (!changes || !ModuleArguments.parseBoolean(updates).orElse(true)) {
+        return step;
+    }
+    context.arguments().flags().add(PackageModule.LISTS_UPDATED + 0);
+    return step.plannedBy(new ListUpdateStep<>(step.type(), PackageStep.Manager.APT, Duration.ZERO, ListUpdateStep.Timing.LAST));
+}
 
     @Override
     protected Optional<String> findDestination(LineInFileStep.Parameters parameters) {
@@ -86,18 +102,11 @@ public final class AptRepositoryModule extends StepModule<LineInFileStep.Paramet
     @Override
     public ModuleReference reference() {
         return ModuleReference.EMPTY
-                .differs(
-                        "repo codename validate_certs",
-                        "a PPA is refused, because its key would come from Launchpad without a review. Use "
+                .limits("repo codename validate_certs", "a PPA is refused, because its key would come from Launchpad without a review. Use "
                                 + "`deb822_repository` with the URL and the key")
-                .differs(
-                        "update_cache update_cache_retries update_cache_retry_max_delay",
-                        SharedNotes.DIFFERENT_UPDATE_CACHE)
-                .differs(
-                        "state",
-                        "a list stays as an empty file after its last source is removed. If `repo` has a secret, or the task "
-                                + "has `no_log`, only the file that `filename` or the address names is searched")
-                .differs("install_python_apt", "has no effect, because hosts need no Python")
+                .differsHarmlessly("update_cache_retries update_cache_retry_max_delay", "has no effect. Use `retries`", SharedNotes.FAILS_INSTEAD)
+                .warnsIf(Tasks.has("state", "absent").and(context -> !findMatches(context).orElse("").isBlank()), "state", "a list stays as an empty file after its last source is removed", "remove the file with `file`").warnsIf(context -> findMatches(context).isEmpty(), "repo", "with a secret or `no_log`, only the file that `filename` or the address names is searched", "check that no other list has the source")
+                .differsHarmlessly("install_python_apt", "has no effect", "hosts need no Python")
                 .returns("repo state", ModuleReference.ALWAYS)
                 .lacks(
                         "sources_added sources_removed",

@@ -1,5 +1,6 @@
 package dev.runbook.ansible.packages;
 
+import dev.runbook.ansible.support.SharedNotes;
 import dev.runbook.ansible.support.StepModule;
 import dev.runbook.api.module.ModuleArguments;
 import dev.runbook.api.module.ModuleCall;
@@ -53,7 +54,7 @@ public final class Deb822RepositoryModule extends StepModule<AptSourceStep.Param
                 fields.put(key, arguments.takeText(key));
             }
         }
-        arguments.ignore("install_python_debian").put("fields", fields).flags().add(PackageModule.LISTS_OUTDATED);
+        arguments.ignore("install_python_debian").put("fields", fields);
     }
 
     @Override
@@ -65,7 +66,7 @@ public final class Deb822RepositoryModule extends StepModule<AptSourceStep.Param
     @Override
     public ModuleReference reference() {
         return ModuleReference.EMPTY
-                .differs("signed_by", "the host needs curl for a URL")
+                .differsHarmlessly("signed_by", "the host needs curl for a URL", SharedNotes.FAILS_INSTEAD)
                 .lacks(
                         "repo dest key_filename",
                         "the paths and the content are chosen while the step is planned, and only the plan shows them. "

@@ -1,5 +1,7 @@
 package dev.runbook.ansible.packages;
 
+import dev.runbook.ansible.support.SharedNotes;
+import dev.runbook.ansible.support.Tasks;
 import dev.runbook.api.module.ModuleReference;
 
 /** The module {@code dnf}, which Ansible also runs for {@code yum}. */
@@ -10,7 +12,7 @@ public final class DnfModule extends PackageModule {
 
     @Override
     public ModuleReference reference() {
-        return ModuleReference.EMPTY
+        return REFERENCE
                 .refuses(
                         "enablerepo disablerepo conf_file installroot releasever exclude disable_excludes enable_plugin disable_plugin disable_gpg_check sslverify validate_certs cacheonly",
                         "the plan, the installation and the rollback all use the host's configuration of dnf. Change that"
@@ -23,11 +25,8 @@ public final class DnfModule extends PackageModule {
                         "download_only download_dir list install_repoquery",
                         "the step records only changes of installed packages, so it has no undo for a download and no "
                                 + "result for a query. Use `command` or `package_facts`")
-                .differs(
-                        "autoremove",
-                        "is refused on the host, because the step for dnf changes only the packages that it names and "
-                                + "their dependencies")
-                .differs("name", "groups, URLs and `*` are refused, because the plan looks up each name as one package")
-                .differs("lock_timeout use_backend", "has no effect");
+                .refusesIf(Tasks.enables("autoremove"), "autoremove", "the step for dnf changes only the packages that it names and their dependencies")
+                .limits("name", "groups, URLs and `*` are refused, because the plan looks up each name as one package")
+                .differsHarmlessly("lock_timeout use_backend", "has no effect", SharedNotes.FAILS_INSTEAD);
     }
 }

@@ -1,5 +1,6 @@
 package dev.runbook.ansible.packages;
 
+import dev.runbook.ansible.support.Tasks;
 import dev.runbook.ansible.support.Script;
 import dev.runbook.api.module.AnsibleModule;
 import dev.runbook.api.module.ModuleCall;
@@ -37,7 +38,7 @@ public final class PackageFactsModule implements AnsibleModule<PackageFactsModul
     @Override
     public ModuleReference reference() {
         return ModuleReference.EMPTY
-                .differs("manager strategy", "has no effect. dpkg is queried if it has a database, and otherwise rpm")
+                .warnsIf(Tasks.has("manager", "(?!\\[?(auto|apt|rpm|dnf5?|yum)]?$).*").or(Tasks.has("strategy", "all")), "manager strategy", "has no effect. dpkg is queried if it has a database, and otherwise rpm", "query other package managers with `command`")
                 .returns("ansible_facts", ModuleReference.ALWAYS);
     }
 }

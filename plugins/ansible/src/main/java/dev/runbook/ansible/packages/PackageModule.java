@@ -1,5 +1,15 @@
 package dev.runbook.ansible.packages;
 
+import java.util.Comparator;
+import java.util.Collections;
+import java.time.Duration;
+import java.util.Set;
+import dev.runbook.api.module.ModuleReference;
+import dev.runbook.api.module.ModuleSyntax;
+import dev.runbook.system.PackageTaskStep;
+import dev.runbook.api.module.ModuleCall;
+import dev.runbook.ansible.support.Tasks;
+import dev.runbook.system.ListUpdateStep;
 import dev.runbook.ansible.support.StepModule;
 import dev.runbook.api.module.ModuleArguments;
 import dev.runbook.api.module.ModuleContext;
@@ -14,8 +24,16 @@ import java.util.stream.Stream;
 
 /** The module {@code package}, and the arguments that the modules of the single package managers share with it. */
 public class PackageModule extends StepModule<PackageStep.Parameters> {
-    /** The flag of a host whose package lists must be updated before a package is looked up. */
-    static final String LISTS_OUTDATED = "package lists outdated";
+/** Starts the flag of a host whose package lists a task updates. The age in seconds above which it does so follows. */
+static final String LISTS_UPDATED = "package lists updated after ";
+
+/** The differences that the modules share. */
+static final ModuleReference REFERENCE = ModuleReference.EMPTY
+    .warnsIf(ModuleReference.Difference.REPORTED_ELSEWHERE, "state", "an upgrade does not restart etcd, the API server or their container runtime, and does not run needrestart", "")
+    .warnsIf(PackageModule::hasEnvironment, "environment", "the package manager does not get these variables", "configure a proxy in /etc/apt/apt.conf.d or /etc/dnf/dnf.conf")
+    .warnsIf(Tasks.reads("stdout", "stderr"), "stdout stderr", "is undefined, because the output is not recorded", "use the fields `changed` and `failed`");
+
+private static final PackageTaskStep STEP = new PackageTaskStep();
 
     private static final StepReport REPORT = new StepReport() {
         @Override
@@ -32,7 +50,7 @@ public class PackageModule extends StepModule<PackageStep.Parameters> {
     }
 
     PackageModule(String... names) {
-        super(new PackageStep(), names);
+        super(PackageTaskStep.PACKAGES, names);
     }
 
     @Override
@@ -57,11 +75,11 @@ public class PackageModule extends StepModule<PackageStep.Parameters> {
                     .put("allow_change_held_packages", true)
                     .put("allow_unauthenticated", true);
         }
-        // A plan downloads its own package lists, so an update takes effect in the steps that install packages.
-        if (arguments.takeFlag("update_cache", false) || arguments.values().containsKey("cache_valid_time")) {
-            arguments.flags().add(LISTS_OUTDATED);
-        }
-        var state = arguments.ignore("cache_valid_time").takeText("state", "present");
+        findMaxListAge(context).ifPresent(age -> arguments.flags().add(LISTS_UPDATED + age.toSeconds()));
+if (!context.moduleName().equals("package")) {
+    arguments.values().putIfAbsent("use", context.moduleName().equals("apt") ? "apt" : "dnf");
+}
+        var state = arguments.ignore("update_cache", "cache_valid_time").takeText("state", "present");
         if (state.equals("latest")
                 && String.valueOf(arguments.values().get("name")).matches("\\*|\\[\\*]")) {
             arguments.ignore("name").put("upgrade", "safe");
@@ -82,8 +100,8 @@ public class PackageModule extends StepModule<PackageStep.Parameters> {
                 .put("purge", purges)
                 .put("autoremove", autoremoves)
                 .put("irreversible", isIrreversible)
-                .put("update_cache", arguments.flags().contains(LISTS_OUTDATED))
-                .put("start_services", arguments.take("policy_rc_d").isEmpty());
+                // invoke-rc.d(8) runs the action for these statuses of the policy.
+.put("start_services", arguments.take("policy_rc_d").orElse(0).toString().matches("0|104"));
         var names = arguments.take("name").orElse(List.of());
         arguments.put(
                 "name",
@@ -95,10 +113,42 @@ public class PackageModule extends StepModule<PackageStep.Parameters> {
                         : names);
     }
 
-    @Override
-    protected StepReport createReport(PackageStep.Parameters parameters, ModuleContext context) {
-        return REPORT;
+    /** Returns the age above which the task updates the package lists, or empty if it never does. */
+private static Optional<Duration> findMaxListAge(ModuleContext context) {
+    var seconds = String.valueOf(context.givenArguments().get("cache_valid_time"));
+    if (seconds.matches("0*[1-9]\\d{0,9}")) {
+        return Optional.of(Duration.ofSeconds(Long.parseLong(seconds)));
     }
+    return Tasks.enables("update_cache", "update-cache", "expire-cache").test(context) ? Optional.of(Duration.ZERO) : Optional.empty();
+}
+
+@Override
+public ModuleCall call(PackageStep.Parameters packages, ModuleContext context) {
+    var maxAge = context.arguments().flags().stream()
+        .filter(flag -> flag.startsWith(LISTS_UPDATED))
+        .map(flag -> Duration.ofSeconds(Long.parseLong(flag.substring(LISTS_UPDATED.length()))))
+        .min(Comparator.naturalOrder());
+    var step = ModuleCall.step(STEP, new PackageTaskStep.Parameters(packages, maxAge)).reporting(REPORT);
+    // Ansible's dnf never reports the update as a change.
+    var timing = packages.isEmpty() && packages.use() != PackageStep.Manager.DNF ? ListUpdateStep.Timing.ALONE : ListUpdateStep.Timing.FIRST;
+    return findMaxListAge(context).map(age -> step.plannedBy(new ListUpdateStep<>(STEP, packages.use(), age, timing))).orElse(step);
+}
+
+@Override
+public boolean mayLackUndo(Set<String> argumentNames) {
+    return !Collections.disjoint(argumentNames, List.of("purge", "upgrade", "autoremove", ModuleSyntax.FREE_FORM));
+}
+
+/** The step sets the variables that keep a package from asking questions by itself. */
+private static boolean hasEnvironment(ModuleContext context) {
+    return context.keywords().environment().entrySet().stream().anyMatch(variable -> !variable.getValue().toString().isEmpty()
+        && variable.getKey().matches("(?i)(?!no_)\\w+_proxy|(APT|DPKG|DNF|UCF|SSL)_\\w+|RUNLEVEL|ACCEPT_EULA|TMPDIR"));
+}
+
+@Override
+public ModuleReference reference() {
+    return REFERENCE;
+}
 
     @Override
     public StepReport reportTypedStep(Supplier<RawStepParameter> parameters) {

@@ -1,5 +1,6 @@
 package dev.runbook.ansible.play;
 
+import dev.runbook.ansible.support.SharedNotes;
 import dev.runbook.api.module.AnsibleModule;
 import dev.runbook.api.module.InvalidArgumentException;
 import dev.runbook.api.module.ModuleCall;
@@ -63,8 +64,6 @@ public final class AssertModule implements AnsibleModule<AssertModule.Arguments>
 
     @Override
     public ModuleReference reference() {
-        return ModuleReference.EMPTY.differs(
-                "success_msg quiet",
-                "an assertion that holds prints nothing. `success_msg` is only the `msg` of the result");
+        return ModuleReference.EMPTY.differsHarmlessly("success_msg quiet", "an assertion that holds prints nothing. `success_msg` is only the `msg` of the result", SharedNotes.NOT_ON_HOST);
     }
 }

@@ -1,5 +1,6 @@
 package dev.runbook.ansible.play;
 
+import dev.runbook.ansible.support.SharedNotes;
 import dev.runbook.api.action.PythonPattern;
 import dev.runbook.api.module.AnsibleModule;
 import dev.runbook.api.module.ModuleArguments;
@@ -138,9 +139,7 @@ public final class IncludeVarsModule implements AnsibleModule<IncludeVarsModule.
     @Override
     public ModuleReference reference() {
         return ModuleReference.EMPTY
-                .differs(
-                        "hash_behaviour",
-                        "a merged mapping is evaluated at once, so the variables that it uses must be defined")
+                .differsHarmlessly("hash_behaviour", "a merged mapping is evaluated at once, so the variables that it uses must be defined", SharedNotes.FAILS_INSTEAD)
                 .returns("ansible_included_var_files", ModuleReference.ALWAYS)
                 .lacks("ansible_facts", "a variable is evaluated only when a task uses it. Use `name`");
     }

@@ -1,5 +1,6 @@
 package dev.runbook.ansible.play;
 
+import dev.runbook.api.module.ModuleArguments;
 import dev.runbook.api.module.AnsibleModule;
 import dev.runbook.api.module.InvalidArgumentException;
 import dev.runbook.api.module.ModuleCall;
@@ -61,7 +62,6 @@ public final class SetFactModule implements AnsibleModule<SetFactModule.Argument
 
     @Override
     public ModuleReference reference() {
-        return ModuleReference.EMPTY.differs(
-                "cacheable", "has no effect. The variable is not kept between runs, and is not in `ansible_facts`");
+        return ModuleReference.EMPTY.warnsIf(context -> context.writtenArguments().findSource("cacheable").filter(text -> ModuleArguments.parseBoolean(text).orElse(true)).isPresent(), "cacheable", "has no effect. The variable is not kept between runs, and is not in `ansible_facts`", "read the variable by its name, and store in a file what later runs need");
     }
 }

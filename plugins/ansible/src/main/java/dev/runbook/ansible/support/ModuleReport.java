@@ -1,5 +1,7 @@
 package dev.runbook.ansible.support;
 
+import java.util.Objects;
+import dev.runbook.system.BackupStep;
 import dev.runbook.api.module.ModuleContext;
 import dev.runbook.api.module.StepReport;
 import dev.runbook.engine.jinja.LazyMap;
@@ -59,13 +61,19 @@ public class ModuleReport implements StepReport {
 
     @Override
     public void addFields(Ending ending, Map<Object, Object> result) {
-        if (ending.hasFailed()) {
+        var backup = String.valueOf(Objects.requireNonNullElse(result.remove(BackupStep.OUTPUT), ""));
+if (ending.hasFailed()) {
             return;
         }
         result.putAll(constants);
         if (!observed.isEmpty()) {
             var values = new TreeMap<>(observe());
-            values.keySet().retainAll(observed);
+            boolean hasBackup = !backup.isEmpty() && Tasks.testHost(context, "ls -d -- \"$1\"", backup);
+values.put("backup", hasBackup ? backup : "");
+if (hasBackup) {
+    values.put("backup_file", backup);
+}
+values.keySet().retainAll(observed);
             result.putAll(values);
             // An observed field without a value is undefined in Ansible too.
             markUndefined(result, listKnownFields());

@@ -1,5 +1,6 @@
 package dev.runbook.ansible.support;
 
+import dev.runbook.system.BackupStep;
 import dev.runbook.api.module.AnsibleModule;
 import dev.runbook.api.module.ModuleArguments;
 import dev.runbook.api.module.ModuleCall;
@@ -31,9 +32,14 @@ public abstract class StepModule<P extends Record> implements AnsibleModule<P> {
         return Optional.empty();
     }
 
-    protected StepReport createReport(P parameters, ModuleContext context) {
-        return StepReport.NONE;
-    }
+    /** Returns the directory for the backups of a module with the argument {@code backup}, unless they are next to their files. */
+protected Optional<String> findBackupDirectory() {
+    return Optional.empty();
+}
+
+protected StepReport createReport(P parameters, ModuleContext context) {
+    return context.givenArguments().containsKey("backup") ? new ModuleReport(context, "backup_file") : StepReport.NONE;
+}
 
     @Override
     public List<String> names() {
@@ -48,7 +54,8 @@ public abstract class StepModule<P extends Record> implements AnsibleModule<P> {
 
     @Override
     public ModuleCall call(P parameters, ModuleContext context) {
-        var step = ModuleCall.step(type, parameters).reporting(createReport(parameters, context));
+        boolean wantsBackup = Conversions.isSet(context.givenArguments(), "backup");
+var step = ModuleCall.step(wantsBackup ? new BackupStep<>(type, findBackupDirectory()) : type, parameters).reporting(createReport(parameters, context));
         return findDestination(parameters).map(step::writingTo).orElse(step);
     }
 }

@@ -1,5 +1,6 @@
 package dev.runbook.ansible.system;
 
+import java.util.Optional;
 import dev.runbook.ansible.support.SharedNotes;
 import dev.runbook.ansible.support.StepModule;
 import dev.runbook.api.module.ModuleArguments;
@@ -29,6 +30,11 @@ public final class CronModule extends StepModule<CronStep.Parameters> {
     }
 
     @Override
+protected Optional<String> findBackupDirectory() {
+    return Optional.of("/tmp");
+}
+
+@Override
     public ModuleCall call(CronStep.Parameters parameters, ModuleContext context) {
         if (parameters.state() == Presence.PRESENT) {
             if (parameters.cronFile().filter(IGNORED_FILE.asMatchPredicate()).isPresent()) {
@@ -50,6 +56,6 @@ public final class CronModule extends StepModule<CronStep.Parameters> {
 
     @Override
     public ModuleReference reference() {
-        return ModuleReference.EMPTY.differs("backup", SharedNotes.DIFFERENT_BACKUP);
+        return ModuleReference.EMPTY.differsHarmlessly("backup", "the backup is /tmp/NAME.NUMBER.TIME~", "Ansible also gives the backup an arbitrary name in /tmp").returns("backup_file", ModuleReference.ON_DEMAND);
     }
 }

@@ -32,6 +32,6 @@ public final class MountModule extends StepModule<MountStep.Parameters> {
     public ModuleReference reference() {
         return ModuleReference.EMPTY
                 .refuses("opts_no_log", "the options are stored in the plan. Put a password into a credentials file")
-                .differs("backup", SharedNotes.DIFFERENT_BACKUP);
+                .warnsIf(ModuleReference.Difference.REPORTED_ELSEWHERE, "backup", SharedNotes.DIFFERENT_BACKUP, "").returns("backup_file", ModuleReference.ON_DEMAND);
     }
 }

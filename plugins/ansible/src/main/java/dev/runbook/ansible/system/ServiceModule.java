@@ -59,7 +59,7 @@ public class ServiceModule extends StepModule<SystemdServiceStep.Parameters> {
                 .refuses(
                         "use",
                         "a rollback restores the state that systemd has reported, so no other service manager can be used")
-                .differs("sleep pattern runlevel arguments", "has no effect, as in Ansible under systemd")
+                .differsHarmlessly("sleep pattern runlevel arguments", "has no effect", "Ansible ignores these arguments under systemd too")
                 .returns("name state enabled", ModuleReference.ALWAYS)
                 .returns("status", ModuleReference.ON_DEMAND);
     }
@@ -80,11 +80,10 @@ public class ServiceModule extends StepModule<SystemdServiceStep.Parameters> {
         }
 
         @Override
-        public Optional<ModuleCall.Step> prepare() {
+        public void prepare() {
             if (context.host().isUpToDate()) {
                 status = UNIT.readProperties(context.host(), unit);
             }
-            return Optional.empty();
         }
 
         @Override

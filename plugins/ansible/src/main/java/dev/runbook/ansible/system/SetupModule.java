@@ -1,5 +1,6 @@
 package dev.runbook.ansible.system;
 
+import dev.runbook.ansible.support.SharedNotes;
 import dev.runbook.ansible.support.Conversions;
 import dev.runbook.api.module.AnsibleModule;
 import dev.runbook.api.module.ModuleCall;
@@ -68,12 +69,8 @@ public final class SetupModule implements AnsibleModule<SetupModule.Arguments> {
         return ModuleReference.EMPTY
                 .refuses("fact_path", "one fixed query gathers all facts. Read other files with `slurp`")
                 .refuses("parallel", "one fixed query gathers all facts")
-                .differs("gather_timeout", "has no effect")
-                .differs(
-                        "gather_subset",
-                        "one query gathers all facts, so a subset can only keep the earlier `date_time`")
-                .differs(
-                        "filter",
-                        "a fact that does not match keeps its earlier value, but is gathered too if it has none");
+                .differsHarmlessly("gather_timeout", "has no effect", SharedNotes.FAILS_INSTEAD)
+                .differsHarmlessly("gather_subset", "one query gathers all facts, so a subset can only keep the earlier `date_time`", "a task that reads one of the additional facts fails in Ansible")
+                .differsHarmlessly("filter", "a fact that does not match keeps its earlier value, but is gathered too if it has none", "a task that reads one of the additional facts fails in Ansible");
     }
 }

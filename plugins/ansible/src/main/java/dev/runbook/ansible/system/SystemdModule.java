@@ -1,5 +1,6 @@
 package dev.runbook.ansible.system;
 
+import dev.runbook.ansible.support.Tasks;
 import dev.runbook.ansible.support.Script;
 import dev.runbook.api.module.AnsibleModule;
 import dev.runbook.api.module.ModuleCall;
@@ -33,7 +34,7 @@ public final class SystemdModule extends ServiceModule {
                         "scope",
                         "a user's service manager may end with the user's session, so a later rollback could not reach "
                                 + "it. Run systemctl with `command`")
-                .differs("daemon_reexec", "counts as a change")
+                .warnsIf(Tasks.enables("daemon_reexec"), "daemon_reexec", "counts as a change, although it does not in Ansible", "set `changed_when: false` if nothing else in the task can change")
                 .returns("name state enabled", ModuleReference.ALWAYS)
                 .returns("status", ModuleReference.ON_DEMAND);
     }

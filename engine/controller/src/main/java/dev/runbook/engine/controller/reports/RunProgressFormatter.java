@@ -1,5 +1,8 @@
 package dev.runbook.engine.controller.reports;
 
+import dev.runbook.engine.runtime.plan.Planner;
+import dev.runbook.engine.runtime.journal.TaskRecord;
+import dev.runbook.engine.language.TaskOrigin;
 import dev.runbook.api.action.Effect;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.step.StepExecutionRole;
@@ -64,7 +67,13 @@ public final class RunProgressFormatter {
 
     private boolean hostsDiffer;
 
-    private String latestUndoLine = "";
+    private Optional<TaskOrigin.Play> latestPlay = Optional.empty();
+private String latestCleanupLine = "";
+
+/** The task that the rollback has announced last, and the hosts that it has named for that task. */
+private String undoneTask = "";
+
+private final Set<String> undoneHosts = new HashSet<>();
 
     private final Set<Note> printedNotes = new HashSet<>();
 
@@ -95,12 +104,14 @@ public final class RunProgressFormatter {
     public List<String> render(RunEvent event) {
         var endedTasks = tasks.accept(event);
         var lines = renderEvent(event);
-        if (tasks.isPlaybook()) {
-            var all = renderTasks(endedTasks);
+var all = new ArrayList<>(renderCleanup(event));
+if (tasks.isPlaybook()) { all.addAll(renderTasks(endedTasks));
             all.addAll(selectLinesOfPlaybook(event, lines));
             return all;
         }
-        if (event instanceof RunEvent.StepIntended intended) {
+        all.addAll(lines);
+lines = all;
+if (event instanceof RunEvent.StepIntended intended) {
             namesIdleSteps |= isCondensed(intended);
             withheldHeading = isShown(intended) ? List.of() : lines;
             if (!withheldHeading.isEmpty()) {
@@ -164,7 +175,14 @@ public final class RunProgressFormatter {
 
     private List<String> renderTasks(List<TaskResult> ended) {
         var lines = new ArrayList<String>();
-        ended.forEach(task -> lines.addAll(createTaskFormatter().render(task)));
+        for (var result : ended) {
+    var play = result.task().play();
+    if (play.isPresent() && !play.equals(latestPlay)) {
+        lines.add(style.bold("PLAY [" + play.get().name() + "]") + style.dim("  (" + play.get().location() + ")"));
+        latestPlay = play;
+    }
+    lines.addAll(createTaskFormatter().render(result));
+}
         return lines;
     }
 
@@ -217,7 +235,7 @@ public final class RunProgressFormatter {
             // The message of a task that has yet to end, such as a pause, cannot wait for the result of that task.
             case RunEvent.ActionEnded ended
             when tasks.isPlaybook() ->
-                tasks.hasTaskOf(ended.step()) ? List.of() : renderNote(ended.step(), ended.host(), ended.result());
+                tasks.findTaskOf(ended.step()).isPresent() ? List.of() : renderNote(ended.step(), ended.host(), ended.result());
             case RunEvent.ActionEnded ended ->
                 Stream.of(
                                 renderNote(ended.step(), ended.host(), ended.result()),
@@ -246,29 +264,45 @@ public final class RunProgressFormatter {
             case RunEvent.RunFailed failed -> {
                 var lines = renderHandledFailures(failed);
                 lines.addAll(renderNewCause(failed.cause()));
-                if (failed.report().awaitsCleanup()) {
-                    lines.add(style.yellow("Running the tasks of `always`."));
-                }
+                
                 yield lines;
             }
             case RunEvent.RunResumed _ -> List.of();
             case RunEvent.RollbackBegan began -> {
                 var lines = new ArrayList<>(renderNewCause(began.cause()));
                 lines.add(style.yellow(describeRollback()));
-                latestUndoLine = "";
-                yield lines;
+                undoneTask = ""; yield lines;
             }
         };
     }
 
-    /** Items without a label would all print the same line. */
-    private List<String> renderUndoOfTask(RunEvent.StepUndoBegan began) {
-        var line = formatStepHeading(began.step()) + style.yellow("rolling back") + ": "
-                + String.join(", ", began.hosts()) + formatLocation(began.step());
-        boolean isRepeated = line.equals(latestUndoLine);
-        latestUndoLine = line;
-        return isRepeated ? List.of() : List.of(line);
+    /** The items of a loop share one line. */
+private List<String> renderUndoOfTask(RunEvent.StepUndoBegan began) {
+    var name = tasks.findTaskOf(began.step()).map(TaskRecord::name).orElse(names.getOrDefault(began.step(), ""));
+    var location = formatLocation(began.step());
+    var task = location.isEmpty() ? name : location;
+    if (!task.equals(undoneTask)) {
+        undoneTask = task;
+        undoneHosts.clear();
     }
+    var added = began.hosts().stream().filter(undoneHosts::add).toList();
+    return added.isEmpty() ? List.of() : List.of(createTaskFormatter().formatHeading(name) + "  " + style.yellow("rolling back") + ": " + String.join(", ", added) + location);
+}
+
+/** Announces the stages that follow a failure. */
+private List<String> renderCleanup(RunEvent event) {
+    if (!(event instanceof RunEvent.StagePlanned staged)) {
+        return List.of();
+    }
+    var line = "";
+    if (staged.plan().stages().getFirst().kind() == RunPlan.StageKind.CLEANUP) {
+        line = staged.plan().steps().stream().allMatch(step -> step.roles().contains(Planner.HANDLER))
+            ? "Running the forced handlers." : "Running the tasks of `always`.";
+    }
+    boolean isNew = !line.isEmpty() && !line.equals(latestCleanupLine);
+    latestCleanupLine = line;
+    return isNew ? List.of(style.yellow(line)) : List.of();
+}
 
     /** Learns the steps from the journal, as a resumed run must. Their total is unknown until the last stage. */
     private void addSteps(RunPlan plan) {

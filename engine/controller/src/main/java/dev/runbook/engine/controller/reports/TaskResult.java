@@ -11,7 +11,7 @@ import java.util.Optional;
 /** The result of one task of a playbook, for each host that has run the task. */
 record TaskResult(TaskRecord task, List<Host> hosts) {
     /** The items that have ended on a host. A task without a loop has one item, and an empty loop has none. */
-    record Host(String name, List<Item> items) {
+    record Host(String name, Optional<String> delegates, List<Item> items) {
         TaskStatus status() {
             return items.stream()
                     .map(Item::status)

@@ -31,7 +31,7 @@ final class TaskTracker {
     /** The steps that will get no further result. */
     private final Set<Integer> closedSteps = new HashSet<>();
 
-    private final Set<Integer> stepsOfTasks = new HashSet<>();
+    private final Map<Integer, TaskRecord> tasksByStep = new HashMap<>();
 
     private final NavigableMap<Integer, TaskRecord> pending = new TreeMap<>();
     private final SortedMap<Integer, TaskResult> ended = new TreeMap<>();
@@ -48,10 +48,10 @@ final class TaskTracker {
         return isPlaybook;
     }
 
-    /** Returns whether a known task has the step. A task that needs a result becomes known only in the next stage. */
-    boolean hasTaskOf(int step) {
-        return stepsOfTasks.contains(step);
-    }
+    /** Returns the task of a step. A task that needs a result becomes known only in the next stage. */
+    Optional<TaskRecord> findTaskOf(int step) {
+return Optional.ofNullable(tasksByStep.get(step));
+}
 
     /** Returns the tasks that end with an event. */
     List<TaskResult> accept(RunEvent event) {
@@ -149,7 +149,7 @@ final class TaskTracker {
 
     private void addTasks(List<TaskRecord> tasks) {
         for (var task : tasks) {
-            listSteps(task).forEach(step -> stepsOfTasks.add(step.step()));
+            listSteps(task).forEach(step -> tasksByStep.put(step.step(), task));
             if (!ended.containsKey(task.number())) {
                 pending.put(task.number(), task);
             }
@@ -321,7 +321,7 @@ final class TaskTracker {
                     items.add(evaluate(item, index));
                 }
             }
-            var result = new TaskResult.Host(host.name(), items);
+            var result = new TaskResult.Host(host.name(), host.delegates(), items);
             if (result.status() != TaskStatus.SKIPPED
                     || (isReached && items.size() == host.items().size())) {
                 hosts.add(result);

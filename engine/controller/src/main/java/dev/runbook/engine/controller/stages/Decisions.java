@@ -34,7 +34,7 @@ record Decisions(List<Decision> all) {
         var all = new ArrayList<Decision>();
         for (var step : Stream.concat(first.runbook().selectedSteps().stream(), forecast.steps().stream())
                 .toList()) {
-            if (!(step.when().orElse(null) instanceof TaskCondition(var hosts, var origin, var _))) {
+            if (!(step.when().orElse(null) instanceof TaskCondition(var hosts, var origin, var _, var _))) {
                 continue;
             }
             var call = step.call();

@@ -198,7 +198,8 @@ final class Evaluation implements AutoCloseable {
         return accept(
                 switch (outcome.kind()) {
                     case FINISHED -> interpreter.next(all);
-                    case ABORTED -> interpreter.abort(all);
+                    case STOPPING -> interpreter.cleanUpBeforeStop();
+case ABORTED -> interpreter.abort(all);
                     case RETRY -> interpreter.retry(all, outcome.dueHandlers());
                 });
     }

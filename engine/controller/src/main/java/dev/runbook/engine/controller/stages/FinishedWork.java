@@ -166,7 +166,7 @@ final class FinishedWork {
                         .ifPresent(task -> remaining.put(host, task));
             }
             if (!remaining.isEmpty() || condition.hosts().isEmpty()) {
-                steps.add(step.withCondition(new TaskCondition(remaining, condition.origin(), condition.isHandler())));
+                steps.add(step.withCondition(condition.withHosts(remaining)));
             }
         }
         hasNewSteps |= omittedResults.size() < parts.size();

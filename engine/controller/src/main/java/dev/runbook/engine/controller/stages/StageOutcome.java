@@ -24,14 +24,17 @@ import java.util.Optional;
 record StageOutcome(Kind kind, List<Entry> entries, Map<String, List<String>> dueHandlers) {
     enum Kind {
         FINISHED,
-        /** The stage could not be planned or finished. */
+        /** The cleanup after a failure begins, and the run will then stop instead of rolling back. */
+STOPPING,
+/** The stage could not be planned or finished. */
         ABORTED,
         /** The operator has resumed the run after its failure. */
         RETRY
     }
 
     static final StageOutcome EMPTY = new StageOutcome(Kind.FINISHED, List.of());
-    static final StageOutcome NOT_PLANNED = new StageOutcome(Kind.ABORTED, List.of());
+    static final StageOutcome STOPPING = new StageOutcome(Kind.STOPPING, List.of());
+static final StageOutcome NOT_PLANNED = new StageOutcome(Kind.ABORTED, List.of());
 
     record Entry(StepResult.Key key, StepResult result) {}
 

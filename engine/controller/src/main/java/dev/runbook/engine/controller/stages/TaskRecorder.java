@@ -1,5 +1,6 @@
 package dev.runbook.engine.controller.stages;
 
+import dev.runbook.engine.language.TaskOrigin;
 import dev.runbook.engine.formats.text.Secrets;
 import dev.runbook.engine.interpreter.stage.EvaluatedTask;
 import dev.runbook.engine.interpreter.stage.StepResult;
@@ -73,7 +74,7 @@ final class TaskRecorder {
         var records = new ArrayList<TaskRecord>();
         // A record without hosts withdraws a task from before the correction, unless that task has ended.
         for (int number = 1; number <= firstNumber && !hasRecordedTasks; number++) {
-            records.add(new TaskRecord(number, "", "", false, false, true, List.of()));
+            records.add(new TaskRecord(number, "", "", false, false, true, List.of(), Optional.empty()));
         }
         boolean isNew = hasReachedNewWork;
         for (var task : unrecorded.values()) {
@@ -97,7 +98,7 @@ final class TaskRecorder {
                     continue;
                 }
                 if (!items.isEmpty() || host.items().isEmpty()) {
-                    hosts.add(new TaskRecord.Host(host.name(), notifiers, items));
+                    hosts.add(new TaskRecord.Host(host.name(), notifiers, items, host.delegates().stream().reduce((first, next) -> first + "/" + next)));
                 }
             }
             records.add(new TaskRecord(
@@ -106,8 +107,7 @@ final class TaskRecorder {
                     task.location(),
                     task.isLoop(),
                     task.isInclude(),
-                    task.isFinished(),
-                    hosts));
+                    task.isFinished(), hosts, task.play().map(play -> new TaskOrigin.Play(secrets.mask(play.name()), play.location()))));
         }
         return records;
     }

@@ -1,5 +1,7 @@
 package dev.runbook.engine.interpreter.model;
 
+import dev.runbook.api.model.SourcePosition;
+import dev.runbook.api.module.ModuleReference;
 import dev.runbook.api.model.Problem;
 import dev.runbook.engine.formats.yaml.YamlValue;
 import dev.runbook.engine.jinja.JinjaException;
@@ -19,9 +21,29 @@ public final class ProblemLog {
     private final Set<List<Object>> reported = new HashSet<>();
     private final Set<Problem> delivered = new HashSet<>();
 
-    public ProblemLog(ForecastLimits limits) {
-        this.limits = limits;
-    }
+    /** The warnings of differences that the plan has shown. A run shares this set with its forecast. */
+private final Set<Problem> announcedDifferences;
+
+private final Set<Problem> differences = new LinkedHashSet<>();
+
+public ProblemLog(ForecastLimits limits, Set<Problem> announcedDifferences) {
+    this.limits = limits;
+    this.announcedDifferences = announcedDifferences;
+}
+
+/** Warns that a construct does not work as in Ansible. The places with the same warning are listed together. */
+public void warnOfDifference(SourcePosition position, String summary, String hint) {
+    differences.add(Problem.at(position, ModuleReference.Difference.CODE, summary, hint).asWarning());
+}
+
+/** Like {@link #takeNew}, and adds the warnings of differences that have not been shown yet. */
+public List<Problem> takeNewWithDifferences() {
+    var all = new ArrayList<>(takeNew());
+    differences.removeAll(announcedDifferences);
+    announcedDifferences.addAll(differences);
+    all.addAll(RepeatedErrors.merge(differences));
+    return all;
+}
 
     public void add(Problem problem) {
         problems.add(problem);
@@ -78,7 +100,7 @@ public final class ProblemLog {
     public void warnAboutKeywordsWithoutEffect(Task task) {
         for (var entry : task.own().entries()) {
             var reason = switch (entry.name()) {
-                case "max_fail_percentage", "force_handlers" ->
+                case "max_fail_percentage" ->
                     "a failure that nothing handles ends the run on all hosts";
                 case "ignore_unreachable" -> "an unreachable host stops the run, unless --unreachable names the host";
                 case "strategy" -> "the hosts run the tasks together, as with the strategy `linear`";
@@ -87,12 +109,7 @@ public final class ProblemLog {
             };
             if (!reason.isEmpty()
                     && !String.valueOf(entry.value().toJavaValue()).matches("false|never|(.*\\.|mitogen_)?linear")) {
-                report(Problem.at(
-                                entry.key().position(),
-                                "ansible-difference",
-                                "`" + entry.name() + "` has no effect, because " + reason,
-                                "")
-                        .asWarning());
+                warnOfDifference(entry.key().position(), "`" + entry.name() + "` has no effect, because " + reason, "");
             }
         }
     }

@@ -1,5 +1,6 @@
 package dev.runbook.engine.interpreter.model;
 
+import dev.runbook.api.module.ModuleReference;
 import dev.runbook.api.model.Problem;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -17,11 +18,11 @@ final class RepeatedErrors {
 
     private RepeatedErrors() {}
 
-    /** Keeps the first error of each cause, and adds the other places to its summary. Other problems stay as they are. */
+    /** Keeps the first error or difference from Ansible of each cause, and adds the other places to its summary. Other problems stay as they are. */
     static List<Problem> merge(Collection<Problem> problems) {
         var groups = new LinkedHashMap<Object, List<Problem>>();
         for (var problem : problems) {
-            Object cause = problem.isError() && problem.where() instanceof Problem.ProblemLocation.FileLocation
+            Object cause = (problem.isError() || problem.code().equals(ModuleReference.Difference.CODE)) && problem.where() instanceof Problem.ProblemLocation.FileLocation
                     ? List.of(
                             problem.code(),
                             TASK_PREFIX.matcher(problem.summary()).replaceFirst(""),

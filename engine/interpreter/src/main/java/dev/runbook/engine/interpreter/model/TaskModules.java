@@ -1,5 +1,9 @@
 package dev.runbook.engine.interpreter.model;
 
+import java.util.Map;
+import java.util.List;
+import dev.runbook.api.module.ModuleReference;
+import java.util.HashMap;
 import dev.runbook.api.module.AnsibleModule;
 import dev.runbook.api.module.ModuleSyntax;
 import dev.runbook.api.module.ModuleTrait;
@@ -8,10 +12,19 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Finds what the plugins declare about the module of a task. */
-public record TaskModules(Catalog catalog) {
+public record TaskModules(Catalog catalog, Map<AnsibleModule<?>, List<ModuleReference.Difference>> differences) {
     private static final ModuleSyntax OF_CONTROL = ModuleSyntax.USUAL.withText(ModuleSyntax.Text.ARGUMENTS_AND_TEXT);
 
-    public Optional<AnsibleModule<?>> find(Task task) {
+    public TaskModules(Catalog catalog) {
+    this(catalog, new HashMap<>());
+}
+
+/** Caches the declarations of a module, because every evaluation tests them. */
+public List<ModuleReference.Difference> listDifferences(AnsibleModule<?> module) {
+    return differences.computeIfAbsent(module, _ -> module.reference().differences());
+}
+
+public Optional<AnsibleModule<?>> find(Task task) {
         return catalog.findModule(task.getModule());
     }
 

@@ -1,5 +1,6 @@
 package dev.runbook.engine.interpreter.modules;
 
+import java.util.List;
 import dev.runbook.engine.interpreter.model.Refusals;
 import dev.runbook.engine.interpreter.stage.HostReads;
 import dev.runbook.engine.interpreter.variables.ConnectionVariables;
@@ -12,13 +13,8 @@ import java.util.Optional;
 
 /** Refuses the keywords and variables with which a task asks for another connection than the run has. */
 record ConnectionCheck(TaskScope scope, HostReads reads) {
-    /** The keywords whose effect a run cannot reproduce, with the values that have no effect. */
-    private static final Map<String, String> REFUSED_KEYWORDS = Map.of(
-            "become_exe", "",
-            "become_flags", "",
-            "remote_user", "",
-            "port", "",
-            "connection", "");
+    /** The keywords whose effect a run cannot reproduce. */
+private static final List<String> REFUSED_KEYWORDS = List.of("become_exe", "become_flags", "remote_user", "port", "connection");
 
     void check() {
         var user = new TaskUser(scope);
@@ -32,27 +28,28 @@ record ConnectionCheck(TaskScope scope, HostReads reads) {
                 // A local connection does not log in.
                 continue;
             }
-            var current = switch (name) {
+            if (!ConnectionVariables.includes(name)
+    || (!user.findHost().vars().containsKey(name) && TaskScope.isEmpty(scope.lookUp(name)))) {
+// An empty value leaves the default in place.
+continue;
+}
+var current = switch (name) {
                 case "ansible_connection" -> Optional.of(user.isLocal() ? "local" : "ssh");
                 case "ansible_become_method" -> Optional.of("sudo");
-                case "ansible_ssh_common_args", "ansible_ssh_extra_args" ->
-                    user.findHost().vars().containsKey(name) ? user.findHost().variableText(name) : Optional.of("");
+                
                 default -> user.findHost().variableText(name);
             };
             if (name.contains("pass")) {
                 current = Optional.empty();
             }
-            if (ConnectionVariables.includes(name)
-                    && current.filter(text -> text.equals(Values.toText(scope.lookUp(name))))
+            if (current.filter(text -> text.equals(Values.toText(scope.lookUp(name))))
                             .isEmpty()) {
                 throw Refusals.unsupported(
                         "setting " + name + " in a playbook or a role", "move the variable to the inventory");
             }
         }
-        REFUSED_KEYWORDS.forEach((keyword, harmless) -> scope.findKeyword(keyword)
-                .map(Values::toText)
-                .filter(value -> !value.matches(harmless)
-                        && !(keyword.equals("connection")
+        REFUSED_KEYWORDS.forEach(keyword -> scope.findKeyword(keyword)
+                .filter(value -> !TaskScope.isEmpty(value)).map(Values::toText).filter(value -> !(keyword.equals("connection")
                                 && (EvaluatedKeywords.hasOwnConnection(user.findHost())
                                         || value.matches(user.isLocal() ? "local" : "ssh|smart")))
                         && !(keyword.equals("remote_user") && isLoginUser(value)))

@@ -1,5 +1,6 @@
 package dev.runbook.engine.interpreter.modules;
 
+import dev.runbook.api.module.ModuleReference;
 import dev.runbook.api.module.AnsibleModule;
 import dev.runbook.api.module.InvalidArgumentException;
 import dev.runbook.api.module.LoginStep;
@@ -97,7 +98,9 @@ public record TaskEvaluator(VariableSources sources, TaskScope scope, boolean is
             }
             var module = sources.modules().find(task).orElseThrow(() -> refuseModule(context));
             var variant = module.findVariant(context);
-            return variant.isPresent() ? callModule(variant.get(), context) : callModule(module, context);
+            var call = callModule(variant.orElse(module), context);
+reportDifferences(module, context);
+return call;
         } catch (TaskFailedException e) {
             return e.failure();
         } catch (InvalidArgumentException e) {
@@ -108,7 +111,20 @@ public record TaskEvaluator(VariableSources sources, TaskScope scope, boolean is
         }
     }
 
-    private ModuleCall evaluateTypedStep(RunbookPlay.Single definition, TaskContext context) {
+    private void reportDifferences(AnsibleModule<?> module, TaskContext context) {
+    for (var difference : sources.modules().listDifferences(module)) {
+        if (!difference.affects().test(context)) {
+            continue;
+        }
+        var summary = "`" + String.join("`, `", difference.names()) + "` of " + context.moduleName() + ": " + difference.text();
+        if (difference.handling() == ModuleReference.Difference.Handling.REFUSES) {
+            throw Refusals.create("ansible-construct", summary, "remove the argument, or do this work with a command");
+        }
+        sources.stages().problems().warnOfDifference(scope.task().getCall().key().position(), summary, difference.note());
+    }
+}
+
+private ModuleCall evaluateTypedStep(RunbookPlay.Single definition, TaskContext context) {
         var call = new TypedTask(sources, scope, definition).evaluate();
         if (isInCheckMode() && call instanceof ModuleCall.Step) {
             throw context.unsupportedCheckMode();
@@ -144,13 +160,13 @@ public record TaskEvaluator(VariableSources sources, TaskScope scope, boolean is
             sources.inventory().checkVariables(membership, scope.task().getModule());
         }
         if (call instanceof ModuleCall.Variables variables && !variables.isFromFile()) {
-            variables.values().keySet().forEach(TaskEvaluator::checkVariableName);
+            variables.values().forEach(TaskEvaluator::checkVariable);
         }
         return call;
     }
 
-    private static void checkVariableName(String name) {
-        if (name.equals(ModuleSyntax.FREE_FORM) || ConnectionVariables.includes(name)) {
+    private static void checkVariable(String name, Object value) {
+if (name.equals(ModuleSyntax.FREE_FORM) || (ConnectionVariables.includes(name) && !TaskScope.isEmpty(value))) {
             throw Refusals.unsupported(
                     "setting \"" + name + "\"", "use NAME: VALUE. Set connection variables in the inventory");
         }

@@ -81,7 +81,11 @@ public record PlayReader(PlaybookFiles files, Stages stages, Play play, StaticEv
                     readTasks(task.find("rescue"), task),
                     readTasks(task.find("always"), task));
         }
-        var module = task.getModule();
+        var register = task.find("register").orElse(null);
+if (register != null && !(register instanceof Scalar name && !name.isTemplate())) {
+    throw Refusals.unsupported("a value of `register` other than a name", "register the result under one name, and derive the other variables with `set_fact`").at(register.position());
+}
+var module = task.getModule();
         if (module.equals("action") || module.equals("local_action")) {
             return readTask(rewriteAction(task));
         }
@@ -91,7 +95,7 @@ public record PlayReader(PlaybookFiles files, Stages stages, Play play, StaticEv
         if (!task.is(PlayControl.IMPORT_TASKS) && !task.is(PlayControl.IMPORT_ROLE)) {
             return new PlayNode.Single(task);
         }
-        if (task.own().keys().stream().anyMatch(key -> key.equals("loop") || key.startsWith("with_"))) {
+        if (task.find("loop").isPresent() || task.own().keys().stream().anyMatch(key -> key.startsWith("with_"))) {
             throw Refusals.create(
                     "wrong-value", module + " cannot have a loop", "use " + module.replace("import", "include"));
         }

@@ -469,7 +469,7 @@ final class ItemRun {
             return;
         }
         continueAfterStage(Duration.ZERO, call.report()::prepare, () -> {
-            call.report().prepare().ifPresent(new ItemWriter(this)::writeAddedStep);
+            call.report().prepare();
             runStep(evaluated, call);
         });
     }
@@ -618,10 +618,6 @@ final class ItemRun {
         }
         var found = written.getResult();
         // A field such as a diff may contain a private file.
-        var fields = secrecy.use(sources.privacy().track(() -> TaskResults.ofStep(call, found)));
-        if (call instanceof ModuleCall.Step planned) {
-            planned.report().cleanUp(fields).ifPresent(new ItemWriter(this)::writeAddedStep);
-        }
-        return fields;
+        return secrecy.use(sources.privacy().track(() -> TaskResults.ofStep(call, found)));
     }
 }

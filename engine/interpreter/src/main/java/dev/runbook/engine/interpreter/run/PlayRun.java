@@ -1,5 +1,6 @@
 package dev.runbook.engine.interpreter.run;
 
+import dev.runbook.engine.language.TaskOrigin;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SourcePosition;
 import dev.runbook.api.module.ModuleArguments;
@@ -89,7 +90,8 @@ final class PlayRun {
     private final PlayScopes scopes;
     private final FactGathering facts;
     private final HandlerNotifications notifications;
-    private final PlayReader reader;
+    private final LanguageDifferences differences;
+private final PlayReader reader;
     private final Task root;
 
     /** The dynamic includes around the current task. */
@@ -99,6 +101,10 @@ final class PlayRun {
     private List<HostState> wholeBatch = List.of();
 
     private boolean isInHandler;
+private boolean forcesHandlers;
+
+/** The handlers that a play with {@code force_handlers} has begun. */
+private final List<TaskRun> handlerRuns = new ArrayList<>();
 
     /** The checkpoint of a task variable, and the index of the step that follows it. */
     private record Checkpoint(Task task, int nextStep) {}
@@ -124,6 +130,7 @@ final class PlayRun {
         notifications = new HandlerNotifications(scopes);
         reader = new PlayReader(sources.files(), stages, play, scopes);
         root = Task.ofPlay(play.keys());
+differences = new LanguageDifferences(problems, root, members);
     }
 
     /** Runs a play of a playbook. {@code imported} has the conditions, tags and variables of the imports around it. */
@@ -156,7 +163,9 @@ final class PlayRun {
         if (hosts.isEmpty()) {
             return;
         }
-        members.all = hosts;
+        forcesHandlers = scope.findFlag("force_handlers").or(() -> sources.files().findSetting("force_handlers").flatMap(ModuleArguments::parseBoolean)).orElse(false);
+writer.beginPlay(new TaskOrigin.Play(new TaskLoop(scope).findName().orElseGet(pattern::toString), root.formatLocation()));
+members.all = hosts;
         // A lookup in the keywords of the play can add a step, which does not belong to a batch of the previous play.
         writer.beginBatch(pattern, OptionalInt.empty(), play.keys().position());
         var parent = new Task(
@@ -197,7 +206,7 @@ final class PlayRun {
             var gathered = intersect(batch, gathering);
             if (!gathered.isEmpty()) {
                 facts.setUsers(root, gathered);
-                stages.tasks().begin(TaskSummary.ofFactGathering(root, gathered));
+                stages.tasks().begin(TaskSummary.ofFactGathering(root, writer.findPlay(), gathered));
                 stages.tasks().end(/* isFinished= */ true);
             }
             writer.beginBatch(
@@ -329,11 +338,54 @@ final class PlayRun {
 
     private void runSections(List<HostState> batch, List<List<PlayNode>> sections) {
         wholeBatch = batch;
-        for (var section : sections) {
+        if (!forcesHandlers) {
+    runEachSection(batch, sections);
+    return;
+}
+// The interpreter must still be in this batch when it learns of a failure.
+var boundary = new Progress.Boundary(play.keys().position(), "a play with `force_handlers` begins or ends");
+stages.end(boundary);
+stages.setForcesHandlers(true);
+try {
+    runEachSection(batch, sections);
+    stages.end(boundary);
+} catch (Stages.RunFailedException e) {
+    if (stages.beginForcedHandlers()) {
+        runForcedHandlers(batch);
+        stages.end(boundary);
+    }
+    throw e;
+} finally {
+    stages.setForcesHandlers(false);
+}
+}
+
+private void runEachSection(List<HostState> batch, List<List<PlayNode>> sections) {
+for (var section : sections) {
             run(section, batch);
             flushHandlers(batch);
         }
     }
+
+/** Runs the due handlers like an `always` section. As in Ansible, a handler that has failed is not repeated. */
+private void runForcedHandlers(List<HostState> hosts) {
+    for (var host : hosts) {
+        host.failures.clear();
+        host.topics.clear();
+        host.notifications.clear();
+        stages.dueHandlers().listDue(play.listHandlers(), host.name()).forEach(handler -> host.notifications.put(handler, Trigger.ALWAYS));
+    }
+    handlerRuns.stream().filter(TaskRun::hasFailed).forEach(run -> run.state.notifications.remove(run.task));
+    stages.setInAlways(true);
+    try {
+        for (var handler : play.listHandlers()) {
+            hosts.forEach(host -> host.failures.clear());
+            runHandlers(hosts, List.of(handler));
+        }
+    } finally {
+        stages.setInAlways(false);
+    }
+}
 
     private static List<HostState> sort(List<HostState> hosts, String order) {
         var sorted = switch (order.replaceFirst("^reverse_", "")) {
@@ -617,10 +669,13 @@ final class PlayRun {
             runs.add(new TaskRun(scopes, task, host, triggers.getOrDefault(host, Trigger.ALWAYS), stages.isInAlways()));
         }
         int limit = findThrottle(scope, runs.size(), typed.isPresent());
-        runs.forEach(TaskRun::start);
+        if (isInHandler && forcesHandlers) {
+handlerRuns.addAll(runs);
+}
+runs.forEach(TaskRun::start);
         // The output of a runbook lists its steps instead. Ansible does not count `meta` as a task.
         if (task.source().isEmpty() && !task.is(PlayControl.META)) {
-            var summary = TaskSummary.of(scope, runs);
+            var summary = TaskSummary.of(scope, writer.findPlay(), runs);
             writer.nameTask(summary.name());
             stages.tasks().begin(summary);
         }
@@ -637,7 +692,8 @@ final class PlayRun {
         }
         typed.ifPresent(step -> reachedSteps.record(task, step, runs));
         taskListener.accept(runs.size());
-        recordFailures(task, runs, runsOnce);
+        differences.check(task, runs);
+recordFailures(task, runs, runsOnce);
         for (var run : runs) {
             if (isInHandler && run.findFailure().isEmpty()) {
                 stages.dueHandlers().recordRun(task, run.state.name());
@@ -707,7 +763,7 @@ final class PlayRun {
                     task.getCall().key(),
                     new ActionStep.Parameters(List.of()),
                     new HostTask(List.of(), Optional.empty(), Concealment.NONE, false, List.of()),
-                    StepWriter.Effects.NONE));
+                    StepWriter.Effects.NONE, Set.of()));
         }
         writer.flush();
         lastCheckpoint = Optional.of(new Checkpoint(task, writer.nextIndex()));
@@ -817,8 +873,7 @@ final class PlayRun {
                 ? "after a failure with `run_once`, the other hosts skip the next section of the task's block. Ansible then continues without them, but this run fails unless an outer `rescue` handles them"
                 : "after a `rescue` with `any_errors_fatal`, all hosts continue. Ansible leaves the hosts on which the task has succeeded out of later plays";
         task.findInherited(runsOnce ? "run_once" : "any_errors_fatal")
-                .ifPresent(keyword -> problems.report(Problem.at(keyword.position(), "ansible-difference", summary, "")
-                        .asWarning()));
+                .ifPresent(keyword -> problems.warnOfDifference(keyword.position(), summary, ""));
     }
 
     /** Applies the memberships of a task that has finished on all hosts. */

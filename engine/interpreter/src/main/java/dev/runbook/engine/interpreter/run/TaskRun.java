@@ -1,5 +1,7 @@
 package dev.runbook.engine.interpreter.run;
 
+import dev.runbook.engine.interpreter.stage.HostStep;
+import dev.runbook.engine.interpreter.stage.StepResult;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.module.ModuleCall;
 import dev.runbook.api.module.ModuleTrait;
@@ -245,7 +247,14 @@ final class TaskRun {
         return Optional.empty();
     }
 
-    /** Returns the unknown value that decides in a forecast whether the task fails. */
+    /** Returns whether the task has failed, even if the interpreter had gone on before the result of its step was known. */
+boolean hasFailed() {
+    return findFailure().isPresent() || items.stream()
+        .flatMap(item -> item.findStep().flatMap(HostStep::findResult).stream())
+        .anyMatch(result -> result.status() == StepResult.Status.FAILED);
+}
+
+/** Returns the unknown value that decides in a forecast whether the task fails. */
     Optional<String> findPossibleFailure() {
         for (var item : items) {
             if (item.result.possibleFailure.isPresent()) {

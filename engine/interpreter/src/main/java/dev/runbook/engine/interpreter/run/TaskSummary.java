@@ -1,5 +1,6 @@
 package dev.runbook.engine.interpreter.run;
 
+import dev.runbook.engine.language.TaskOrigin;
 import dev.runbook.engine.interpreter.model.Task;
 import dev.runbook.engine.interpreter.modules.ControlCall;
 import dev.runbook.engine.interpreter.stage.EvaluatedTask;
@@ -14,25 +15,25 @@ import java.util.List;
 import java.util.Optional;
 
 /** Describes a task of a playbook on all its hosts, for the output of the run. */
-record TaskSummary(Task task, String name, List<TaskRun> runs) implements TaskLog.Source {
+record TaskSummary(Task task, String name, Optional<TaskOrigin.Play> play, List<TaskRun> runs) implements TaskLog.Source {
     /** Evaluates the name once for all hosts, as Ansible does. */
-    static TaskSummary of(TaskScope firstHost, List<TaskRun> runs) {
+    static TaskSummary of(TaskScope firstHost, Optional<TaskOrigin.Play> play, List<TaskRun> runs) {
         var task = firstHost.task();
         boolean mayBePrivate = task.findInherited("no_log").isPresent();
-        return new TaskSummary(task, mayBePrivate ? task.describe() : new TaskLoop(firstHost).describeTask(), runs);
+        return new TaskSummary(task, mayBePrivate ? task.describe() : new TaskLoop(firstHost).describeTask(), play, runs);
     }
 
     /** Returns the task with which Ansible begins a play that gathers facts. */
-    static TaskLog.Source ofFactGathering(Task play, List<HostState> hosts) {
+    static TaskLog.Source ofFactGathering(Task keys, Optional<TaskOrigin.Play> play, List<HostState> hosts) {
         var items = List.of(
                 new EvaluatedTask.Item(Optional.empty(), Optional.of(TaskStatus.OK), Optional.of(false), List.of()));
         var described = hosts.stream()
-                .map(host -> new EvaluatedTask.Host(host.name(), List.of(), items))
+                .map(host -> new EvaluatedTask.Host(host.name(), List.of(), List.of(), items))
                 .toList();
         return (number, isFinished) -> new EvaluatedTask(
                 number,
                 "Gathering Facts",
-                play.formatLocation(),
+                keys.formatLocation(), play,
                 /* isLoop= */ false,
                 /* isInclude= */ false,
                 isFinished,
@@ -54,10 +55,11 @@ record TaskSummary(Task task, String name, List<TaskRun> runs) implements TaskLo
                 items.add(describe(item));
                 isInclude |= item.findCall().orElse(null) instanceof ControlCall.Include;
             }
-            hosts.add(new EvaluatedTask.Host(run.state.name(), listKeys(notification.steps()), items));
+            var delegates = run.items.stream().map(item -> item.getTarget().name()).distinct().filter(target -> !target.equals(run.state.name())).toList();
+hosts.add(new EvaluatedTask.Host(run.state.name(), delegates, listKeys(notification.steps()), items));
         }
         return new EvaluatedTask(
-                number, name, task.formatLocation(), TaskLoop.hasLoop(task), isInclude, isFinished, hosts);
+                number, name, task.formatLocation(), play, TaskLoop.hasLoop(task), isInclude, isFinished, hosts);
     }
 
     private static EvaluatedTask.Item describe(ItemRun item) {

@@ -85,7 +85,20 @@ public final class DueHandlers {
         return adopted;
     }
 
-    /** Only its position distinguishes a handler without a name. */
+    /** Returns the handlers that are due on a host after a failure. The last handler of a name counts. */
+public List<Task> listDue(List<Task> handlers, String host) {
+    var due = list(List.of());
+    var found = new ArrayList<Task>();
+    for (var handler : handlers.reversed()) {
+        var hosts = due.remove(describe(handler));
+        if (hosts != null && hosts.contains(host)) {
+            found.add(handler);
+        }
+    }
+    return found;
+}
+
+/** Only its position distinguishes a handler without a name. */
     private static String describe(Task handler) {
         return handler.find("name").isPresent()
                 ? handler.describe()

@@ -1,5 +1,6 @@
 package dev.runbook.engine.interpreter.stage;
 
+import dev.runbook.engine.language.TaskOrigin;
 import dev.runbook.engine.language.TaskStatus;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,8 +16,7 @@ import java.util.Optional;
 public record EvaluatedTask(
         int number,
         String name,
-        String location,
-        boolean isLoop,
+        String location, Optional<TaskOrigin.Play> play, boolean isLoop,
         boolean isInclude,
         boolean isFinished,
         List<Host> hosts) {
@@ -26,7 +26,7 @@ public record EvaluatedTask(
      *
      * @param notifiers for a handler, the steps of which one must change its host. Empty if the task is certain to run.
      */
-    public record Host(String name, List<StepResult.Key> notifiers, List<Item> items) {}
+    public record Host(String name, List<String> delegates, List<StepResult.Key> notifiers, List<Item> items) {}
 
     /**
      * One item of a loop, or a task without a loop.

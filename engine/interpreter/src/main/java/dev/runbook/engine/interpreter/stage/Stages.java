@@ -1,5 +1,6 @@
 package dev.runbook.engine.interpreter.stage;
 
+import java.util.Set;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SecretText;
 import dev.runbook.engine.interpreter.model.ForecastLimits;
@@ -31,7 +32,9 @@ public final class Stages {
         public enum Kind {
             /** The stage has finished, or the tasks of {@code always} must run after a failure. */
             FINISHED,
-            /** The stage could not be planned or finished. */
+            /** The same after a failure, if the run will then stop instead of rolling back. */
+STOPPING,
+/** The stage could not be planned or finished. */
             ABORTED,
             /** The operator has resumed the run after a failure. */
             RETRY
@@ -70,7 +73,7 @@ public final class Stages {
     private final PipeLookupSteps pipeSteps;
     private final TaskLog tasks = new TaskLog();
     private final ForecastLimits limits = new ForecastLimits();
-    private final ProblemLog problems = new ProblemLog(limits);
+    private final ProblemLog problems;
     private final Participants participants;
     private final StepWriter writer;
     private final Optional<Engine> engine;
@@ -92,12 +95,15 @@ public final class Stages {
     /** Whether the engine knows of a failure, and waits for the first cleanup stage. */
     private boolean isUnwinding;
 
-    private int endedStages;
+    /** Whether the current play has {@code force_handlers}. */
+private boolean forcesHandlers;
+
+private boolean isStopping;
+private int endedStages;
     private boolean isCleanup;
     private boolean isInPreview;
 
-    public Stages(StepWriter writer, Optional<Engine> engine, Participants participants) {
-        this.participants = participants;
+    public Stages(StepWriter writer, Optional<Engine> engine, Participants participants, Set<Problem> announcedDifferences) { problems = new ProblemLog(limits, announcedDifferences); this.participants = participants;
         this.writer = writer;
         this.engine = engine;
         dueHandlers = new DueHandlers(writer);
@@ -282,9 +288,9 @@ public final class Stages {
         if (isCleanup) {
             return Optional.empty();
         }
-        var failure = createFailure(causes, awaitsCleanup(), /* isRetriable= */ true, unfinished);
+        var failure = createFailure(causes, awaitsCleanup() || hasForcedHandlers(unfinished), /* isRetriable= */ true, unfinished);
         var reply = engine.orElseThrow().await(failure);
-        isUnwinding = reply.kind() == Reply.Kind.FINISHED;
+        isStopping = reply.kind() == Reply.Kind.STOPPING; isUnwinding = isStopping || reply.kind() == Reply.Kind.FINISHED;
         if (reply.kind() != Reply.Kind.RETRY) {
             return Optional.empty();
         }
@@ -298,7 +304,36 @@ public final class Stages {
         return openBlocks > 0 || isInAlways;
     }
 
-    private static void deliver(List<StepWriter.Written> steps, Map<StepResult.Key, StepResult> results) {
+    private boolean hasForcedHandlers(List<StepWriter.Written> unfinished) {
+    return forcesHandlers && !listDueHandlers(unfinished).isEmpty();
+}
+
+private Map<String, List<String>> listDueHandlers(List<StepWriter.Written> unfinished) {
+    var notRun = new ArrayList<>(unfinished);
+    notRun.addAll(writer.listSteps());
+    return dueHandlers.list(notRun);
+}
+
+public void setForcesHandlers(boolean value) {
+    forcesHandlers = value;
+}
+
+/**
+ * Begins the cleanup for the forced handlers after a failure, and returns whether they must run. A run that rolls back omits
+ * them, because they would activate the changes that it takes back.
+ */
+public boolean beginForcedHandlers() {
+    if (!hasStarted() || (!isCleanup && !isUnwinding && !hasForcedHandlers(List.of()))) {
+        return false;
+    }
+    discardPendingSteps();
+    if (!isCleanup) {
+        beginCleanup();
+    }
+    return isStopping;
+}
+
+private static void deliver(List<StepWriter.Written> steps, Map<StepResult.Key, StepResult> results) {
         for (var step : steps) {
             for (var part : step.parts()) {
                 part.finish(Optional.of(results.getOrDefault(part.key(), StepResult.NOT_RUN)));
@@ -329,7 +364,8 @@ public final class Stages {
 
         return new Progress.Stage(
                 endedStages + 1,
-                participants.createRunbook(steps, problems.takeNew()),
+                // The forecast lists the differences of all stages together.
+participants.createRunbook(steps, isFirstStage() && boundary.isPresent() ? problems.takeNew() : problems.takeNewWithDifferences()),
                 boundary,
                 isCleanup,
                 awaitsCleanup(),
@@ -351,7 +387,7 @@ public final class Stages {
     /** Ends a forecast that has used the given hosts and read the given files. */
     public Forecast finishForecast(List<InventoryHost> hosts, List<Path> sources) {
         addToForecast(writer.take(writer.countSteps()));
-        return new Forecast(forecastSteps, boundaries, hosts, problems.takeNew(), sources, false);
+        return new Forecast(forecastSteps, boundaries, hosts, problems.takeNewWithDifferences(), sources, false);
     }
 
     public void addVerdict(Verdict verdict) {
@@ -435,7 +471,9 @@ public final class Stages {
             return;
         }
         var failure = createFailure(drain(failures), /* awaitsCleanup= */ true, /* isRetriable= */ false, List.of());
-        if (engine.orElseThrow().await(failure).kind() == Reply.Kind.ABORTED) {
+        var reply = engine.orElseThrow().await(failure).kind();
+isStopping |= reply == Reply.Kind.STOPPING;
+if (reply == Reply.Kind.ABORTED) {
             throw new RunFailedException();
         }
     }
@@ -449,15 +487,12 @@ public final class Stages {
             List<Problem> causes, boolean awaitsCleanup, boolean isRetriable, List<StepWriter.Written> unfinished) {
         var all = new ArrayList<>(causes);
         all.addAll(problems.takeNew());
-        var notRun = new ArrayList<>(unfinished);
-        notRun.addAll(writer.listSteps());
         return new Progress.Failure(
                 all,
                 drain(verdicts),
                 tasks.takeForFailure(),
                 awaitsCleanup,
-                isRetriable,
-                dueHandlers.list(notRun),
+                isRetriable, listDueHandlers(unfinished),
                 drain(failedHosts).stream().findFirst());
     }
 

@@ -1,5 +1,7 @@
 package dev.runbook.engine.interpreter.stage;
 
+import dev.runbook.api.step.StepExecutionRole;
+import java.util.HashSet;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.model.SourcePosition;
 import dev.runbook.api.step.StepType;
@@ -52,7 +54,7 @@ public final class StepWriter {
 
     /** One step on one host. {@code key} is the name of the module in the source. */
     public record Entry(
-            HostStep part, Kind kind, String name, Scalar key, Record parameters, HostTask task, Effects effects) {}
+            HostStep part, Kind kind, String name, Scalar key, Record parameters, HostTask task, Effects effects, Set<StepExecutionRole> roles) {}
 
     /** A step that has not been handed to the engine yet. */
     record Written(Step step, List<HostStep> parts, boolean isJudged, List<Effects> effects) {}
@@ -80,7 +82,8 @@ public final class StepWriter {
     /** The current task, if that belongs to a playbook. */
     private Optional<TaskOrigin> origin = Optional.empty();
 
-    private boolean runsOnce;
+    private Optional<TaskOrigin.Play> play = Optional.empty();
+private boolean runsOnce;
     private boolean isHandler;
 
     public StepWriter(int nextIndex) {
@@ -96,11 +99,19 @@ public final class StepWriter {
         hosts = pattern;
     }
 
-    /** Makes the following steps belong to a task. */
+    public void beginPlay(TaskOrigin.Play next) {
+play = Optional.of(next);
+}
+
+public Optional<TaskOrigin.Play> findPlay() {
+return play;
+}
+
+/** Makes the following steps belong to a task. */
     public void beginTask(Task task, Optional<Step> definition, boolean hasRunOnce) {
         source = task.source().map(RunbookPlay.Single::step);
         origin = source.isEmpty()
-                ? Optional.of(new TaskOrigin(task.describe(), task.formatLocation()))
+                ? Optional.of(new TaskOrigin(task.describe(), task.formatLocation(), play))
                 : Optional.empty();
         typed = definition;
         runsOnce = hasRunOnce && definition.isPresent();
@@ -113,7 +124,7 @@ public final class StepWriter {
 
     /** Replaces the name of the current task, as it is written, with the evaluated name. */
     public void nameTask(String name) {
-        origin = origin.map(task -> new TaskOrigin(name, task.location()));
+        origin = origin.map(task -> new TaskOrigin(name, task.location(), play));
     }
 
     /** Makes the following steps run on the given hosts, as one batch of a rolling update if {@code batchSize} is present. */
@@ -134,6 +145,7 @@ public final class StepWriter {
             var parameters = new HashMap<String, Record>();
             var parts = new ArrayList<HostStep>();
             var effects = new ArrayList<Effects>();
+var roles = new HashSet<StepExecutionRole>();
             for (var queue : entries.values()) {
                 if (queue.getFirst().kind().equals(first.kind())) {
                     var entry = queue.removeFirst();
@@ -141,6 +153,7 @@ public final class StepWriter {
                     parameters.put(entry.part().host(), entry.parameters());
                     parts.add(entry.part());
                     effects.add(entry.effects());
+roles.addAll(entry.roles());
                 }
             }
             entries.values().removeIf(List::isEmpty);
@@ -152,7 +165,7 @@ public final class StepWriter {
                     nextIndex++,
                     first.name(),
                     first.kind(),
-                    Optional.of(new StepWhenCondition.TaskCondition(tasks, origin, isHandler)),
+                    Optional.of(new StepWhenCondition.TaskCondition(tasks, origin, isHandler, roles)),
                     call);
             parts.forEach(part -> part.assignTo(step.index()));
             pendingEffects.addAll(effects);
@@ -174,7 +187,7 @@ public final class StepWriter {
                 name,
                 new HostPatternParser(_ -> {}).parseArgument(part.host()).orElseThrow(),
                 new StepWhenCondition.TaskCondition(
-                        Map.of(part.host(), always), Optional.of(new TaskOrigin(name, task.formatLocation()))),
+                        Map.of(part.host(), always), Optional.of(new TaskOrigin(name, task.formatLocation(), play))),
                 createCall(ActionStep.COMMAND, part.host(), List.of(command), task));
         part.assignTo(step.index());
         pendingEffects.add(effects);

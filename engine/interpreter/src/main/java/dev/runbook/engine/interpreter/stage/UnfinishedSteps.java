@@ -38,7 +38,7 @@ final class UnfinishedSteps {
             }
             if (!parts.isEmpty()) {
                 var step =
-                        written.step().withCondition(new TaskCondition(tasks, original.origin(), original.isHandler()));
+                        written.step().withCondition(original.withHosts(tasks));
                 remaining.add(new StepWriter.Written(step, parts, written.isJudged(), written.effects()));
             }
         }

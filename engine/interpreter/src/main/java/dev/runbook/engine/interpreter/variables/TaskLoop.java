@@ -36,7 +36,8 @@ public record TaskLoop(TaskScope scope) {
 
     private static Optional<MappingEntry> findEntry(Task task) {
         return task.own().entries().stream()
-                .filter(entry -> entry.name().equals("loop") || entry.name().startsWith("with_"))
+                // As in Ansible, `loop` without a value is no loop.
+.filter(entry -> (entry.name().equals("loop") && task.find("loop").isPresent()) || entry.name().startsWith("with_"))
                 .findFirst();
     }
 

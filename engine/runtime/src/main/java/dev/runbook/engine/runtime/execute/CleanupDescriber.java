@@ -1,5 +1,6 @@
 package dev.runbook.engine.runtime.execute;
 
+import dev.runbook.engine.runtime.plan.Planner;
 import dev.runbook.engine.runtime.journal.RunPlan;
 import dev.runbook.engine.runtime.journal.RunState;
 import dev.runbook.engine.runtime.journal.RunState.ActionStatus;
@@ -35,7 +36,7 @@ final class CleanupDescriber {
                 }
             }
             hostsByResult.forEach((result, hosts) ->
-                    lines.add(step.describe() + " of `always` on " + String.join(", ", hosts) + " " + result));
+                    lines.add(step.describe() + (step.roles().contains(Planner.HANDLER) ? ", a forced handler, on " : " of `always` on ") + String.join(", ", hosts) + " " + result));
         }
         lines.addAll(state.failures().listCleanupProblems());
         return lines;

@@ -1,5 +1,7 @@
 package dev.runbook.engine.runtime.execute;
 
+import dev.runbook.engine.runtime.journal.StepVerdict;
+import dev.runbook.engine.runtime.journal.RollbackObstacle;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.ActionExecutionPhase;
 import dev.runbook.api.action.Effect;
@@ -43,6 +45,7 @@ public final class RevertScheduler {
     private final String run;
     private final RunState state;
     private final String host;
+private final Map<Integer, Map<String, StepVerdict>> verdicts;
     private final NavigableMap<Position, UndoWork> parts = new TreeMap<>(Position.ORDER);
     private final List<String> remainingChanges = new ArrayList<>();
 
@@ -53,6 +56,7 @@ public final class RevertScheduler {
         this.run = run;
         this.state = state;
         this.host = host;
+verdicts = state.collectVerdicts();
         int lastKept = state.cause().isPresent() && !state.isStopped()
                 ? state.findLastCheckpoint().orElse(-1)
                 : Integer.MAX_VALUE;
@@ -99,8 +103,10 @@ public final class RevertScheduler {
             if (step.status(host, index).hasBegun()
                     && (action.rollbackStrategy() instanceof RollbackStrategy.UnsupportedRollback
                             || action.rollbackStrategy() instanceof RollbackStrategy.PermanentChange)) {
-                remainingChanges.add(
+                if (!action.hasEffect(Effect.HasNoUndo.class) || RollbackObstacle.hasChangeWithoutUndo(step, host, verdicts.getOrDefault(number, Map.of()).get(host))) {
+remainingChanges.add(
                         state.describeStep(number) + " cannot be undone, and stays in place: " + action.describe());
+}
                 step = step.withStatus(host, index, RunState.ActionStatus.NOT_STARTED);
             }
         }

@@ -67,7 +67,8 @@ record StepActivity(List<Action> actions, Kind kind, Optional<SetUnitState> unit
             } else if (actsOnlyOnServices(action) && action.direction().appliesToNormalRun()) {
                 serviceEffects.addAll(action.effects());
             }
-            readsUnitFiles |= action instanceof ReloadUnits || action.hasEffect(Effect.ReloadsUnitFiles.class);
+            isRestart |= action.hasEffect(Effect.MayRestartServices.class);
+readsUnitFiles |= action instanceof ReloadUnits || action.hasEffect(Effect.ReloadsUnitFiles.class);
         }
         var kind = Kind.NONE;
         if ((isRestart || restartsUnit(serviceEffects)) && Collections.disjoint(roles, OUTAGE_ROLES)) {
@@ -183,6 +184,7 @@ record StepActivity(List<Action> actions, Kind kind, Optional<SetUnitState> unit
                 } else if (actsOnlyOnServices(action) && action.direction().appliesToNormalRun()) {
                     restart.add(action instanceof RestartUnit unit ? new RestartUnit(unit.unit()) : action);
                 }
+action.streamEffects(Effect.MayRestartServices.class).forEach(effect -> restart.add(effect.repetition()));
             }
             restart.addAll(waits);
         }

@@ -160,7 +160,7 @@ record StepRollbackActions(List<UndoAction> undos, Optional<IrreversibleAction> 
         for (var step : steps) {
             var actions = step.actionsOn(host);
             for (int index = 0; index < actions.size(); index++) {
-                if (actions.get(index) instanceof PathAction || actions.get(index) instanceof RevertPathAction) {
+                if (actions.get(index) instanceof PathAction || actions.get(index).listUndoActions().stream().anyMatch(FileAction.RestorePath.class::isInstance)) {
                     records.add(ActionSequenceNumbers.nameRecord(step.index(), index));
                 }
             }

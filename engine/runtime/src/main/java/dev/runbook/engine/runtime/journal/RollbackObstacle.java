@@ -76,7 +76,7 @@ public record RollbackObstacle(int step, List<String> hosts, boolean isLoginChec
     }
 
     /** Applies the table in docs/reference/failures.md. */
-    private static boolean hasChangeWithoutUndo(StepState step, String host, @Nullable StepVerdict verdict) {
+    public static boolean hasChangeWithoutUndo(StepState step, String host, @Nullable StepVerdict verdict) {
         if (step.hasFailedToStart(host)) {
             return false;
         }

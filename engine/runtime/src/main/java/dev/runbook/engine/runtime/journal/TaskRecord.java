@@ -1,5 +1,6 @@
 package dev.runbook.engine.runtime.journal;
 
+import dev.runbook.engine.language.TaskOrigin;
 import dev.runbook.engine.language.TaskStatus;
 import java.util.List;
 import java.util.Optional;
@@ -12,7 +13,7 @@ import java.util.Optional;
  * @param finished false if the run has failed while the interpreter was at this task
  */
 public record TaskRecord(
-        int number, String name, String location, boolean loop, boolean include, boolean finished, List<Host> hosts) {
+        int number, String name, String location, boolean loop, boolean include, boolean finished, List<Host> hosts, Optional<TaskOrigin.Play> play) {
     public TaskRecord {
         hosts = List.copyOf(hosts);
     }
@@ -21,8 +22,9 @@ public record TaskRecord(
      * The task on one host.
      *
      * @param notifiers for a handler, the steps of which one must change its host. Empty if the task is certain to run.
+     * @param delegates the other hosts that execute the items, separated by slashes
      */
-    public record Host(String name, List<StepOnHost> notifiers, List<Item> items) {}
+    public record Host(String name, List<StepOnHost> notifiers, List<Item> items, Optional<String> delegates) {}
 
     /**
      * One item of a loop, or a task without a loop. An item with neither a status nor a step has not run.

@@ -21,13 +21,7 @@ public record PlanForecast(Progress.Boundary boundary, List<PlannedStep> steps) 
 
     /** Explains  why the steps are not exact. */
     public List<String> explain() {
-        var lines = new ArrayList<>(
-                List.of(
-                        "The first stage ends at " + boundary.position() + ", because " + boundary.reason() + ".",
-                        "The remaining tasks are planned during the run with their real values, and run without another confirmation."));
-        if (steps.stream().anyMatch(step -> step.roles().contains(UNKNOWN))) {
-            lines.add("If a step with unknown arguments is a command without an undo, a rollback can stop there.");
-        }
-        return lines;
+        return List.of("The first stage ends at " + boundary.position() + ", because " + boundary.reason() + ".",
+"The remaining tasks are planned during the run with their real values, and run without another confirmation.");
     }
 }

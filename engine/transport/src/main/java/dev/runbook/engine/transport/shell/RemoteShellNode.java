@@ -1,5 +1,6 @@
 package dev.runbook.engine.transport.shell;
 
+import java.util.regex.Pattern;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.ControllerEvaluatedAction.LogIn;
 import dev.runbook.api.action.Effect;
@@ -76,8 +77,8 @@ import org.slf4j.LoggerFactory;
 public final class RemoteShellNode implements Node {
     private static final Logger LOG = LoggerFactory.getLogger(RemoteShellNode.class);
 
-    /** The files that pam_umask(8) and pam_env(8) read when a session starts. */
-    private static final Set<String> SESSION_FILES = Set.of("/etc/login.defs", "/etc/environment");
+    /** The files that pam_umask(8), pam_env(8) and pam_limits(8) read when a session starts. */
+    private static final Pattern SESSION_FILES = Pattern.compile("/etc/(login\\.defs|environment|default/locale|security/(pam_env|limits)\\..*)");
 
     /** With the check at the end of the run, this stays below the five failures at which fail2ban blocks an address. */
     private static final int MAX_DENIALS_OF_LOGIN_TASK = 3;
@@ -374,7 +375,7 @@ public final class RemoteShellNode implements Node {
     private boolean affectsSudoSession(Action action) {
         return start.become() instanceof PrivilegeEscalation.SudoEscalation
                 && action.streamEffects(Effect.PathEffect.class)
-                        .anyMatch(effect -> SESSION_FILES.contains(effect.path()));
+                        .anyMatch(effect -> SESSION_FILES.matcher(effect.path()).matches());
     }
 
     /**

@@ -1,0 +1,56 @@
+package dev.runbook.system;
+
+import dev.runbook.api.step.FactRequest;
+import java.util.ArrayList;
+import dev.runbook.api.step.StepType;
+import dev.runbook.api.model.HostQueryResult;
+import java.time.Duration;
+import java.util.Map;
+import dev.runbook.api.step.StepPlan;
+import dev.runbook.api.step.StepContext;
+import java.util.List;
+/**
+ * Adds Ansible's {@code update_cache} to a step. The update needs no undo, because it changes no installed package.
+ *
+ * @param maxAge the age up to which the lists stay as they are
+ * @param <P> the parameters of the step
+ */
+public record ListUpdateStep<P extends Record>(StepType<P> type, PackageStep.Manager use, Duration maxAge, Timing timing)
+        implements StepType.Decorator<P> {
+    /** When the lists are updated. */
+    public enum Timing {
+        /** Before the other actions, which decide whether the step counts as a change. */
+        FIRST,
+        /** After the other actions, if there are any. */
+        LAST,
+        /** As the only action, which counts as a change. */
+        ALONE
+    }
+
+    private SystemChange toChange() {
+        var options = Map.of("use", SystemChange.toWord(use), "name", "", "max_list_age", Long.toString(maxAge.toSeconds()));
+        return new SystemChange(SystemChange.Kind.LISTS, "update the package lists", options);
+    }
+
+    @Override
+    public List<FactRequest> listOwnFactRequests() {
+        return maxAge.isZero() ? List.of() : List.of(new FactRequest.QueryRequest(new SystemChange.DifferenceQuery(toChange())));
+    }
+
+    @Override
+    public StepPlan.PlannedActions amend(StepPlan.PlannedActions planned, StepContext context) {
+        boolean isCurrent = !maxAge.isZero()
+                && context.findResult(new SystemChange.DifferenceQuery(toChange())).orElse(null) instanceof HostQueryResult.TextResult(var text)
+                && text.isBlank();
+        if (isCurrent || (timing == Timing.LAST && planned.actions().isEmpty())) {
+            return planned;
+        }
+        var update = new SystemChangeAction.UpdateLists(toChange(), context.timeoutOrDefault(Duration.ofMinutes(10)), timing == Timing.ALONE);
+        if (planned.actions().isEmpty() && planned.warnings().isEmpty()) {
+            return StepPlan.PlannedActions.of(List.of(update));
+        }
+        var actions = new ArrayList<>(planned.actions());
+        actions.add(timing == Timing.LAST ? actions.size() : 0, update);
+        return planned.withActions(actions);
+    }
+}

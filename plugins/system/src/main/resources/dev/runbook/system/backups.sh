@@ -1,0 +1,58 @@
+# shellcheck shell=sh disable=SC2154,SC2034 # variables are shared with the engine
+# Writes the backups of BackupStep.java. A backup has an ordinary path record, so it is undone like any new file.
+
+# Prints the usual directories, and those that the configuration or the flags of a kubelet name, also without links.
+system_list_static_pod_directories() {
+    set +f
+    system_flags=$(grep -lsx kubelet /proc/[0-9]*/comm | while read -r system_file; do
+        tr '\000' '\n' <"${system_file%comm}cmdline" | sed -E '/^--(config|pod-manifest-path)$/ { N; s/\n/=/; }'
+    done 2>/dev/null)
+    {
+        printf '%s\n' /etc/kubernetes/manifests /var/lib/rancher/k3s/agent/pod-manifests /var/lib/rancher/rke2/agent/pod-manifests
+        printf '%s\n' "$system_flags" | sed -n 's/^--pod-manifest-path=//p'
+        printf '%s\n' "$system_flags" --config=/var/lib/kubelet/config.yaml --config=/etc/kubernetes/kubelet-config.yaml |
+            sed -n 's/^--config=//p' | while IFS= read -r system_file; do
+            sed -nE 's,.*staticPodPath"?: *["'\'']?(/[^"'\'' ]*).*,\1,p' "$system_file" 2>/dev/null || :
+        done
+    } | while IFS= read -r system_path; do
+        printf '%s\n' "${system_path%/}"
+        realpath -q -m -- "$system_path" || :
+    done
+}
+
+# Succeeds if the newest earlier path record of the step has replaced the file. Sets system_write to that record.
+system_find_replacement() { # record file
+    system_index=${1##*.}
+    while system_index=$((system_index - 1)) && [ "$system_index" != 0 ]; do
+        system_write=$rb_run/path-${1%.*}.$system_index
+        [ -e "$system_write" ] || continue
+        # shellcheck disable=SC3013,SC2030 # -ef is in dash, bash and busybox
+        (rb_record=$system_write && rb_read_path_record && [ "${rb_details%% *}" = replaced ] && [ "$rb_path" -ef "$2" ])
+        return
+    done
+    return 1
+}
+
+system_write_backup() { # record path name-in-directory suffix directory
+    rb_begin_path_change "$1"
+    system_original=$2
+    if [ -d "$2" ] && [ -n "$3" ]; then system_original=$2/$3; fi
+    system_find_replacement "$1" "$system_original" || rb_exit_already_done
+    system_directory=${5:-${system_original%/*}}
+    # The plan cannot know a kubelet that an earlier step has configured.
+    # shellcheck disable=SC3013 # -ef is in dash, bash and busybox
+    if system_list_static_pod_directories | (while IFS= read -r system_path; do [ ! "$system_path" -ef "$system_directory" ] || exit 0; done; exit 1); then
+        system_directory=${system_directory%/*}
+        rb_note "The backup of $system_original is in ${system_directory:-/}, because the kubelet could run it in place of the manifest."
+    fi
+    rb_require_parent "$system_directory/${system_original##*/}$4"
+    rb_require_removable_names
+    rb_create_holding
+    (
+        exec 8<"$rb_held/."
+        rb_record=$system_write
+        rb_find_holding
+        cp -a -T -- "$rb_held/original$rb_slot" /proc/self/fd/8/new
+    )
+    rb_install_staged_path public
+}
