@@ -178,8 +178,9 @@ void restartsServiceOfUpgradedPackageAndAgainWithTheRestoredFiles(String module,
 void withholdsAndNamesRestartThatWouldInterruptEtcd() throws Exception {
     var dropIn = "/run/systemd/system/etcd.service.d";
     try {
-        var processes = run("reset; deb demo=1:1 etcd-server; mkdir " + dropIn + "; printf '[Unit]\\nRequires=demo.service' >" + dropIn
-            + "/demo.conf; systemctl daemon-reload; systemctl start etcd; pgrep -u demo,etcd");
+        run("reset; deb demo=1:1 etcd-server; mkdir " + dropIn + "; printf '[Unit]\\nRequires=demo.service' >" + dropIn
+            + "/demo.conf; systemctl daemon-reload; systemctl start etcd");
+var processes = run("pgrep -u demo,etcd");
 
         var result = applyTasks("- apt: {name: demo, state: latest}", Ending.SUCCEEDED);
 

@@ -105,7 +105,7 @@ public ModuleCall call(LineInFileStep.Parameters parameters, ModuleContext conte
                 .limits("repo codename validate_certs", "a PPA is refused, because its key would come from Launchpad without a review. Use "
                                 + "`deb822_repository` with the URL and the key")
                 .differsHarmlessly("update_cache_retries update_cache_retry_max_delay", "has no effect. Use `retries`", SharedNotes.FAILS_INSTEAD)
-                .warnsIf(Tasks.has("state", "absent").and(context -> !findMatches(context).orElse("").isBlank()), "state", "a list stays as an empty file after its last source is removed", "remove the file with `file`").warnsIf(context -> findMatches(context).isEmpty(), "repo", "with a secret or `no_log`, only the file that `filename` or the address names is searched", "check that no other list has the source")
+                .warnsIf(Tasks.has("state", "absent").and(context -> !findMatches(context).orElse("").isBlank() || !context.host().isUpToDate()), "state", "a list stays as an empty file after its last source is removed", "remove the file with `file`").warnsIf(context -> findMatches(context).isEmpty(), "repo", "with a private value, only the file that `filename` or the address names is searched", "check that no other list has the source")
                 .differsHarmlessly("install_python_apt", "has no effect", "hosts need no Python")
                 .returns("repo state", ModuleReference.ALWAYS)
                 .lacks(
