@@ -39,7 +39,7 @@ class DifferencesTest extends LocalShellsTestBase {
     @BeforeEach
     void createFiles() throws IOException {
         var files = Map.of(
-                "bin/aptitude", "",
+                "bin/aptitude", "", "bin/apt-mark", "echo a",
                 "secret", "$ANSIBLE_VAULT;1.1;AES256\n00\n",
                 "sysctl.conf", "kernel.pid_max = 1\n",
                 "text", "text\n",
@@ -55,7 +55,8 @@ class DifferencesTest extends LocalShellsTestBase {
         }
         Files.write(directory.resolve("binary"), new byte[] {-1, 0, -2});
         Files.setAttribute(directory.resolve("bin/aptitude"), "unix:mode", 0755);
-        Files.createSymbolicLink(directory.resolve("tree/link"), Path.of("file"));
+        Files.setAttribute(directory.resolve("bin/apt-mark"), "unix:mode", 0755);
+Files.createSymbolicLink(directory.resolve("tree/link"), Path.of("file"));
         shellWrapper = "PATH=" + directory + "/bin:$PATH; export PATH; ";
     }
 
@@ -91,7 +92,8 @@ class DifferencesTest extends LocalShellsTestBase {
 
         var warnings = listProblems(affected + REFUSED_PLAY, Difference.CODE);
 
-        assertThat(listErrors()).singleElement().asString().contains("no_such_module");
+        assertThat(problems).filteredOn(problem -> problem.code().equals(Difference.CODE)).as("the warnings quote no source line").noneMatch(problem -> problem.toString().contains("url_password: b"));
+assertThat(listErrors()).singleElement().asString().contains("no_such_module");
         for (var entry : cases) {
             assertThat(warnings).as(get(entry, "warns")).filteredOn(text -> text.contains(get(entry, "difference"))).singleElement().asString().contains("(also at ");
         }

@@ -21,9 +21,9 @@ public record ListUpdateStep<P extends Record>(StepType<P> type, PackageStep.Man
     public enum Timing {
         /** Before the other actions, which decide whether the step counts as a change. */
         FIRST,
-        /** After the other actions, if there are any. */
+        /** After the other actions. A retry repeats the update, even if those actions are done. */
         LAST,
-        /** As the only action, which counts as a change. */
+        /** As the only action, which counts as a change if it renews the lists. */
         ALONE
     }
 
@@ -42,7 +42,7 @@ public record ListUpdateStep<P extends Record>(StepType<P> type, PackageStep.Man
         boolean isCurrent = !maxAge.isZero()
                 && context.findResult(new SystemChange.DifferenceQuery(toChange())).orElse(null) instanceof HostQueryResult.TextResult(var text)
                 && text.isBlank();
-        if (isCurrent || (timing == Timing.LAST && planned.actions().isEmpty())) {
+        if (isCurrent) {
             return planned;
         }
         var update = new SystemChangeAction.UpdateLists(toChange(), context.timeoutOrDefault(Duration.ofMinutes(10)), timing == Timing.ALONE);

@@ -120,6 +120,7 @@ Optional<String> describeUnknownRestarts(P parameters) {
         var state = context.predictedHostState();
         boolean isHostUnchanged = state.hasInitialFiles();
         var restarts = new ArrayList<String>();
+var warnings = new ArrayList<Problem>();
 var plan = StepPlan.PlannedActions.builder();
         if (result instanceof HostQueryResult.QueryFailure(var reason)) {
             // For another user, the planner reports the missing privileges, which are the likely cause.
@@ -131,7 +132,9 @@ var plan = StepPlan.PlannedActions.builder();
             var differences = text.lines()
                     .filter(line -> !line.startsWith(WARNING_MARKER) && !line.startsWith(RESTART_MARKER)).toList();
 text.lines().filter(line -> line.startsWith(RESTART_MARKER)).forEach(line -> restarts.add(line.substring(RESTART_MARKER.length())));
-plan.warnings(isHostUnchanged || change.kind() == SystemChange.Kind.PACKAGE || !differences.isEmpty() ? listWarnings(text, context) : List.of());
+if (isHostUnchanged || change.kind() == SystemChange.Kind.PACKAGE || !differences.isEmpty()) {
+warnings.addAll(listWarnings(text, context));
+}
             if (!differences.isEmpty()) {
                 plan.notes(differences);
                 if (isHostUnchanged && change.kind() == SystemChange.Kind.PACKAGE) {
@@ -143,13 +146,18 @@ plan.warnings(isHostUnchanged || change.kind() == SystemChange.Kind.PACKAGE || !
                 plan.notes(List.of("no change is needed now, so the step acts only if an earlier step changes that"));
             } else {
                 var subject = change.getOption("name").isEmpty() ? "the host" : change.getOption("name");
-                return plan.notes(List.of(subject + " is already in the desired state"))
+                return plan.notes(List.of(subject + " is already in the desired state")).warnings(warnings)
                         .build();
             }
         }
         if (!isHostUnchanged) {
 describeUnknownRestarts(parameters).ifPresent(restarts::add);
+var critical = change.getOption("critical_units");
+if (describeUnknownRestarts(parameters).isPresent() && !critical.isEmpty()) {
+warnings.add(explainWarning(context.host(), "an upgrade does not restart " + critical.replace(" ", ", ") + ", which the control plane needs, so an old version may keep running. restart such a unit with a `service` task, which takes one host at a time").asWarning());
 }
+}
+plan.warnings(warnings);
 if (!restarts.isEmpty()) {
 change = change.with("restarts", String.join("\n", restarts));
 }

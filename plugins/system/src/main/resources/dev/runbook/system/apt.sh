@@ -77,20 +77,24 @@ system_apt_refresh() {
 }
 
 # As in Ansible, the stamp of the last successful update counts if there is one.
-system_apt_has_old_lists() (
+system_apt_print_update_time() ( # format
     eval "$(apt-config shell system_directory Dir::State::lists/d)"
-    system_time=$(stat -c %Y -- /var/lib/apt/periodic/update-success-stamp 2>/dev/null || stat -c %Y -- "$system_directory" 2>/dev/null || echo 0)
-    [ "$system_opt_max_list_age" = 0 ] || [ $((system_time + system_opt_max_list_age)) -lt "$(date +%s)" ]
+    stat -c "$1" -- /var/lib/apt/periodic/update-success-stamp 2>/dev/null || stat -c "$1" -- "$system_directory" 2>/dev/null || echo 0
 )
+
+system_apt_has_old_lists() {
+    [ "$system_opt_max_list_age" = 0 ] || [ $(($(system_apt_print_update_time %Y) + system_opt_max_list_age)) -lt "$(date +%s)" ]
+}
 
 # apt-get does not wait for the lock of the lists, which the daily update holds.
 system_apt_update_lists() {
-    system_deadline=$(($(date +%s) + system_opt_timeout / 2))
+    system_deadline=$(($(date +%s) + system_opt_timeout / 2)) system_time=$(system_apt_print_update_time %.9Y)
     while system_apt_get system_try -o APT::Update::Error-Mode=any update && [ "$system_status" != 0 ] &&
         grep -q '^E: Could not get lock' "$system_record/output" && [ "$(date +%s)" -lt "$system_deadline" ]; do
         sleep 2
     done
     system_require_success apt-get
+    [ "$(system_apt_print_update_time %.9Y)" != "$system_time" ] || rb_exit_already_done
 }
 
 # Ansible marks every named package as manually installed. A step that installs nothing has no record for that change.
@@ -260,13 +264,14 @@ system_apt_list_archive() { # file
 }
 
 # With SYSTEMD_OFFLINE, systemd 257 refuses `enable --now`, where it ignores `start`. So the scripts of packages get a
-# systemctl that drops --now, and records the call. The step itself starts and stops their units.
+# systemctl that drops --now, records the call, and answers `show`. The step itself starts and stops their units.
 system_apt_wrap_systemctl() {
     [ -x /bin/systemctl ] || return 0
     if [ ! -x "$system_record/bin/systemctl" ]; then
         mkdir -p -- "$system_record/bin"
         printf '%s\n' '#!/bin/sh' 'for word; do shift; [ "$word" = --now ] || set -- "$@" "$word"; done' \
-            'printf "%s\n" "$*" >>"${0%/bin/*}/calls"' 'exec /bin/systemctl "$@"' >"$system_record/bin/systemctl.part"
+            'printf "%s\n" "$*" >>"${0%/bin/*}/calls"' '[ "${1-}" != show ] || export SYSTEMD_OFFLINE=0' \
+            'exec /bin/systemctl "$@"' >"$system_record/bin/systemctl.part"
         chmod 700 "$system_record/bin/systemctl.part"
         system_commit_file "$system_record/bin/systemctl"
     fi

@@ -54,5 +54,7 @@ system_write_backup() { # record path name-in-directory suffix directory
         rb_find_holding
         cp -a -T -- "$rb_held/original$rb_slot" /proc/self/fd/8/new
     )
+    # The directory of the original may be what has kept other users from reading the file.
+    [ "$system_directory" = "${system_original%/*}" ] || [ -L "$rb_held/new" ] || chmod go-rwx -- "$rb_held/new"
     rb_install_staged_path public
 }

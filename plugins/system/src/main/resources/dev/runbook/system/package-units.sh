@@ -32,7 +32,8 @@ system_plan_restarts() {
             printf '%s\n' "restart $system_unit, if its package does so" "@restart $system_unit"
         fi
     done
-    [ ! -x /usr/sbin/needrestart ] ||
+    # Without a terminal, needrestart only lists the services, except on Ubuntu or if it is configured otherwise.
+    [ ! -x /usr/sbin/needrestart ] || ! grep -rqsE "^ID=ubuntu|^[^#]*nrconf.restart. *= *.a" /etc/os-release /etc/needrestart ||
         system_warn "needrestart does not run, so other services keep the old libraries. restart those services with \`service\` tasks"
 }
 
@@ -77,16 +78,18 @@ system_restart_upgraded_units() {
     # An earlier attempt may have left a unit stopped.
     [ ! -e "$system_record/restarted" ] || cat "$system_record/restarted" >>"$system_record/restarted.part"
     system_commit_file "$system_record/restarted"
+    ! grep -q daemon-reexec "$system_record/calls" || system_systemctl daemon-reexec
     system_repeat_restarts "$system_record/restarted"
+    # Otherwise a rolling update would go on to break the service on the other hosts.
+    [ -z "$system_failures" ] || rb_fail "$system_failures"
     system_notes=$({
         awk '!seen[$2]++ { units = units (units == "" ? "" : ", ") $2 } END { if (units != "") print "The upgrade has restarted or reloaded " units "." }' "$system_record/restarted"
         sort -u "$system_record/withheld"
-        [ -z "$system_failures" ] || printf '%s\n' "$system_failures"
     } | paste -s -d ' ')
     [ -z "$system_notes" ] || rb_note "$system_notes"
 }
 
-# Like the script of a package, continues after a failure, which system_failures describes. A unit that has failed since is
+# Continues after a failure, which system_failures describes. A unit that has failed since is
 # started again, but a unit that somebody has stopped is not.
 system_repeat_restarts() { # file...
     system_failures=''

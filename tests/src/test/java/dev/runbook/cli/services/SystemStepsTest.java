@@ -197,11 +197,13 @@ void updatesListsAtTheTaskAndWarnsOfWhatStays() throws Exception {
     run("reset; add_provided_package; deb demo-lib; apt-mark auto demo-lib");
     try {
         var result = applyTasks("""
-            - apt: {name: demo-lib, update_cache: true}
+            - {apt: {update_cache: true, autoremove: true}, register: update, failed_when: not update.changed}
             - {shell: apt-cache madison demo-provided | grep /srv/provided, changed_when: false}
             - apt_repository: {repo: "deb [trusted=yes] copy:/srv/provided ./", state: absent}
             - {shell: "! apt-cache madison demo-provided | grep /srv/provided", changed_when: false}
-            - {apt: {update_cache: true}, register: update, failed_when: not update.changed}
+            - copy: {dest: /etc/apt/sources.list.d/provided.list, content: "deb [trusted=yes] copy:/srv/provided ./"}
+            - {apt: {name: demo-lib, update_cache: true}, register: update, failed_when: update.changed}
+            - {shell: apt-cache madison demo-provided | grep /srv/provided, changed_when: false}
             - {apt: {cache_valid_time: 3600}, register: update, failed_when: update.changed}
             - {command: sh -c "exit 42", changed_when: false}
             """, Ending.ROLLED_BACK);
@@ -389,6 +391,7 @@ void stopsSocketOfRemovedPackageInRollback() throws Exception {
 
         apply("""
         - {systemd: {name: demo, masked: false, state: started, daemon_reexec: true}, register: unit, failed_when: unit.status.LoadState != 'masked'}
+        - {service: {name: missing, state: stopped, enabled: false}, register: unit, failed_when: "'Could not find the requested service' not in unit.msg"}
         - {systemd: {name: demo}, register: unit, failed_when: unit.status.ActiveState != 'active'}
         - {ansible.builtin.user: {name: root}, register: account, failed_when: "[account.uid, account.home] != [0, '/root']"}
         """, Ending.SUCCEEDED);

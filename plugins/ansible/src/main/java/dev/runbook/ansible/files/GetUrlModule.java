@@ -68,7 +68,7 @@ Conversions.resolvePaths(context, "dest");
                 .warnsIf(ModuleReference.Difference.REPORTED_ELSEWHERE, "backup", SharedNotes.DIFFERENT_BACKUP, "")
                 .differsHarmlessly("timeout", "has no effect. A download ends after 30 s without a connection or 60 s without progress", SharedNotes.FAILS_INSTEAD)
                 .differsHarmlessly("tmp_dest", "has no effect, because the download goes to the run's directory", SharedNotes.NOT_ON_HOST)
-                .returns("dest", ModuleReference.ALWAYS)
+                .differsHarmlessly("checksum", "a list of checksums is read without the credentials and the headers", SharedNotes.FAILS_INSTEAD).returns("dest", ModuleReference.ALWAYS)
                 .returns("uid gid owner group mode size state", ModuleReference.ON_DEMAND)
                 .returns("url", ModuleReference.ALWAYS)
                 .returns("checksum_src md5sum backup_file", ModuleReference.ON_DEMAND)

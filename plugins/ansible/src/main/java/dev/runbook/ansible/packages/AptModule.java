@@ -32,7 +32,7 @@ public final class AptModule extends PackageModule {
                 .differsHarmlessly("update_cache_retries update_cache_retry_max_delay", "has no effect. Use `retries`", SharedNotes.FAILS_INSTEAD)
                 .differsHarmlessly("lock_timeout", "has no effect. apt waits for half of the task's timeout", SharedNotes.FAILS_INSTEAD)
                 .differsHarmlessly("auto_install_module_deps force_apt_get", "has no effect, because only apt-get is used", "hosts need no Python, and the difference of `upgrade` covers aptitude")
-                .warnsIf(Tasks.has("policy_rc_d", "0|104"), "policy_rc_d", "a value that allows starts does not override the host's /usr/sbin/policy-rc.d", "start the services with `service` tasks").warnsIf(Tasks.enables("allow_change_held_packages", "force"), "allow_change_held_packages force", "a held package stays held", "to release the package, use `dpkg_selections`")
+                .warnsIf(Tasks.has("policy_rc_d", "0|104"), "policy_rc_d", "a value that allows starts does not override the host's /usr/sbin/policy-rc.d", "start the services with `service` tasks").warnsIf(Tasks.enables("allow_change_held_packages", "force").and(context -> Tasks.testHost(context, "apt-mark \"$1\"", "showhold")), "allow_change_held_packages force", "a held package stays held", "to release the package, use `dpkg_selections`")
                 .limits("state", "`build-dep` and `fixed` are refused, because the step manages the packages that it names, and a "
                                 + "rollback cannot return to broken dependencies")
                 .limits("deb", "a URL is refused, because the plan reads the name and the version from the file. Use `get_url` "

@@ -106,7 +106,7 @@ public ModuleCall call(LineInFileStep.Parameters parameters, ModuleContext conte
                                 + "`deb822_repository` with the URL and the key")
                 .differsHarmlessly("update_cache_retries update_cache_retry_max_delay", "has no effect. Use `retries`", SharedNotes.FAILS_INSTEAD)
                 .warnsIf(Tasks.has("state", "absent").and(context -> !findMatches(context).orElse("").isBlank() || !context.host().isUpToDate()), "state", "a list stays as an empty file after its last source is removed", "remove the file with `file`").warnsIf(context -> findMatches(context).isEmpty(), "repo", "with a private value, only the file that `filename` or the address names is searched", "check that no other list has the source")
-                .differsHarmlessly("install_python_apt", "has no effect", "hosts need no Python")
+                .warnsIf(context -> context.handlesFailure() && Tasks.has("state", "absent").or(Tasks.has("update_cache", "false|no")).negate().test(context), "update_cache", "if the update of the lists fails, the new source stays, where Ansible would remove it", "remove the source after a failure, with `state: absent`").differsHarmlessly("install_python_apt", "has no effect", "hosts need no Python")
                 .returns("repo state", ModuleReference.ALWAYS)
                 .lacks(
                         "sources_added sources_removed",

@@ -30,7 +30,8 @@ static final String LISTS_UPDATED = "package lists updated after ";
 /** The differences that the modules share. */
 static final ModuleReference REFERENCE = ModuleReference.EMPTY
     .warnsIf(ModuleReference.Difference.REPORTED_ELSEWHERE, "state", "an upgrade does not restart etcd, the API server or their container runtime, and does not run needrestart", "")
-    .warnsIf(PackageModule::hasEnvironment, "environment", "the package manager does not get these variables", "configure a proxy in /etc/apt/apt.conf.d or /etc/dnf/dnf.conf")
+    .differsHarmlessly("state", "a failed restart after an upgrade always fails the task, although the scripts of some packages ignore it", "the task says which service has failed")
+.differsHarmlessly("state", "a restart counts even under a false condition in the script of an RPM, or of a package that calls systemctl by its path", "the plan lists the running services of the package, and the result names each restart").warnsIf(PackageModule::hasEnvironment, "environment", "the package manager does not get these variables", "configure a proxy in /etc/apt/apt.conf.d or /etc/dnf/dnf.conf")
     .warnsIf(Tasks.reads("stdout", "stderr"), "stdout stderr", "is undefined, because the output is not recorded", "use the fields `changed` and `failed`");
 
 private static final PackageTaskStep STEP = new PackageTaskStep();
@@ -87,9 +88,10 @@ if (!context.moduleName().equals("package")) {
         var upgrade = arguments.take("upgrade").map(Object::toString);
         upgrade.ifPresent(mode -> arguments.put(
                 "upgrade", Map.of("true", "safe", "yes", "safe", "full", "dist").getOrDefault(mode, mode)));
-        boolean autoremoves = arguments.takeFlag("autoremove", false);
-        boolean onlyAutoremoves =
-                autoremoves && upgrade.isEmpty() && !arguments.values().containsKey("name");
+        boolean hasPackages = upgrade.isPresent() || arguments.values().containsKey("name");
+// Without packages, Ansible ends the task after the update of the lists.
+boolean autoremoves = arguments.takeFlag("autoremove", false) && (hasPackages || findMaxListAge(context).isEmpty());
+boolean onlyAutoremoves = autoremoves && !hasPackages;
         boolean purges = arguments.takeFlag("purge", false) && (onlyAutoremoves || state.matches("absent|removed"));
         // Repositories drop superseded versions, so most hosts cannot obtain what the undo of such a task needs.
         boolean isIrreversible = arguments.takeFlag("irreversible", purges || upgrade.isPresent() || onlyAutoremoves);

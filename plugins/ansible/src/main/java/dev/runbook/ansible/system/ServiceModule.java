@@ -86,7 +86,16 @@ public class ServiceModule extends StepModule<SystemdServiceStep.Parameters> {
             }
         }
 
-        @Override
+        /** Playbooks search for Ansible's words to accept a service that is not installed. */
+@Override
+public void addFields(Ending ending, Map<Object, Object> result) {
+super.addFields(ending, result);
+if (ending.hasFailed() && context.keywords().registersResult() && "not-found".equals(UNIT.readProperties(context.host(), unit).get("LoadState"))) {
+result.put("msg", "Could not find the requested service " + unit + ": host");
+}
+}
+
+@Override
         protected Map<String, Object> observe() {
             return status.isEmpty() ? Map.of() : Map.of("status", status);
         }

@@ -33,7 +33,9 @@ public ProblemLog(ForecastLimits limits, Set<Problem> announcedDifferences) {
 
 /** Warns that a construct does not work as in Ansible. The places with the same warning are listed together. */
 public void warnOfDifference(SourcePosition position, String summary, String hint) {
-    differences.add(Problem.at(position, ModuleReference.Difference.CODE, summary, hint).asWarning());
+    // The source line may have a password.
+var place = new SourcePosition(position.file(), position.line(), position.column(), position.length(), "");
+differences.add(Problem.at(place, ModuleReference.Difference.CODE, summary, hint).asWarning());
 }
 
 /** Like {@link #takeNew}, and adds the warnings of differences that have not been shown yet. */
@@ -108,7 +110,7 @@ public List<Problem> takeNewWithDifferences() {
                 default -> "";
             };
             if (!reason.isEmpty()
-                    && !String.valueOf(entry.value().toJavaValue()).matches("false|never|(.*\\.|mitogen_)?linear")) {
+                    && !String.valueOf(entry.value().toJavaValue()).matches("0|false|never|(.*\\.|mitogen_)?linear")) {
                 warnOfDifference(entry.key().position(), "`" + entry.name() + "` has no effect, because " + reason, "");
             }
         }

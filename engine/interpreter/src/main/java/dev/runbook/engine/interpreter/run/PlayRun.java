@@ -747,7 +747,10 @@ recordFailures(task, runs, runsOnce);
                 || runs.stream().anyMatch(run -> run.findFailure().isPresent())) {
             return;
         }
-        var hosts = runs.stream().map(run -> run.state).toList();
+        if (forcesHandlers) {
+problems.warnOfDifference(task.own().position(), "a rollback to this checkpoint does not run the forced handlers, although the earlier changes stay", "add `meta: flush_handlers` before the checkpoint, or move the work of the handler into an `always` section");
+}
+var hosts = runs.stream().map(run -> run.state).toList();
         writeCheckpoint(task, "Checkpoint after \"" + task.describe() + "\"", hosts);
     }
 
