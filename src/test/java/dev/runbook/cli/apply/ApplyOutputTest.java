@@ -1,6 +1,5 @@
 package dev.runbook.cli.apply;
 
-import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.environment.CommandEnvironment;
@@ -30,6 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests what {@code apply} prints for a rollout to four hosts that are local shells. */
@@ -275,8 +275,8 @@ class ApplyOutputTest {
     }
 
     @Test
-void printsPlaysAndDelegatesAndFoldsRollbackByTask() throws Exception {
-    var output = apply("""
+    void printsPlaysAndDelegatesAndFoldsRollbackByTask() throws Exception {
+        var output = apply("""
         - name: Prepare
           hosts: web1
           gather_facts: false
@@ -288,24 +288,27 @@ void printsPlaysAndDelegatesAndFoldsRollbackByTask() throws Exception {
             - {name: Look, command: "test {{ item }} != 3", loop: [1, 2, 3], changed_when: false}
         """, CONFIRMED, ExitCode.ROLLED_BACK);
 
-    assertThat(output)
-        .containsSubsequence("PLAY [Prepare] (DIR/runbook.yml:1)", "PLAY [web2] (DIR/runbook.yml:6)",
-            "A rollback relies on `changed_when: false` of task \"Look\"",
-            "PLAY [Prepare]  (DIR/runbook.yml:1)\nTASK [Write]  changed: web1 -> web2 ", "PLAY [web2]  (DIR/runbook.yml:6)\nTASK [Look]")
-        .containsOnlyOnce("TASK [Write]  rolling back: web2")
-        .containsOnlyOnce("is assumed to have changed nothing");
-}
+        assertThat(output)
+                .containsSubsequence(
+                        "PLAY [Prepare] (DIR/runbook.yml:1)",
+                        "PLAY [web2] (DIR/runbook.yml:6)",
+                        "A rollback relies on `changed_when: false` of task \"Look\"",
+                        "PLAY [Prepare]  (DIR/runbook.yml:1)\nTASK [Write]  changed: web1 -> web2 ",
+                        "PLAY [web2]  (DIR/runbook.yml:6)\nTASK [Look]")
+                .containsOnlyOnce("TASK [Write]  rolling back: web2")
+                .containsOnlyOnce("is assumed to have changed nothing");
+    }
 
-@ParameterizedTest
-@CsvSource(delimiter = '|', textBlock = """
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
     command: "touch DIR/{{ day.stdout }}"                              | Once that task has started, a failure stops the run
     shell: "true", environment: {DAY: "{{ day.stdout }}"}              | Once that task has started, a failure stops the run
     command: "true", when: day.stdout == 'never'                       | That task may make a change without an undo
     include_tasks: "{{ day.stdout }}.yml"                              | That task may make a change without an undo
     uri: {url: "http://a.invalid", method: POST}, changed_when: true   | That task may make a change without an undo
     """)
-void namesEarliestTaskThatMayPreventRollback(String task, String statement) throws Exception {
-    var output = apply("""
+    void namesEarliestTaskThatMayPreventRollback(String task, String statement) throws Exception {
+        var output = apply("""
         - hosts: web1
           gather_facts: false
           tasks:
@@ -313,10 +316,11 @@ void namesEarliestTaskThatMayPreventRollback(String task, String statement) thro
             - {copy: {dest: "DIR/{{ day.stdout }}", content: x}}
             - {name: Limit, %s}
             - {name: Later, command: "true"}
-        """.formatted(task), UNCONFIRMED, ExitCode.BAD_INPUT); assertThat(output).contains("A failure before task \"Limit\" (DIR/runbook.yml:6) rolls back. " + statement);
-}
+        """.formatted(task), UNCONFIRMED, ExitCode.BAD_INPUT);
+        assertThat(output).contains("A failure before task \"Limit\" (DIR/runbook.yml:6) rolls back. " + statement);
+    }
 
-@Test
+    @Test
     void printsFailureOfPlaybookOnceAndOmitsLaterTasks() throws Exception {
         var output = apply("""
             - hosts: web1,web2

@@ -62,7 +62,8 @@ class StagedRunTest {
                         "(and the same for 2 more items)",
                         "+ known text",
                         "Way back:",
-                        "A failure or Ctrl-C rolls every host back", "A rollback relies on `changed_when: false` of task \"Read the time\"");
+                        "A failure or Ctrl-C rolls every host back",
+                        "A rollback relies on `changed_when: false` of task \"Read the time\"");
         assertThat(runPlaybook("apply").expect(ExitCode.BAD_INPUT).stderr()).contains("Nothing was changed");
         assertThat(runPlaybook("plan", "-o", path("saved"))
                         .expect(ExitCode.BAD_INPUT)

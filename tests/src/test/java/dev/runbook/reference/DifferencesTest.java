@@ -1,31 +1,32 @@
 package dev.runbook.reference;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.runbook.GoldenFiles;
+import dev.runbook.Repository;
+import dev.runbook.api.model.Problem;
 import dev.runbook.api.module.ModuleReference.Difference;
-import dev.runbook.engine.runtime.journal.RunEvent;
+import dev.runbook.engine.controller.caller.RunListener;
+import dev.runbook.engine.controller.planning.PlanResult;
 import dev.runbook.engine.controller.testing.LocalShellsTestBase;
-import java.io.IOException;
-import org.junit.jupiter.api.Tag;
+import dev.runbook.engine.formats.yaml.YamlDialect;
+import dev.runbook.engine.formats.yaml.YamlDocument;
+import dev.runbook.engine.language.TaskSyntax;
 import dev.runbook.engine.language.catalog.Catalog;
-import org.junit.jupiter.api.Test;
-import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.core.type.TypeReference;
+import dev.runbook.engine.runtime.journal.RunEvent;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import dev.runbook.engine.controller.caller.RunListener;
-import dev.runbook.engine.formats.yaml.YamlDialect;
-import java.util.Objects;
 import java.util.Map;
-import dev.runbook.engine.formats.yaml.YamlDocument;
+import java.util.Objects;
 import org.assertj.core.api.SoftAssertions;
-import dev.runbook.engine.language.TaskSyntax;
 import org.junit.jupiter.api.BeforeEach;
-import java.nio.file.Files;
-import dev.runbook.Repository;
-import dev.runbook.engine.controller.planning.PlanResult;
-import dev.runbook.GoldenFiles;
-import dev.runbook.api.model.Problem;
-import java.nio.file.Path;
-import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import tools.jackson.core.type.TypeReference;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Tests that no difference from Ansible is silent. The modules declare their differences, and differences.yml has those of the
@@ -39,15 +40,26 @@ class DifferencesTest extends LocalShellsTestBase {
     @BeforeEach
     void createFiles() throws IOException {
         var files = Map.of(
-                "bin/aptitude", "", "bin/apt-mark", "echo a",
-                "secret", "$ANSIBLE_VAULT;1.1;AES256\n00\n",
-                "sysctl.conf", "kernel.pid_max = 1\n",
-                "text", "text\n",
-                "tree/file", "",
-                "a.yml", "{}",
-                "host_vars/b.yml", "port: 1",
-                "roles/checked/tasks/main.yml", "[]",
-                "roles/checked/meta/main.yml", "argument_specs: {main: {options: {a: {type: dict, options: {b: {}, c: {}}, mutually_exclusive: [[b, c]]}}}}");
+                "bin/aptitude",
+                "",
+                "bin/apt-mark",
+                "echo a",
+                "secret",
+                "$ANSIBLE_VAULT;1.1;AES256\n00\n",
+                "sysctl.conf",
+                "kernel.pid_max = 1\n",
+                "text",
+                "text\n",
+                "tree/file",
+                "",
+                "a.yml",
+                "{}",
+                "host_vars/b.yml",
+                "port: 1",
+                "roles/checked/tasks/main.yml",
+                "[]",
+                "roles/checked/meta/main.yml",
+                "argument_specs: {main: {options: {a: {type: dict, options: {b: {}, c: {}}, mutually_exclusive: [[b, c]]}}}}");
         for (var file : files.entrySet()) {
             var path = directory.resolve(file.getKey());
             Files.createDirectories(path.getParent());
@@ -56,7 +68,7 @@ class DifferencesTest extends LocalShellsTestBase {
         Files.write(directory.resolve("binary"), new byte[] {-1, 0, -2});
         Files.setAttribute(directory.resolve("bin/aptitude"), "unix:mode", 0755);
         Files.setAttribute(directory.resolve("bin/apt-mark"), "unix:mode", 0755);
-Files.createSymbolicLink(directory.resolve("tree/link"), Path.of("file"));
+        Files.createSymbolicLink(directory.resolve("tree/link"), Path.of("file"));
         shellWrapper = "PATH=" + directory + "/bin:$PATH; export PATH; ";
     }
 
@@ -69,11 +81,14 @@ Files.createSymbolicLink(directory.resolve("tree/link"), Path.of("file"));
                 assertThat(difference.note()).as(difference.text()).isNotBlank();
                 continue;
             }
-            var found = cases.stream().filter(entry -> describes(entry, difference)).toList();
+            var found =
+                    cases.stream().filter(entry -> describes(entry, difference)).toList();
             assertThat(found).as("the cases for \"%s\"", difference.text()).isNotEmpty();
             unused.removeAll(found);
             for (var entry : found) {
-                var keys = difference.handling() == Difference.Handling.WARNS ? List.of("warns", "unaffected") : List.of("refuses", "message");
+                var keys = difference.handling() == Difference.Handling.WARNS
+                        ? List.of("warns", "unaffected")
+                        : List.of("refuses", "message");
                 assertThat(entry.keySet()).containsAll(entry.containsKey("test") ? List.of("test") : keys);
             }
         }
@@ -82,7 +97,9 @@ Files.createSymbolicLink(directory.resolve("tree/link"), Path.of("file"));
 
     @Test
     void warnsOnceOfEachDifferenceAndOnlyForAffectedTasks() throws Exception {
-        var cases = readEntries("modules").stream().filter(entry -> entry.containsKey("warns")).toList();
+        var cases = readEntries("modules").stream()
+                .filter(entry -> entry.containsKey("warns"))
+                .toList();
         var affected = new StringBuilder();
         var unaffected = new StringBuilder();
         for (var entry : cases) {
@@ -92,10 +109,18 @@ Files.createSymbolicLink(directory.resolve("tree/link"), Path.of("file"));
 
         var warnings = listProblems(affected + REFUSED_PLAY, Difference.CODE);
 
-        assertThat(problems).filteredOn(problem -> problem.code().equals(Difference.CODE)).as("the warnings quote no source line").noneMatch(problem -> problem.toString().contains("url_password: b"));
-assertThat(listErrors()).singleElement().asString().contains("no_such_module");
+        assertThat(problems)
+                .filteredOn(problem -> problem.code().equals(Difference.CODE))
+                .as("the warnings quote no source line")
+                .noneMatch(problem -> problem.toString().contains("url_password: b"));
+        assertThat(listErrors()).singleElement().asString().contains("no_such_module");
         for (var entry : cases) {
-            assertThat(warnings).as(get(entry, "warns")).filteredOn(text -> text.contains(get(entry, "difference"))).singleElement().asString().contains("(also at ");
+            assertThat(warnings)
+                    .as(get(entry, "warns"))
+                    .filteredOn(text -> text.contains(get(entry, "difference")))
+                    .singleElement()
+                    .asString()
+                    .contains("(also at ");
         }
         assertThat(listProblems(unaffected + REFUSED_PLAY, Difference.CODE)).isEmpty();
         assertThat(listErrors()).singleElement().asString().contains("no_such_module");
@@ -106,7 +131,9 @@ assertThat(listErrors()).singleElement().asString().contains("no_such_module");
         var task = "{set_fact: {a: 1, cacheable: true}}";
         var shown = new ArrayList<Problem>();
         try (var plan = prepare(toPlay("a", task + ",\n {command: 'true', failed_when: false},\n " + task))) {
-            assertThat(plan.plan().warnings()).filteredOn(warning -> warning.code().equals(Difference.CODE)).hasSize(1);
+            assertThat(plan.plan().warnings())
+                    .filteredOn(warning -> warning.code().equals(Difference.CODE))
+                    .hasSize(1);
             engine.apply(plan, new RunListener() {
                 @Override
                 public void accept(RunEvent event) {}
@@ -127,7 +154,9 @@ assertThat(listErrors()).singleElement().asString().contains("no_such_module");
             if (entry.containsKey("refuses")) {
                 problems.clear();
                 plan(toPlay("a", get(entry, "refuses")));
-                softly.assertThat(listErrors().toString()).as(get(entry, "refuses")).contains(get(entry, "message"));
+                softly.assertThat(listErrors().toString())
+                        .as(get(entry, "refuses"))
+                        .contains(get(entry, "message"));
             }
         }
         softly.assertAll();
@@ -142,14 +171,21 @@ assertThat(listErrors()).singleElement().asString().contains("no_such_module");
             if (entry.containsKey("harmless")) {
                 handling = "Needs no warning. " + get(entry, "harmless");
             } else if (entry.containsKey("warns")) {
-                softly.assertThat(listProblems(get(entry, "warns"), Difference.CODE).toString()).as(get(entry, "warns")).contains(get(entry, "message"));
-                softly.assertThat(listProblems(get(entry, "unaffected"), Difference.CODE)).as(get(entry, "unaffected")).isEmpty();
+                softly.assertThat(listProblems(get(entry, "warns"), Difference.CODE)
+                                .toString())
+                        .as(get(entry, "warns"))
+                        .contains(get(entry, "message"));
+                softly.assertThat(listProblems(get(entry, "unaffected"), Difference.CODE))
+                        .as(get(entry, "unaffected"))
+                        .isEmpty();
                 softly.assertThat(listErrors()).isEmpty();
             } else if (!entry.containsKey("test")) {
                 handling = "Refuses the task.";
                 problems.clear();
                 plan(toPlay("a", get(entry, "refuses")));
-                softly.assertThat(listErrors().toString()).as(get(entry, "refuses")).contains(get(entry, "message"));
+                softly.assertThat(listErrors().toString())
+                        .as(get(entry, "refuses"))
+                        .contains(get(entry, "message"));
             }
             page.append("| " + get(entry, "difference") + " | " + handling + " |\n");
         }
@@ -193,11 +229,19 @@ assertThat(listErrors()).singleElement().asString().contains("no_such_module");
                 problems.addAll(prepared.plan().warnings());
             }
         }
-        return problems.stream().filter(problem -> problem.code().equals(code)).map(Problem::summary).distinct().toList();
+        return problems.stream()
+                .filter(problem -> problem.code().equals(code))
+                .map(Problem::summary)
+                .distinct()
+                .toList();
     }
 
     private List<String> listErrors() {
-        return problems.stream().filter(Problem::isError).map(Problem::summary).distinct().toList();
+        return problems.stream()
+                .filter(Problem::isError)
+                .map(Problem::summary)
+                .distinct()
+                .toList();
     }
 
     private static String get(Map<String, String> entry, String key) {
@@ -206,8 +250,11 @@ assertThat(listErrors()).singleElement().asString().contains("no_such_module");
 
     private static List<Map<String, String>> readEntries(String section) throws IOException {
         var text = Files.readString(Repository.ROOT.resolve("tests/src/test/resources/differences.yml"));
-        var root = YamlDocument.parse("differences.yml", text, YamlDialect.INVENTORY).root().orElseThrow();
-        var sections = JsonMapper.shared().convertValue(root.toJavaValue(), new TypeReference<Map<String, List<Map<String, String>>>>() {});
+        var root = YamlDocument.parse("differences.yml", text, YamlDialect.INVENTORY)
+                .root()
+                .orElseThrow();
+        var sections = JsonMapper.shared()
+                .convertValue(root.toJavaValue(), new TypeReference<Map<String, List<Map<String, String>>>>() {});
         return Objects.requireNonNull(sections.get(section));
     }
 }

@@ -20,7 +20,6 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -248,7 +247,6 @@ class ModuleReferenceTest extends LocalShellsTestBase {
         var names = new TreeSet<>(listOptions(entry).keySet());
         if (entry.isEmpty()) {
             names.addAll(listed);
-            
         }
         rows.put("Supported", new ArrayList<>());
         for (var name : names) {
@@ -257,19 +255,20 @@ class ModuleReferenceTest extends LocalShellsTestBase {
                 errors.add(module + "." + name + " is accepted, but listed as refused");
             }
             if (isRefused) {
-    addRow(rows, "Refused: " + reference.refused().get(name), name);
-} else if (reference.differences().stream().noneMatch(difference -> difference.names().contains(name))) {
-    addRow(rows, "Supported", name);
-}
-}
-for (var difference : reference.differences()) {
-    var status = switch (difference.handling()) {
-        case WARNS -> "Differs, and the plan warns: " + difference.text();
-        case REFUSES -> "Limited, and the plan refuses: " + difference.text();
-        case HARMLESS -> "Differs: " + difference.text() + ". No warning is needed: " + difference.note();
-    };
-    difference.names().forEach(name -> addRow(rows, status, name));
-}
+                addRow(rows, "Refused: " + reference.refused().get(name), name);
+            } else if (reference.differences().stream()
+                    .noneMatch(difference -> difference.names().contains(name))) {
+                addRow(rows, "Supported", name);
+            }
+        }
+        for (var difference : reference.differences()) {
+            var status = switch (difference.handling()) {
+                case WARNS -> "Differs, and the plan warns: " + difference.text();
+                case REFUSES -> "Limited, and the plan refuses: " + difference.text();
+                case HARMLESS -> "Differs: " + difference.text() + ". No warning is needed: " + difference.note();
+            };
+            difference.names().forEach(name -> addRow(rows, status, name));
+        }
         var supplied = reference.fields();
         var missing = reference.missingFields();
         supplied.forEach(

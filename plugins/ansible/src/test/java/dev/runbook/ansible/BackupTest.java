@@ -1,16 +1,17 @@
 package dev.runbook.ansible;
 
-import org.junit.jupiter.api.BeforeEach;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.nio.file.Path;
-import org.junit.jupiter.api.Tag;
-import java.util.List;
-import dev.runbook.engine.runtime.execute.RunOutcome;
-import dev.runbook.engine.controller.testing.LocalShellsTestBase;
-import org.junit.jupiter.api.Test;
-import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.runbook.engine.controller.testing.LocalShellsTestBase;
+import dev.runbook.engine.runtime.execute.RunOutcome;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 /** Tests {@code backup: true}. */
 @Tag("slow")
@@ -34,7 +35,17 @@ class BackupTest extends LocalShellsTestBase {
                 - mount: {fstab: DIR/files/mount, path: /a, src: a, fstype: tmpfs, state: present, backup: true}
             """;
 
-    private static final List<String> REPLACED = List.of("copy", "tree", "template", "get_url", "lineinfile", "blockinfile", "replace", "ini_file", "pam_limits", "mount");
+    private static final List<String> REPLACED = List.of(
+            "copy",
+            "tree",
+            "template",
+            "get_url",
+            "lineinfile",
+            "blockinfile",
+            "replace",
+            "ini_file",
+            "pam_limits",
+            "mount");
 
     @BeforeEach
     void createFiles() throws IOException {
@@ -51,7 +62,10 @@ class BackupTest extends LocalShellsTestBase {
         var first = apply(PLAY + TASKS);
 
         var backups = listBackups();
-        assertThat(backups).extracting(path -> path.getFileName().toString().replaceFirst("\\.\\d+\\.\\d{4}-\\d\\d-\\d\\d@\\d\\d:\\d\\d:\\d\\d~$", ""))
+        assertThat(backups)
+                .extracting(path -> path.getFileName()
+                        .toString()
+                        .replaceFirst("\\.\\d+\\.\\d{4}-\\d\\d-\\d\\d@\\d\\d:\\d\\d:\\d\\d~$", ""))
                 .containsExactlyInAnyOrderElementsOf(REPLACED);
         for (var backup : backups) {
             assertThat(backup).hasContent("old");

@@ -1,25 +1,25 @@
 package dev.runbook.ansible;
 
-import java.util.concurrent.CopyOnWriteArrayList;
-import com.sun.net.httpserver.HttpServer;
-import dev.runbook.engine.controller.planning.PlanResult;
-import java.net.InetSocketAddress;
-import java.net.InetAddress;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import com.sun.net.httpserver.HttpServer;
 import dev.runbook.api.model.Problem;
 import dev.runbook.engine.controller.caller.RunListener;
+import dev.runbook.engine.controller.planning.PlanResult;
 import dev.runbook.engine.controller.takeover.RecoveryRequest;
 import dev.runbook.engine.controller.testing.LocalShellsTestBase;
 import dev.runbook.engine.runtime.execute.RunOutcome;
 import dev.runbook.engine.runtime.journal.RunEvent;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -133,8 +133,8 @@ class ControllerTasksTest extends LocalShellsTestBase {
     }
 
     @Test
-void acceptsEmptyLoopAndEmptyConnectionSettings() throws Exception {
-    var result = apply(PLAY + """
+    void acceptsEmptyLoopAndEmptyConnectionSettings() throws Exception {
+        var result = apply(PLAY + """
         - set_fact: {ansible_ssh_args: ""}
         - copy: {content: x, dest: DIR/done}
           loop:
@@ -145,49 +145,51 @@ void acceptsEmptyLoopAndEmptyConnectionSettings() throws Exception {
             ansible_ssh_private_key_file: "{{ key | default(omit) }}"
     """);
 
-    assertThat(result.outcome()).isInstanceOf(RunOutcome.SuccessOutcome.class);
-    assertThat(directory.resolve("done")).hasContent("x");
-}
+        assertThat(result.outcome()).isInstanceOf(RunOutcome.SuccessOutcome.class);
+        assertThat(directory.resolve("done")).hasContent("x");
+    }
 
-@Test
-void sendsCredentialsAndKeepsThemOutOfTheJournal() throws Exception {
-    var requests = new CopyOnWriteArrayList<String>();
-    var server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    server.createContext("/", exchange -> {
-        var headers = exchange.getRequestHeaders();
-        requests.add(headers.getFirst("Authorization") + " " + headers.getFirst("Content-Type"));
-        exchange.sendResponseHeaders(200, -1);
-        exchange.close();
-    });
-    server.start();
-    try {
-        var result = apply(PLAY + """
+    @Test
+    void sendsCredentialsAndKeepsThemOutOfTheJournal() throws Exception {
+        var requests = new CopyOnWriteArrayList<String>();
+        var server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.createContext("/", exchange -> {
+            var headers = exchange.getRequestHeaders();
+            requests.add(headers.getFirst("Authorization") + " " + headers.getFirst("Content-Type"));
+            exchange.sendResponseHeaders(200, -1);
+            exchange.close();
+        });
+        server.start();
+        try {
+            var result = apply(PLAY
+                    + """
             - uri: {url: "URL", user: monitor, password: example, force_basic_auth: true, method: POST, body: a=b, timeout: 60}
             - get_url: {url: "URL", dest: DIR/page, url_username: monitor, url_password: example}
-        """.replace("URL", "http://127.0.0.1:" + server.getAddress().getPort() + "/"));
+        """.replace(
+                            "URL", "http://127.0.0.1:" + server.getAddress().getPort() + "/"));
 
-        var header = "Basic bW9uaXRvcjpleGFtcGxl";
-        assertThat(requests).containsExactly(header + " application/x-www-form-urlencoded", header + " null");
-        assertThat(engine.findRun(result.run()).events().toString()).doesNotContain(header, "example");
-    } finally {
-        server.stop(0);
+            var header = "Basic bW9uaXRvcjpleGFtcGxl";
+            assertThat(requests).containsExactly(header + " application/x-www-form-urlencoded", header + " null");
+            assertThat(engine.findRun(result.run()).events().toString()).doesNotContain(header, "example");
+        } finally {
+            server.stop(0);
+        }
     }
-}
 
-@Test
-void revertsWithoutWarningOfCommandsThatOnlyRead() throws Exception {
-    var result = apply(PLAY + """
+    @Test
+    void revertsWithoutWarningOfCommandsThatOnlyRead() throws Exception {
+        var result = apply(PLAY + """
         - {command: "true", changed_when: false}
         - {command: "true", register: result, changed_when: result.rc == 1}
         - copy: {content: x, dest: DIR/done}
     """);
 
-    try (var plan = (PlanResult.PreparedPlan) planRevert(result.run(), Optional.empty())) {
-        assertThat(plan.plan().warnings()).isEmpty();
+        try (var plan = (PlanResult.PreparedPlan) planRevert(result.run(), Optional.empty())) {
+            assertThat(plan.plan().warnings()).isEmpty();
+        }
     }
-}
 
-@Test
+    @Test
     void letsTwoRunsChangeLocalhostAtOnce() throws Exception {
         var playbook = "- {hosts: localhost, gather_facts: false, tasks: [copy: {content: x, dest: DIR/NAME}]}";
         var outcomes = new ArrayList<RunOutcome>();

@@ -1,13 +1,14 @@
 package dev.runbook.ansible;
 
-import java.nio.file.Files;
-import dev.runbook.engine.controller.testing.LocalShellsTestBase;
-import org.junit.jupiter.api.Tag;
-import dev.runbook.engine.runtime.execute.RunOutcome;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.runbook.engine.controller.testing.LocalShellsTestBase;
+import dev.runbook.engine.runtime.execute.RunOutcome;
+import java.nio.file.Files;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests {@code force_handlers}. */
 @Tag("slow")
@@ -24,9 +25,13 @@ class ForcedHandlersTest extends LocalShellsTestBase {
             """;
 
     @ParameterizedTest
-    @ValueSource(strings = {
-        "{command: 'false'}", "{command: 'false', failed_when: true}", "{fail: {}, when: entered.rc == 0}",
-        "{block: [command: 'false'], always: [command: 'true']}"})
+    @ValueSource(
+            strings = {
+                "{command: 'false'}",
+                "{command: 'false', failed_when: true}",
+                "{fail: {}, when: entered.rc == 0}",
+                "{block: [command: 'false'], always: [command: 'true']}"
+            })
     void runsDueHandlersBeforeRunStops(String failure) throws Exception {
         var result = apply(PLAY + """
                     - {command: "true", notify: [first, second], register: entered}

@@ -319,7 +319,8 @@ class PlaybookExpansionTest {
     void warnsOfKeywordsWithoutEffect() throws Exception {
         expand("- {hosts: a, max_fail_percentage: 30, force_handlers: true, strategy: free, ignore_unreachable: true}");
 
-        assertThat(problems).hasSize(3)
+        assertThat(problems)
+                .hasSize(3)
                 .allMatch(problem -> !problem.isError() && problem.summary().contains("has no effect"));
     }
 

@@ -1,34 +1,35 @@
 package dev.runbook.system;
 
 import dev.runbook.api.action.Action;
-import dev.runbook.api.model.HostQueryResult;
-import dev.runbook.api.module.ModuleReference;
-import java.time.format.DateTimeFormatter;
-import dev.runbook.api.action.PathAction;
-import dev.runbook.api.model.PathState;
-import java.util.Optional;
-import dev.runbook.api.step.StepPlan;
-import dev.runbook.api.model.Problem;
-import java.util.ArrayList;
-import dev.runbook.api.action.PluginQuery;
-import dev.runbook.api.action.ShellScript;
-import java.time.Duration;
-import dev.runbook.api.action.PluginAction;
-import dev.runbook.api.action.FileAction;
-import dev.runbook.api.action.ShellCall;
-import dev.runbook.api.action.Effect;
-import dev.runbook.api.step.FactRequest;
-import dev.runbook.api.step.StepType;
-import dev.runbook.api.action.RollbackStrategy;
-import java.util.HashMap;
-import dev.runbook.api.model.ActionResult;
-import dev.runbook.api.step.StepContext;
-import dev.runbook.api.model.StoredName;
-import java.time.ZoneOffset;
 import dev.runbook.api.action.ActionId;
+import dev.runbook.api.action.Effect;
 import dev.runbook.api.action.Execution;
+import dev.runbook.api.action.FileAction;
+import dev.runbook.api.action.PathAction;
+import dev.runbook.api.action.PluginAction;
+import dev.runbook.api.action.PluginQuery;
+import dev.runbook.api.action.RollbackStrategy;
+import dev.runbook.api.action.ShellCall;
+import dev.runbook.api.action.ShellScript;
 import dev.runbook.api.action.SimulatedHost;
+import dev.runbook.api.model.ActionResult;
+import dev.runbook.api.model.HostQueryResult;
+import dev.runbook.api.model.PathState;
+import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.StoredName;
+import dev.runbook.api.module.ModuleReference;
+import dev.runbook.api.step.FactRequest;
+import dev.runbook.api.step.StepContext;
+import dev.runbook.api.step.StepPlan;
+import dev.runbook.api.step.StepType;
+import java.time.Duration;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Optional;
+
 /**
  * Adds Ansible's {@code backup: true} to a step that writes files. A backup has the name that Ansible gives it, and is next
  * to its file, except in a directory of static pods, where the kubelet could run the backup in place of the manifest.
@@ -36,12 +37,14 @@ import java.util.List;
  * @param directory the directory for all backups, if they do not belong next to their files
  * @param <P> the parameters of the step
  */
-public record BackupStep<P extends Record>(StepType<P> type, Optional<String> directory) implements StepType.Decorator<P> {
+public record BackupStep<P extends Record>(StepType<P> type, Optional<String> directory)
+        implements StepType.Decorator<P> {
     /** The output with the path that the backup gets if the step replaces the file. */
     public static final String OUTPUT = "backup_file";
 
     private static final ShellScript SCRIPT = ShellScript.of(BackupStep.class, "backups.sh");
-    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuu-MM-dd@HH:mm:ss~").withZone(ZoneOffset.UTC);
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("uuuu-MM-dd@HH:mm:ss~").withZone(ZoneOffset.UTC);
 
     @Override
     public List<FactRequest> listOwnFactRequests() {
@@ -54,15 +57,20 @@ public record BackupStep<P extends Record>(StepType<P> type, Optional<String> di
         var outputs = new HashMap<>(planned.outputs());
         var warnings = new ArrayList<>(planned.warnings());
         var state = context.predictedHostState();
-        var podDirectories = context.findResult(new StaticPodQuery()).orElse(null) instanceof HostQueryResult.TextResult(var text)
-                ? text.lines().toList() : List.<String>of();
+        var podDirectories =
+                context.findResult(new StaticPodQuery()).orElse(null) instanceof HostQueryResult.TextResult(var text)
+                        ? text.lines().toList()
+                        : List.<String>of();
         for (var action : planned.actions()) {
             actions.add(action);
             if (!(action instanceof PathAction write) || !writesContent(write)) {
                 continue;
             }
             var name = write.findFileName().orElse("");
-            var file = write.path() + (!name.isEmpty() && state.findPathState(write.path()).orElse(null) instanceof PathState.Directory ? "/" + name : "");
+            var file = write.path()
+                    + (!name.isEmpty() && state.findPathState(write.path()).orElse(null) instanceof PathState.Directory
+                            ? "/" + name
+                            : "");
             if (state.hasReliableFiles() && state.findPathState(file).orElse(null) instanceof PathState.AbsentPath) {
                 continue;
             }
@@ -70,22 +78,37 @@ public record BackupStep<P extends Record>(StepType<P> type, Optional<String> di
             var target = directory.orElse(parent);
             if (podDirectories.contains(target)) {
                 target = toParent(parent);
-                warnings.add(Problem.onHost(context.host(), ModuleReference.Difference.CODE,
-                        "the backups of files in " + parent + " go to " + target + ", because the kubelet could run a backup in place of the manifest",
-                        "a task that restores such a backup must use `backup_file` of the result, or search " + target).asWarning());
+                warnings.add(Problem.onHost(
+                                context.host(),
+                                ModuleReference.Difference.CODE,
+                                "the backups of files in " + parent + " go to " + target
+                                        + ", because the kubelet could run a backup in place of the manifest",
+                                "a task that restores such a backup must use `backup_file` of the result, or search "
+                                        + target)
+                        .asWarning());
             }
             // The number takes the place of Ansible's process ID.
-            var suffix = "." + (context.run().planned().toEpochMilli() % 1000 * 1000 + context.stepIndex()) + "." + TIME.format(context.run().planned());
+            var suffix = "." + (context.run().planned().toEpochMilli() % 1000 * 1000 + context.stepIndex()) + "."
+                    + TIME.format(context.run().planned());
             var backup = target + file.substring(parent.length()) + suffix;
             actions.add(new WriteBackup(write.path(), name, suffix, directory, backup));
             outputs.put(OUTPUT, backup);
         }
-        return StepPlan.PlannedActions.builder().actions(actions).outputs(outputs).notes(planned.notes()).diffs(planned.diffs()).warnings(warnings).build();
+        return StepPlan.PlannedActions.builder()
+                .actions(actions)
+                .outputs(outputs)
+                .notes(planned.notes())
+                .diffs(planned.diffs())
+                .warnings(warnings)
+                .build();
     }
 
     private static boolean writesContent(PathAction action) {
         var goal = action.goal();
-        return goal instanceof PathAction.Text || goal instanceof PathAction.Upload || goal instanceof PathAction.Copy || goal instanceof PathAction.Edit;
+        return goal instanceof PathAction.Text
+                || goal instanceof PathAction.Upload
+                || goal instanceof PathAction.Copy
+                || goal instanceof PathAction.Edit;
     }
 
     private static String toParent(String path) {
@@ -112,7 +135,8 @@ public record BackupStep<P extends Record>(StepType<P> type, Optional<String> di
      * @param expectedPath the path of the backup according to the plan
      */
     @StoredName("system.write-backup")
-    record WriteBackup(String path, String name, String suffix, Optional<String> directory, String expectedPath) implements PluginAction {
+    record WriteBackup(String path, String name, String suffix, Optional<String> directory, String expectedPath)
+            implements PluginAction {
         @Override
         public String describe() {
             return "back up the replaced file as " + expectedPath;

@@ -1,22 +1,23 @@
 package dev.runbook.system;
 
-import dev.runbook.api.step.FactRequest;
-import java.util.ArrayList;
-import dev.runbook.api.step.StepType;
 import dev.runbook.api.model.HostQueryResult;
-import java.time.Duration;
-import java.util.Map;
-import dev.runbook.api.step.StepPlan;
+import dev.runbook.api.step.FactRequest;
 import dev.runbook.api.step.StepContext;
+import dev.runbook.api.step.StepPlan;
+import dev.runbook.api.step.StepType;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+
 /**
  * Adds Ansible's {@code update_cache} to a step. The update needs no undo, because it changes no installed package.
  *
  * @param maxAge the age up to which the lists stay as they are
  * @param <P> the parameters of the step
  */
-public record ListUpdateStep<P extends Record>(StepType<P> type, PackageStep.Manager use, Duration maxAge, Timing timing)
-        implements StepType.Decorator<P> {
+public record ListUpdateStep<P extends Record>(
+        StepType<P> type, PackageStep.Manager use, Duration maxAge, Timing timing) implements StepType.Decorator<P> {
     /** When the lists are updated. */
     public enum Timing {
         /** Before the other actions, which decide whether the step counts as a change. */
@@ -28,24 +29,30 @@ public record ListUpdateStep<P extends Record>(StepType<P> type, PackageStep.Man
     }
 
     private SystemChange toChange() {
-        var options = Map.of("use", SystemChange.toWord(use), "name", "", "max_list_age", Long.toString(maxAge.toSeconds()));
+        var options =
+                Map.of("use", SystemChange.toWord(use), "name", "", "max_list_age", Long.toString(maxAge.toSeconds()));
         return new SystemChange(SystemChange.Kind.LISTS, "update the package lists", options);
     }
 
     @Override
     public List<FactRequest> listOwnFactRequests() {
-        return maxAge.isZero() ? List.of() : List.of(new FactRequest.QueryRequest(new SystemChange.DifferenceQuery(toChange())));
+        return maxAge.isZero()
+                ? List.of()
+                : List.of(new FactRequest.QueryRequest(new SystemChange.DifferenceQuery(toChange())));
     }
 
     @Override
     public StepPlan.PlannedActions amend(StepPlan.PlannedActions planned, StepContext context) {
         boolean isCurrent = !maxAge.isZero()
-                && context.findResult(new SystemChange.DifferenceQuery(toChange())).orElse(null) instanceof HostQueryResult.TextResult(var text)
+                && context.findResult(new SystemChange.DifferenceQuery(toChange()))
+                                .orElse(null)
+                        instanceof HostQueryResult.TextResult(var text)
                 && text.isBlank();
         if (isCurrent) {
             return planned;
         }
-        var update = new SystemChangeAction.UpdateLists(toChange(), context.timeoutOrDefault(Duration.ofMinutes(10)), timing == Timing.ALONE);
+        var update = new SystemChangeAction.UpdateLists(
+                toChange(), context.timeoutOrDefault(Duration.ofMinutes(10)), timing == Timing.ALONE);
         if (planned.actions().isEmpty() && planned.warnings().isEmpty()) {
             return StepPlan.PlannedActions.of(List.of(update));
         }

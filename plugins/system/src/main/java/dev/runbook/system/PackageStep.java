@@ -122,11 +122,11 @@ public final class PackageStep extends SystemChangeStep<PackageStep.Parameters> 
         }
 
         /** Returns whether the step concerns no package. */
-public boolean isEmpty() {
-    return packages().isEmpty() && findGlobalCommand().isEmpty();
-}
+        public boolean isEmpty() {
+            return packages().isEmpty() && findGlobalCommand().isEmpty();
+        }
 
-/** Returns the command of apt-get for a step that acts on all packages. */
+        /** Returns the command of apt-get for a step that acts on all packages. */
         Optional<String> findGlobalCommand() {
             if (upgrade.isPresent()) {
                 return Optional.of(upgrade.get() == Upgrade.DIST ? "dist-upgrade" : "upgrade");
@@ -145,7 +145,8 @@ public boolean isEmpty() {
 
     @Override
     public StepPlan plan(Parameters parameters, StepContext context) {
-        return parameters.isEmpty() ? StepPlan.PlannedActions.noOp("the list of packages is empty")
+        return parameters.isEmpty()
+                ? StepPlan.PlannedActions.noOp("the list of packages is empty")
                 : super.plan(parameters, context);
     }
 

@@ -1,12 +1,13 @@
 package dev.runbook.system;
 
-import java.time.Duration;
 import dev.runbook.api.facts.Facts;
-import dev.runbook.api.module.ModuleReference;
-import java.util.Optional;
-import dev.runbook.api.step.StepPlan;
-import dev.runbook.api.step.StepContext;
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.module.ModuleReference;
+import dev.runbook.api.step.StepContext;
+import dev.runbook.api.step.StepPlan;
+import java.time.Duration;
+import java.util.Optional;
+
 /** The step of Ansible's package modules. Unlike the typed step, it restarts the services that an upgraded package restarts. */
 public final class PackageTaskStep extends SystemChangeStep<PackageTaskStep.Parameters> {
     /** The typed step, which has the same parameters. */
@@ -51,14 +52,19 @@ public final class PackageTaskStep extends SystemChangeStep<PackageTaskStep.Para
     @Override
     Optional<String> describeUnknownRestarts(Parameters parameters) {
         var packages = parameters.packages();
-        boolean mayUpgrade = packages.state() == PackageStep.State.LATEST || packages.upgrade().isPresent()
-                || (packages.state() == PackageStep.State.PRESENT && packages.packages().stream().anyMatch(name -> name.matches("/.*|.*=.*")));
-        return mayUpgrade && packages.startServices() ? Optional.of("any service that an upgraded package restarts") : Optional.empty();
+        boolean mayUpgrade = packages.state() == PackageStep.State.LATEST
+                || packages.upgrade().isPresent()
+                || (packages.state() == PackageStep.State.PRESENT
+                        && packages.packages().stream().anyMatch(name -> name.matches("/.*|.*=.*")));
+        return mayUpgrade && packages.startServices()
+                ? Optional.of("any service that an upgraded package restarts")
+                : Optional.empty();
     }
 
     @Override
     Problem explainWarning(String host, String text) {
         var sentences = text.split("\\. ", 2);
-        return Problem.onHost(host, ModuleReference.Difference.CODE, sentences[0], sentences.length == 1 ? "" : sentences[1]);
+        return Problem.onHost(
+                host, ModuleReference.Difference.CODE, sentences[0], sentences.length == 1 ? "" : sentences[1]);
     }
 }

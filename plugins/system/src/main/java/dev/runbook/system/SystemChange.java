@@ -39,7 +39,8 @@ record SystemChange(Kind kind, String description, Map<String, String> options) 
             "apt-keys.sh",
             "locales.sh",
             "tempfiles.sh",
-            "packages.sh", "package-units.sh",
+            "packages.sh",
+            "package-units.sh",
             "apt.sh",
             "dnf.sh");
 
@@ -53,7 +54,10 @@ record SystemChange(Kind kind, String description, Map<String, String> options) 
         KEY,
         MOUNT,
         HOSTNAME,
-        LOCALE, TEMPFILE, LISTS }
+        LOCALE,
+        TEMPFILE,
+        LISTS
+    }
 
     SystemChange {
         // A journal on a host is untrusted, and the names become names of shell variables.
@@ -111,7 +115,7 @@ record SystemChange(Kind kind, String description, Map<String, String> options) 
             case MOUNT -> List.of(getOption("fstab"));
             case TEMPFILE -> List.of(getOption("name"));
             case LISTS -> List.of();
-case HOSTNAME -> List.of("/etc/hostname");
+            case HOSTNAME -> List.of("/etc/hostname");
             case LOCALE -> List.of("/etc/locale.gen");
         };
     }
@@ -129,7 +133,7 @@ case HOSTNAME -> List.of("/etc/hostname");
                             : host.state().getOrDefault(key, "present");
                 case SYSCTL -> "=" + getOption("value");
                 case USER, GROUP, MODULE, SELECTION, KEY, MOUNT, HOSTNAME, LOCALE, TEMPFILE -> getOption("state");
-case LISTS -> "current";
+                case LISTS -> "current";
             };
             goal.put(key, getOption("state").equals("absent") ? "" : value);
         }

@@ -81,9 +81,10 @@ sealed interface SystemChangeAction extends PluginAction {
             if (isIrreversible()) {
                 effects.add(new Effect.HasNoUndo(/* canPreventRollback= */ true));
             }
-if (!change.getOption("restarts").isEmpty()) {
-    effects.add(new Effect.MayRestartServices(change.getOption("restarts").lines().toList(), new RestartAgain(change, timeout)));
-}
+            if (!change.getOption("restarts").isEmpty()) {
+                effects.add(new Effect.MayRestartServices(
+                        change.getOption("restarts").lines().toList(), new RestartAgain(change, timeout)));
+            }
             return effects;
         }
 
@@ -155,51 +156,70 @@ if (!change.getOption("restarts").isEmpty()) {
     }
 
     /** Updates the package lists, unless they are new enough. */
-@StoredName("system.update-package-lists")
-record UpdateLists(SystemChange change, Duration timeout, boolean countsAsChange) implements SystemChangeAction {
-    @Override
-    public String describe() { return change.description(); }
+    @StoredName("system.update-package-lists")
+    record UpdateLists(SystemChange change, Duration timeout, boolean countsAsChange) implements SystemChangeAction {
+        @Override
+        public String describe() {
+            return change.description();
+        }
 
-    @Override
-    public RollbackStrategy rollbackStrategy() { return RollbackStrategy.NONE; }
+        @Override
+        public RollbackStrategy rollbackStrategy() {
+            return RollbackStrategy.NONE;
+        }
 
-    @Override
-    public boolean hasEffectToUndo() { return false; }
+        @Override
+        public boolean hasEffectToUndo() {
+            return false;
+        }
 
-    @Override
-    public boolean mayChangeUnknownPaths() { return false; }
+        @Override
+        public boolean mayChangeUnknownPaths() {
+            return false;
+        }
 
-    @Override
-    public PredictedHostState applyToPredictedState(PredictedHostState before) { return before; }
+        @Override
+        public PredictedHostState applyToPredictedState(PredictedHostState before) {
+            return before;
+        }
 
-    @Override
-    public Execution execution(ActionId id) {
-        return change.call("system_update_lists", Optional.of("lists-" + id.record()), timeout);
+        @Override
+        public Execution execution(ActionId id) {
+            return change.call("system_update_lists", Optional.of("lists-" + id.record()), timeout);
+        }
+
+        @Override
+        public ActionResult simulate(SimulatedHost host) {
+            return toResult(true);
+        }
     }
 
-    @Override
-    public ActionResult simulate(SimulatedHost host) { return toResult(true); }
-}
+    /** Restarts the services that the upgrade in the same step has restarted. */
+    @StoredName("system.restart-upgraded-services")
+    record RestartAgain(SystemChange change, Duration timeout)
+            implements SystemChangeAction, RevertRecordedChange.RecordedUndo {
+        @Override
+        public String describe() {
+            return "restart the services that the upgrade has restarted";
+        }
 
-/** Restarts the services that the upgrade in the same step has restarted. */
-@StoredName("system.restart-upgraded-services")
-record RestartAgain(SystemChange change, Duration timeout) implements SystemChangeAction, RevertRecordedChange.RecordedUndo {
-    @Override
-    public String describe() { return "restart the services that the upgrade has restarted"; }
+        @Override
+        public List<Effect> effects() {
+            return List.of();
+        }
 
-    @Override
-    public List<Effect> effects() { return List.of(); }
+        @Override
+        public Execution execution(ActionId id) {
+            return change.call("system_restart_again", Optional.of("system-" + id.record()), timeout);
+        }
 
-    @Override
-    public Execution execution(ActionId id) {
-        return change.call("system_restart_again", Optional.of("system-" + id.record()), timeout);
+        @Override
+        public ActionResult simulate(SimulatedHost host) {
+            return toResult(false);
+        }
     }
 
-    @Override
-    public ActionResult simulate(SimulatedHost host) { return toResult(false); }
-}
-
-private static void setState(SimulatedHost host, String key, String value) {
+    private static void setState(SimulatedHost host, String key, String value) {
         host.state().compute(key, (_, _) -> value.isEmpty() ? null : value);
     }
 

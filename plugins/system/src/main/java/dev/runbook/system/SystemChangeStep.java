@@ -27,9 +27,9 @@ abstract class SystemChangeStep<P extends Record> extends AbstractStepType<P> {
     private static final String WARNING_MARKER = "@warning ";
 
     /** Starts each line that names a unit which the step may restart. */
-private static final String RESTART_MARKER = "@restart ";
+    private static final String RESTART_MARKER = "@restart ";
 
-SystemChangeStep(String name, Class<P> parameters, String summary) {
+    SystemChangeStep(String name, Class<P> parameters, String summary) {
         super(name, parameters, summary);
     }
 
@@ -57,11 +57,11 @@ SystemChangeStep(String name, Class<P> parameters, String summary) {
     }
 
     /** Describes the services that the step may restart, for a plan that cannot know them. */
-Optional<String> describeUnknownRestarts(P parameters) {
-    return Optional.empty();
-}
+    Optional<String> describeUnknownRestarts(P parameters) {
+        return Optional.empty();
+    }
 
-/** Adds a problem code and a hint to a warning that the host reports together with the differences. */
+    /** Adds a problem code and a hint to a warning that the host reports together with the differences. */
     Problem explainWarning(String host, String summary) {
         return Problem.onHost(host, "invalid-value", summary, "");
     }
@@ -120,8 +120,8 @@ Optional<String> describeUnknownRestarts(P parameters) {
         var state = context.predictedHostState();
         boolean isHostUnchanged = state.hasInitialFiles();
         var restarts = new ArrayList<String>();
-var warnings = new ArrayList<Problem>();
-var plan = StepPlan.PlannedActions.builder();
+        var warnings = new ArrayList<Problem>();
+        var plan = StepPlan.PlannedActions.builder();
         if (result instanceof HostQueryResult.QueryFailure(var reason)) {
             // For another user, the planner reports the missing privileges, which are the likely cause.
             if (isHostUnchanged && context.identity().uid() == 0) {
@@ -130,11 +130,14 @@ var plan = StepPlan.PlannedActions.builder();
             plan.notes(List.of("this step fails unless an earlier step resolves the following: " + reason));
         } else if (result instanceof HostQueryResult.TextResult(var text)) {
             var differences = text.lines()
-                    .filter(line -> !line.startsWith(WARNING_MARKER) && !line.startsWith(RESTART_MARKER)).toList();
-text.lines().filter(line -> line.startsWith(RESTART_MARKER)).forEach(line -> restarts.add(line.substring(RESTART_MARKER.length())));
-if (isHostUnchanged || change.kind() == SystemChange.Kind.PACKAGE || !differences.isEmpty()) {
-warnings.addAll(listWarnings(text, context));
-}
+                    .filter(line -> !line.startsWith(WARNING_MARKER) && !line.startsWith(RESTART_MARKER))
+                    .toList();
+            text.lines()
+                    .filter(line -> line.startsWith(RESTART_MARKER))
+                    .forEach(line -> restarts.add(line.substring(RESTART_MARKER.length())));
+            if (isHostUnchanged || change.kind() == SystemChange.Kind.PACKAGE || !differences.isEmpty()) {
+                warnings.addAll(listWarnings(text, context));
+            }
             if (!differences.isEmpty()) {
                 plan.notes(differences);
                 if (isHostUnchanged && change.kind() == SystemChange.Kind.PACKAGE) {
@@ -146,22 +149,27 @@ warnings.addAll(listWarnings(text, context));
                 plan.notes(List.of("no change is needed now, so the step acts only if an earlier step changes that"));
             } else {
                 var subject = change.getOption("name").isEmpty() ? "the host" : change.getOption("name");
-                return plan.notes(List.of(subject + " is already in the desired state")).warnings(warnings)
+                return plan.notes(List.of(subject + " is already in the desired state"))
+                        .warnings(warnings)
                         .build();
             }
         }
         if (!isHostUnchanged) {
-describeUnknownRestarts(parameters).ifPresent(restarts::add);
-var critical = change.getOption("critical_units");
-if (describeUnknownRestarts(parameters).isPresent() && !critical.isEmpty()) {
-warnings.add(explainWarning(context.host(), "an upgrade does not restart " + critical.replace(" ", ", ") + ", which the control plane needs, so an old version may keep running. restart such a unit with a `service` task, which takes one host at a time").asWarning());
-}
-}
-plan.warnings(warnings);
-if (!restarts.isEmpty()) {
-change = change.with("restarts", String.join("\n", restarts));
-}
-var timeout = context.timeoutOrDefault(Duration.ofMinutes(10));
+            describeUnknownRestarts(parameters).ifPresent(restarts::add);
+            var critical = change.getOption("critical_units");
+            if (describeUnknownRestarts(parameters).isPresent() && !critical.isEmpty()) {
+                warnings.add(explainWarning(
+                                context.host(),
+                                "an upgrade does not restart " + critical.replace(" ", ", ")
+                                        + ", which the control plane needs, so an old version may keep running. restart such a unit with a `service` task, which takes one host at a time")
+                        .asWarning());
+            }
+        }
+        plan.warnings(warnings);
+        if (!restarts.isEmpty()) {
+            change = change.with("restarts", String.join("\n", restarts));
+        }
+        var timeout = context.timeoutOrDefault(Duration.ofMinutes(10));
         return plan.actions(List.of(new SystemChangeAction.Apply(change, timeout, findPassword(parameters))))
                 .build();
     }

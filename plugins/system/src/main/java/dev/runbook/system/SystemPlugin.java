@@ -21,7 +21,8 @@ public final class SystemPlugin implements Plugin {
         return List.of(
                 SystemChangeAction.class,
                 UnitEnablementAction.class,
-                CommandFileAction.class, BackupStep.WriteBackup.class,
+                CommandFileAction.class,
+                BackupStep.WriteBackup.class,
                 RevertRecordedChange.class,
                 HttpProbe.class,
                 LineEdit.class,

@@ -91,30 +91,53 @@ final class FailingRun implements AutoCloseable {
         checkHostsAfterFailure();
         runId = result.runId();
         checkResultOfFailure(result);
-checkWayBack(result);
-return result.exitCode(); }
+        checkWayBack(result);
+        return result.exitCode();
+    }
 
-/** Compares the outcome with what the plan has said about the steps since the last checkpoint. */
-private void checkWayBack(CliResult result) {
-    var plan = result.stdout().split("\nWay back: ", 2);
-    var statements = plan[1].lines().takeWhile(line -> !line.isBlank()).toList();
-    long checkpoints = rules.kept().stream().filter(task -> rules.playbook().task(task.name()).isCheckpoint()).count();
-    // The plan describes the later checkpoints only in general.
-    if (checkpoints > 1 || (checkpoints == 1 && !rules.playbook().task(rules.kept().getLast().name()).isCheckpoint())) {
-        return;
+    /** Compares the outcome with what the plan has said about the steps since the last checkpoint. */
+    private void checkWayBack(CliResult result) {
+        var plan = result.stdout().split("\nWay back: ", 2);
+        var statements = plan[1].lines().takeWhile(line -> !line.isBlank()).toList();
+        long checkpoints = rules.kept().stream()
+                .filter(task -> rules.playbook().task(task.name()).isCheckpoint())
+                .count();
+        // The plan describes the later checkpoints only in general.
+        if (checkpoints > 1
+                || (checkpoints == 1
+                        && !rules.playbook().task(rules.kept().getLast().name()).isCheckpoint())) {
+            return;
+        }
+        var statement = statements.get(statements.getFirst().contains("Ctrl-C") ? 0 : (int) checkpoints);
+        var limits = Pattern.compile("(?:before|certain once) task \"([\\w-]+)")
+                .matcher(statement)
+                .results()
+                .map(match -> match.group(1))
+                .toList();
+        if (result.exitCode() == ExitCode.STUCK.number()) {
+            var order = Pattern.compile("(?m)^ +- ([\\w-]+)")
+                    .matcher(plan[0])
+                    .results()
+                    .map(match -> match.group(1))
+                    .toList();
+            check(
+                    !limits.isEmpty()
+                            && order.subList(
+                                            0,
+                                            order.lastIndexOf(rules.findPreventingCommand()
+                                                            .orElseThrow())
+                                                    + 1)
+                                    .contains(limits.getFirst()),
+                    "the plan has promised a rollback: " + statement);
+        } else if (statement.contains("has started")) {
+            // A command that could not be started reports no change.
+            check(
+                    rules.sinceCheckpoint().stream()
+                            .noneMatch(task -> task.name().equals(limits.getLast())
+                                    && task.outcomes().values().stream().anyMatch(AnsibleRun.Outcome::isChanged)),
+                    "the plan has announced a stop: " + statement);
+        }
     }
-    var statement = statements.get(statements.getFirst().contains("Ctrl-C") ? 0 : (int) checkpoints);
-    var limits = Pattern.compile("(?:before|certain once) task \"([\\w-]+)").matcher(statement).results().map(match -> match.group(1)).toList();
-    if (result.exitCode() == ExitCode.STUCK.number()) {
-        var order = Pattern.compile("(?m)^ +- ([\\w-]+)").matcher(plan[0]).results().map(match -> match.group(1)).toList();
-        check(!limits.isEmpty() && order.subList(0, order.lastIndexOf(rules.findPreventingCommand().orElseThrow()) + 1).contains(limits.getFirst()),
-            "the plan has promised a rollback: " + statement);
-    } else if (statement.contains("has started")) {
-        // A command that could not be started reports no change.
-        check(rules.sinceCheckpoint().stream().noneMatch(task -> task.name().equals(limits.getLast())
-            && task.outcomes().values().stream().anyMatch(AnsibleRun.Outcome::isChanged)), "the plan has announced a stop: " + statement);
-    }
-}
 
     /**
      * Kills the controller after an event of the failing run, and resumes the run while the fault is still present.

@@ -155,48 +155,50 @@ class SystemStepsTest {
     }
 
     @ParameterizedTest
-@CsvSource({"apt, deb demo=1:1", "dnf, yum demo-1"})
-void restartsServiceOfUpgradedPackageAndAgainWithTheRestoredFiles(String module, String setup) throws Exception {
-    var tasks = """
+    @CsvSource({"apt, deb demo=1:1", "dnf, yum demo-1"})
+    void restartsServiceOfUpgradedPackageAndAgainWithTheRestoredFiles(String module, String setup) throws Exception {
+        var tasks = """
         - copy: {dest: /etc/demo.d/site, content: new}
         - %s: {name: demo, state: latest}
         """.formatted(module);
-    run("reset; " + setup + "; mkdir -p /etc/demo.d; echo old >/etc/demo.d/site; systemctl restart demo");
+        run("reset; " + setup + "; mkdir -p /etc/demo.d; echo old >/etc/demo.d/site; systemctl restart demo");
 
-    applyTasks(tasks + "- {command: grep old /run/demo.loaded, changed_when: false}", Ending.ROLLED_BACK);
+        applyTasks(tasks + "- {command: grep old /run/demo.loaded, changed_when: false}", Ending.ROLLED_BACK);
 
-    assertThat(run("cat /run/demo.loaded /usr/bin/demo; systemctl is-active demo")).isEqualTo("old\n1\nactive");
-    if (module.equals("apt")) {
-        var applied = applyTasks(tasks, Ending.SUCCEEDED);
-        assertThat(run("cat /run/demo.loaded")).isEqualTo("new");
-        revert(applied);
-        assertThat(run("cat /run/demo.loaded")).isEqualTo("old");
+        assertThat(run("cat /run/demo.loaded /usr/bin/demo; systemctl is-active demo"))
+                .isEqualTo("old\n1\nactive");
+        if (module.equals("apt")) {
+            var applied = applyTasks(tasks, Ending.SUCCEEDED);
+            assertThat(run("cat /run/demo.loaded")).isEqualTo("new");
+            revert(applied);
+            assertThat(run("cat /run/demo.loaded")).isEqualTo("old");
+        }
     }
-}
 
-@Test
-void withholdsAndNamesRestartThatWouldInterruptEtcd() throws Exception {
-    var dropIn = "/run/systemd/system/etcd.service.d";
-    try {
-        run("reset; deb demo=1:1 etcd-server; mkdir " + dropIn + "; printf '[Unit]\\nRequires=demo.service' >" + dropIn
-            + "/demo.conf; systemctl daemon-reload; systemctl start etcd");
-var processes = run("pgrep -u demo,etcd");
+    @Test
+    void withholdsAndNamesRestartThatWouldInterruptEtcd() throws Exception {
+        var dropIn = "/run/systemd/system/etcd.service.d";
+        try {
+            run("reset; deb demo=1:1 etcd-server; mkdir " + dropIn + "; printf '[Unit]\\nRequires=demo.service' >"
+                    + dropIn + "/demo.conf; systemctl daemon-reload; systemctl start etcd");
+            var processes = run("pgrep -u demo,etcd");
 
-        var result = applyTasks("- apt: {name: demo, state: latest}", Ending.SUCCEEDED);
+            var result = applyTasks("- apt: {name: demo, state: latest}", Ending.SUCCEEDED);
 
-        var withheld = "demo.service is not restarted after its upgrade, because the control plane needs etcd.service";
-        assertThat(result.details()).containsSubsequence(withheld, withheld);
-        assertThat(run("pgrep -u demo,etcd")).isEqualTo(processes);
-    } finally {
-        run("rm -rf " + dropIn + "; systemctl daemon-reload; reset; rm -rf /var/lib/etcd");
+            var withheld =
+                    "demo.service is not restarted after its upgrade, because the control plane needs etcd.service";
+            assertThat(result.details()).containsSubsequence(withheld, withheld);
+            assertThat(run("pgrep -u demo,etcd")).isEqualTo(processes);
+        } finally {
+            run("rm -rf " + dropIn + "; systemctl daemon-reload; reset; rm -rf /var/lib/etcd");
+        }
     }
-}
 
-@Test
-void updatesListsAtTheTaskAndWarnsOfWhatStays() throws Exception {
-    run("reset; add_provided_package; deb demo-lib; apt-mark auto demo-lib");
-    try {
-        var result = applyTasks("""
+    @Test
+    void updatesListsAtTheTaskAndWarnsOfWhatStays() throws Exception {
+        run("reset; add_provided_package; deb demo-lib; apt-mark auto demo-lib");
+        try {
+            var result = applyTasks("""
             - {apt: {update_cache: true, autoremove: true}, register: update, failed_when: not update.changed}
             - {shell: apt-cache madison demo-provided | grep /srv/provided, changed_when: false}
             - apt_repository: {repo: "deb [trusted=yes] copy:/srv/provided ./", state: absent}
@@ -208,32 +210,34 @@ void updatesListsAtTheTaskAndWarnsOfWhatStays() throws Exception {
             - {command: sh -c "exit 42", changed_when: false}
             """, Ending.ROLLED_BACK);
 
-        assertThat(result.details()).contains("status 42", "stay marked as automatically installed", "a list stays as an empty file");
-    } finally {
-        run("rm /etc/apt/sources.list.d/provided.list");
+            assertThat(result.details())
+                    .contains("status 42", "stay marked as automatically installed", "a list stays as an empty file");
+        } finally {
+            run("rm /etc/apt/sources.list.d/provided.list");
+        }
     }
-}
 
-@Test
-void keepsBackupOfManifestOutsideItsDirectory() throws Exception {
-    run("reset; mkdir -p /etc/kubernetes/manifests; echo old >/etc/kubernetes/manifests/a.yaml");
-    try {
-        var result = applyTasks("""
+    @Test
+    void keepsBackupOfManifestOutsideItsDirectory() throws Exception {
+        run("reset; mkdir -p /etc/kubernetes/manifests; echo old >/etc/kubernetes/manifests/a.yaml");
+        try {
+            var result = applyTasks("""
             - {copy: {dest: /etc/kubernetes/manifests/a.yaml, content: new, backup: true}, register: written}
             - command: grep old {{ written.backup_file }}
             """, Ending.SUCCEEDED);
 
-        assertThat(result.details()).contains("the kubelet could run a backup");
-        assertThat(run("ls -A /etc/kubernetes/manifests; cat /etc/kubernetes/a.yaml.*~")).isEqualTo("a.yaml\nold");
-    } finally {
-        run("rm -r /etc/kubernetes");
+            assertThat(result.details()).contains("the kubelet could run a backup");
+            assertThat(run("ls -A /etc/kubernetes/manifests; cat /etc/kubernetes/a.yaml.*~"))
+                    .isEqualTo("a.yaml\nold");
+        } finally {
+            run("rm -r /etc/kubernetes");
+        }
     }
-}
 
-/** As with rsyslog, the service needs a socket that belongs to another package, and that starts the service again. */
-@Test
-void stopsSocketOfRemovedPackageInRollback() throws Exception {
-    run("""
+    /** As with rsyslog, the service needs a socket that belongs to another package, and that starts the service again. */
+    @Test
+    void stopsSocketOfRemovedPackageInRollback() throws Exception {
+        run("""
         reset; mkdir -p /root/listener/DEBIAN /root/listener/usr/lib/systemd/system; cd /root/listener
         printf 'Package: demo-listener\\nVersion: 1\\nArchitecture: all\\nMaintainer: test\\nDescription: test\\n' >DEBIAN/control
         printf '[Unit]\\nRequires=demo-listener.socket\\n[Service]\\nExecStart=/bin/sleep 9999\\n[Install]\\nWantedBy=multi-user.target\\n' >usr/lib/systemd/system/demo-listener.service
@@ -242,15 +246,18 @@ void stopsSocketOfRemovedPackageInRollback() throws Exception {
         printf '[Socket]\\nListenFIFO=/run/demo.fifo\\n' >/run/systemd/system/demo-listener.socket
         """);
 
-    applyTasks("""
+        applyTasks("""
         - apt: {deb: /root/listener.deb}
         - {shell: echo message >/run/demo.fifo; exit 42, changed_when: false}
         """, Ending.ROLLED_BACK);
 
-    assertThat(run("systemctl list-units --plain --no-legend --state=active 'demo-listener.*'; rm /run/systemd/system/demo-listener.socket")).isEmpty();
-}
+        assertThat(
+                        run(
+                                "systemctl list-units --plain --no-legend --state=active 'demo-listener.*'; rm /run/systemd/system/demo-listener.socket"))
+                .isEmpty();
+    }
 
-@Test
+    @Test
     void upgradesAllPackagesAndRemovesUnusedOnes() throws Exception {
         var upgrade = "- package: {upgrade: dist}\n";
         assertRollbackRestoresHost("deb demo=1:1", upgrade);

@@ -1,10 +1,10 @@
 package dev.runbook.cli.services;
 
-import dev.runbook.api.module.ModuleReference;
 import static org.assertj.core.api.Assertions.fail;
 
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.module.ModuleReference;
 import dev.runbook.engine.controller.Engine;
 import dev.runbook.engine.controller.caller.RunListener;
 import dev.runbook.engine.controller.caller.UsageException;
@@ -143,11 +143,14 @@ record SystemdHost(TestCluster fleet, TestClusterNode node, Path directory, Path
         }
         try (plan) {
             var details = new CopyOnWriteArrayList<String>();
-            plan.plan().warnings().stream().filter(warning -> warning.code().equals(ModuleReference.Difference.CODE)).forEach(warning -> details.add(warning.summary()));
-RunListener listener = event -> {
-if (event instanceof RunEvent.ActionEnded ended && ended.result() instanceof ActionResult.SuccessResult success) {
-success.note().ifPresent(details::add);
-}
+            plan.plan().warnings().stream()
+                    .filter(warning -> warning.code().equals(ModuleReference.Difference.CODE))
+                    .forEach(warning -> details.add(warning.summary()));
+            RunListener listener = event -> {
+                if (event instanceof RunEvent.ActionEnded ended
+                        && ended.result() instanceof ActionResult.SuccessResult success) {
+                    success.note().ifPresent(details::add);
+                }
                 if (event instanceof RunEvent.UndoEnded ended
                         && ended.result() instanceof ActionResult.SuccessResult success) {
                     success.note().ifPresent(details::add);

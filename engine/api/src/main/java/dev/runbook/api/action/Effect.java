@@ -89,19 +89,19 @@ public sealed interface Effect {
     record StopsContainer(String name) implements ServiceEffect {}
 
     /**
- * Restarts running services that only the host can name, such as those of an upgraded package. The action must spare the
- * critical units of the host.
- *
- * @param expected the services that a plan names
- * @param repetition restarts the same services, after a rollback has restored the files of earlier steps
- */
-record MayRestartServices(List<String> expected, Action repetition) implements Effect {
-    public MayRestartServices {
-        expected = List.copyOf(expected);
+     * Restarts running services that only the host can name, such as those of an upgraded package. The action must spare the
+     * critical units of the host.
+     *
+     * @param expected the services that a plan names
+     * @param repetition restarts the same services, after a rollback has restored the files of earlier steps
+     */
+    record MayRestartServices(List<String> expected, Action repetition) implements Effect {
+        public MayRestartServices {
+            expected = List.copyOf(expected);
+        }
     }
-}
 
-/** Makes systemd read its unit files. A rollback reloads them again after it has restored one. */
+    /** Makes systemd read its unit files. A rollback reloads them again after it has restored one. */
     record ReloadsUnitFiles() implements Effect {}
 
     /** Interrupts every service on the host. */

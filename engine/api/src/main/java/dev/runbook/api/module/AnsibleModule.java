@@ -62,11 +62,11 @@ public interface AnsibleModule<A extends Record> {
     }
 
     /** Returns whether the step of a task with the given arguments may have no undo. A forecast asks if it lacks their values. */
-default boolean mayLackUndo(Set<String> argumentNames) {
-    return false;
-}
+    default boolean mayLackUndo(Set<String> argumentNames) {
+        return false;
+    }
 
-default ModuleSyntax syntax() {
+    default ModuleSyntax syntax() {
         return ModuleSyntax.USUAL;
     }
 

@@ -67,9 +67,9 @@ public interface ModuleContext {
     SecretText protect(SecretText text);
 
     /** Returns a named secret for a credential, even if the task is not private. */
-SecretText protectCredential(String text);
+    SecretText protectCredential(String text);
 
-/** Keeps the result out of all output. Call it in {@link StepReport#addFields} for data from a private file. */
+    /** Keeps the result out of all output. Call it in {@link StepReport#addFields} for data from a private file. */
     void markResultPrivate();
 
     /** Returns a number that no other call in this run gets, and that is the same in a resumed run. */

@@ -1,11 +1,11 @@
 package dev.runbook.api.module;
 
-import java.util.function.Predicate;
-import java.util.List;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /**
  * What becomes of the arguments and result fields that ansible-doc lists for a module. An argument that is not
@@ -31,53 +31,59 @@ public record ModuleReference(
     public static final String ON_DEMAND = "on demand";
 
     /**
- * A difference from Ansible, and what keeps it from surprising the user.
- *
- * @param names the arguments, keywords or result fields that it concerns
- * @param text a clause that describes the difference
- * @param note the hint of a warning, or the reason why a difference is harmless
- * @param affects tests an evaluated task, for which the engine then warns or refuses
- */
-public record Difference(List<String> names, String text, Handling handling, String note, Predicate<ModuleContext> affects) {
-    /** The problem code of the warning. */
-    public static final String CODE = "ansible-difference";
+     * A difference from Ansible, and what keeps it from surprising the user.
+     *
+     * @param names the arguments, keywords or result fields that it concerns
+     * @param text a clause that describes the difference
+     * @param note the hint of a warning, or the reason why a difference is harmless
+     * @param affects tests an evaluated task, for which the engine then warns or refuses
+     */
+    public record Difference(
+            List<String> names, String text, Handling handling, String note, Predicate<ModuleContext> affects) {
+        /** The problem code of the warning. */
+        public static final String CODE = "ansible-difference";
 
-    /** The condition of a difference that the module, its step or the host reports by itself. */
-    public static final Predicate<ModuleContext> REPORTED_ELSEWHERE = _ -> false;
+        /** The condition of a difference that the module, its step or the host reports by itself. */
+        public static final Predicate<ModuleContext> REPORTED_ELSEWHERE = _ -> false;
 
-    /** What a plan does with an affected task. */
-    public enum Handling { WARNS, REFUSES, HARMLESS }
-}
+        /** What a plan does with an affected task. */
+        public enum Handling {
+            WARNS,
+            REFUSES,
+            HARMLESS
+        }
+    }
 
-public ModuleReference refuses(String names, String reason) {
+    public ModuleReference refuses(String names, String reason) {
         return new ModuleReference(add(refused, names, reason), differences, fields, missingFields);
     }
 
     /** Declares a difference that cannot silently change a host or a result, for the given reason. */
-public ModuleReference differsHarmlessly(String names, String difference, String reason) {
-    return with(names, difference, Difference.Handling.HARMLESS, reason, _ -> false);
-}
+    public ModuleReference differsHarmlessly(String names, String difference, String reason) {
+        return with(names, difference, Difference.Handling.HARMLESS, reason, _ -> false);
+    }
 
-/** Declares a difference of which a plan warns once, naming the tasks that it affects. */
-public ModuleReference warnsIf(Predicate<ModuleContext> affects, String names, String difference, String hint) {
-    return with(names, difference, Difference.Handling.WARNS, hint, affects);
-}
+    /** Declares a difference of which a plan warns once, naming the tasks that it affects. */
+    public ModuleReference warnsIf(Predicate<ModuleContext> affects, String names, String difference, String hint) {
+        return with(names, difference, Difference.Handling.WARNS, hint, affects);
+    }
 
-/** Declares a difference for which a plan refuses the tasks that it affects. */
-public ModuleReference refusesIf(Predicate<ModuleContext> affects, String names, String difference) {
-    return with(names, difference, Difference.Handling.REFUSES, "", affects);
-}
+    /** Declares a difference for which a plan refuses the tasks that it affects. */
+    public ModuleReference refusesIf(Predicate<ModuleContext> affects, String names, String difference) {
+        return with(names, difference, Difference.Handling.REFUSES, "", affects);
+    }
 
-/** Declares the values of an argument that the module or its step refuses by itself. */
-public ModuleReference limits(String names, String difference) {
-    return refusesIf(Difference.REPORTED_ELSEWHERE, names, difference);
-}
+    /** Declares the values of an argument that the module or its step refuses by itself. */
+    public ModuleReference limits(String names, String difference) {
+        return refusesIf(Difference.REPORTED_ELSEWHERE, names, difference);
+    }
 
-private ModuleReference with(String names, String text, Difference.Handling handling, String note, Predicate<ModuleContext> affects) {
-    var all = new ArrayList<>(differences);
-    all.add(new Difference(List.of(names.split(" ", -1)), text, handling, note, affects));
-    return new ModuleReference(refused, List.copyOf(all), fields, missingFields);
-}
+    private ModuleReference with(
+            String names, String text, Difference.Handling handling, String note, Predicate<ModuleContext> affects) {
+        var all = new ArrayList<>(differences);
+        all.add(new Difference(List.of(names.split(" ", -1)), text, handling, note, affects));
+        return new ModuleReference(refused, List.copyOf(all), fields, missingFields);
+    }
 
     public ModuleReference returns(String names, String when) {
         return new ModuleReference(refused, differences, add(fields, names, when), missingFields);

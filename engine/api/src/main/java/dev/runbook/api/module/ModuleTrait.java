@@ -25,8 +25,8 @@ public enum ModuleTrait {
     /** The module sends a request, which counts as a change only if {@code changed_when} says so. */
     SENDS_REQUEST,
     /** The module runs a command of the author, which has no undo unless the task declares one. */
-RUNS_PROGRAM,
+    RUNS_PROGRAM,
 
-/** The module supports {@code async} with {@code poll: 0}. */
+    /** The module supports {@code async} with {@code poll: 0}. */
     CAN_DETACH
 }

@@ -41,7 +41,7 @@ public interface StepReport {
     }
 
     /** Reads the state before the step. It may be called several times, and only the last call counts. */
-default void prepare() {}
+    default void prepare() {}
 
     /** Returns the fields for the result of the step's command, if it has one. */
     default Map<String, Object> describeCommand(CommandResult output) {
@@ -52,8 +52,6 @@ default void prepare() {}
      * Adds the fields of a step that has run or failed. It may be called several times.
      */
     default void addFields(Ending ending, Map<Object, Object> result) {}
-
-    
 
     /** Returns the fields {@code rc}, {@code stdout}, {@code stdout_lines}, {@code stderr} and {@code stderr_lines}. */
     static Map<String, Object> describeOutput(CommandResult output) {

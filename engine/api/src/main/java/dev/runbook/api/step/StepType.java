@@ -1,9 +1,9 @@
 package dev.runbook.api.step;
 
-import java.util.ArrayList;
 import dev.runbook.api.facts.Facts;
 import dev.runbook.api.facts.PluginFacts;
 import dev.runbook.api.model.Problem;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
@@ -130,57 +130,63 @@ public interface StepType<P extends Record> {
         return false;
     }
 
-/**
- * A step type that amends the plan of another type, which needs no facts of plugins and has no outputs.
- *
- * @param <P> the parameters of both types
- */
-interface Decorator<P extends Record> extends StepType<P> {
-    StepType<P> type();
+    /**
+     * A step type that amends the plan of another type, which needs no facts of plugins and has no outputs.
+     *
+     * @param <P> the parameters of both types
+     */
+    interface Decorator<P extends Record> extends StepType<P> {
+        StepType<P> type();
 
-    /** Returns the plan that replaces the plan of the other type. */
-    StepPlan.PlannedActions amend(StepPlan.PlannedActions planned, StepContext context);
+        /** Returns the plan that replaces the plan of the other type. */
+        StepPlan.PlannedActions amend(StepPlan.PlannedActions planned, StepContext context);
 
-    /** Returns the facts that {@link #amend} reads. */
-    default List<FactRequest> listOwnFactRequests() {
-        return List.of();
+        /** Returns the facts that {@link #amend} reads. */
+        default List<FactRequest> listOwnFactRequests() {
+            return List.of();
+        }
+
+        @Override
+        default String name() {
+            return type().name();
+        }
+
+        @Override
+        default String summary() {
+            return type().summary();
+        }
+
+        @Override
+        default Class<P> parameters() {
+            return type().parameters();
+        }
+
+        @Override
+        default StepConditions declarePreAndPostconditions(RawStepParameter parameters) {
+            return type().declarePreAndPostconditions(parameters);
+        }
+
+        @Override
+        default List<Problem> checkLocalFiles(P parameters, ControllerFileAccess files) {
+            return type().checkLocalFiles(parameters, files);
+        }
+
+        @Override
+        default List<FactRequest> listFactRequests(P parameters, String host, Facts facts) {
+            var requests = new ArrayList<>(type().listFactRequests(parameters, host, facts));
+            requests.addAll(listOwnFactRequests());
+            return requests;
+        }
+
+        @Override
+        default List<FactRequest> listFactRequestsForLocalFiles(P parameters, ControllerFileAccess files) {
+            return type().listFactRequestsForLocalFiles(parameters, files);
+        }
+
+        @Override
+        default StepPlan plan(P parameters, StepContext context) {
+            var plan = type().plan(parameters, context);
+            return plan instanceof StepPlan.PlannedActions planned ? amend(planned, context) : plan;
+        }
     }
-
-    @Override
-    default String name() { return type().name(); }
-
-    @Override
-    default String summary() { return type().summary(); }
-
-    @Override
-    default Class<P> parameters() { return type().parameters(); }
-
-    @Override
-    default StepConditions declarePreAndPostconditions(RawStepParameter parameters) {
-        return type().declarePreAndPostconditions(parameters);
-    }
-
-    @Override
-    default List<Problem> checkLocalFiles(P parameters, ControllerFileAccess files) {
-        return type().checkLocalFiles(parameters, files);
-    }
-
-    @Override
-    default List<FactRequest> listFactRequests(P parameters, String host, Facts facts) {
-        var requests = new ArrayList<>(type().listFactRequests(parameters, host, facts));
-        requests.addAll(listOwnFactRequests());
-        return requests;
-    }
-
-    @Override
-    default List<FactRequest> listFactRequestsForLocalFiles(P parameters, ControllerFileAccess files) {
-        return type().listFactRequestsForLocalFiles(parameters, files);
-    }
-
-    @Override
-    default StepPlan plan(P parameters, StepContext context) {
-        var plan = type().plan(parameters, context);
-        return plan instanceof StepPlan.PlannedActions planned ? amend(planned, context) : plan;
-    }
-}
 }

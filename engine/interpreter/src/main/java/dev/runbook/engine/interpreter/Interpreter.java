@@ -1,6 +1,5 @@
 package dev.runbook.engine.interpreter;
 
-import java.util.HashSet;
 import dev.runbook.api.step.RunIdentity;
 import dev.runbook.engine.interpreter.run.PlaybookRun;
 import dev.runbook.engine.interpreter.stage.Forecast;
@@ -13,6 +12,7 @@ import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.language.RunbookLoadResult;
 import dev.runbook.engine.language.catalog.Catalog;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -56,7 +56,8 @@ public final class Interpreter implements AutoCloseable {
                 run,
                 hosts -> taskListener.accept(hosts),
                 new HostReads.FirstStage(),
-                new HashMap<>(), new HashSet<>());
+                new HashMap<>(),
+                new HashSet<>());
         thread = Thread.ofPlatform()
                 .name("interpreter")
                 .daemon()
@@ -92,10 +93,10 @@ public final class Interpreter implements AutoCloseable {
         return resume(new Stages.Reply(Stages.Reply.Kind.FINISHED, results, Map.of()));
     }
 
-/** Like {@link #next} after a failure, for a run that will stop instead of rolling back. */
-public Progress cleanUpBeforeStop() {
-    return resume(new Stages.Reply(Stages.Reply.Kind.STOPPING, Map.of(), Map.of()));
-}
+    /** Like {@link #next} after a failure, for a run that will stop instead of rolling back. */
+    public Progress cleanUpBeforeStop() {
+        return resume(new Stages.Reply(Stages.Reply.Kind.STOPPING, Map.of(), Map.of()));
+    }
 
     /** Continues after a stage that could not be planned or finished, with the results that exist. */
     public Progress.Failure abort(Map<StepResult.Key, StepResult> results) {

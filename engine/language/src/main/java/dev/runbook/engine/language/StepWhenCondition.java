@@ -80,14 +80,16 @@ public sealed interface StepWhenCondition {
      *
      * @param origin empty for a step of a runbook
      */
-    record TaskCondition(Map<String, HostTask> hosts, Optional<TaskOrigin> origin, boolean isHandler, Set<StepExecutionRole> roles)
+    record TaskCondition(
+            Map<String, HostTask> hosts, Optional<TaskOrigin> origin, boolean isHandler, Set<StepExecutionRole> roles)
             implements StepWhenCondition {
         public TaskCondition(Map<String, HostTask> hosts, Optional<TaskOrigin> origin) {
-            this(hosts, origin, false, Set.of()); }
+            this(hosts, origin, false, Set.of());
+        }
 
-public TaskCondition withHosts(Map<String, HostTask> other) {
-return new TaskCondition(other, origin, isHandler, roles);
-}
+        public TaskCondition withHosts(Map<String, HostTask> other) {
+            return new TaskCondition(other, origin, isHandler, roles);
+        }
 
         /** A condition on planned outputs, with the values that its variables had when the interpreter reached it. */
         public record PlannedCondition(StepWhenCondition condition, Map<String, Object> taskVariables) {}

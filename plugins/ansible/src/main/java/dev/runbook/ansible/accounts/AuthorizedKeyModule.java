@@ -1,9 +1,9 @@
 package dev.runbook.ansible.accounts;
 
-import dev.runbook.ansible.support.Tasks;
 import dev.runbook.ansible.support.Conversions;
 import dev.runbook.ansible.support.SharedNotes;
 import dev.runbook.ansible.support.StepModule;
+import dev.runbook.ansible.support.Tasks;
 import dev.runbook.api.module.ModuleArguments;
 import dev.runbook.api.module.ModuleContext;
 import dev.runbook.api.module.ModuleReference;
@@ -27,13 +27,14 @@ public final class AuthorizedKeyModule extends StepModule<AuthorizedKeyStep.Para
     }
 
     private static boolean wouldReplaceLink(ModuleContext context) {
-    var given = context.givenArguments();
-    var home = context.host().getAccount(String.valueOf(given.get("user"))).home();
-    var path = context.host().resolvePath(String.valueOf(given.getOrDefault("path", home + "/.ssh/authorized_keys")));
-    return !Conversions.isSet(given, "follow") && Tasks.testHost(context, "readlink -- \"$1\"", path);
-}
+        var given = context.givenArguments();
+        var home = context.host().getAccount(String.valueOf(given.get("user"))).home();
+        var path =
+                context.host().resolvePath(String.valueOf(given.getOrDefault("path", home + "/.ssh/authorized_keys")));
+        return !Conversions.isSet(given, "follow") && Tasks.testHost(context, "readlink -- \"$1\"", path);
+    }
 
-@Override
+    @Override
     protected Optional<String> findDestination(AuthorizedKeyStep.Parameters parameters) {
         return Optional.of(parameters.path());
     }
@@ -42,6 +43,10 @@ public final class AuthorizedKeyModule extends StepModule<AuthorizedKeyStep.Para
     public ModuleReference reference() {
         return ModuleReference.EMPTY
                 .limits("key validate_certs", "a URL is refused. Read it with `uri` first")
-                .warnsIf(AuthorizedKeyModule::wouldReplaceLink, "follow", SharedNotes.DIFFERENT_FOLLOW, "set `follow: true`, or remove the link first");
+                .warnsIf(
+                        AuthorizedKeyModule::wouldReplaceLink,
+                        "follow",
+                        SharedNotes.DIFFERENT_FOLLOW,
+                        "set `follow: true`, or remove the link first");
     }
 }

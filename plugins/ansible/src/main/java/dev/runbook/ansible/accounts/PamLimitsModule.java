@@ -28,6 +28,8 @@ public final class PamLimitsModule extends StepModule<PamLimitsStep.Parameters> 
 
     @Override
     public ModuleReference reference() {
-        return ModuleReference.EMPTY.warnsIf(ModuleReference.Difference.REPORTED_ELSEWHERE, "backup", SharedNotes.DIFFERENT_BACKUP, "").returns("backup_file", ModuleReference.ON_DEMAND);
+        return ModuleReference.EMPTY
+                .warnsIf(ModuleReference.Difference.REPORTED_ELSEWHERE, "backup", SharedNotes.DIFFERENT_BACKUP, "")
+                .returns("backup_file", ModuleReference.ON_DEMAND);
     }
 }

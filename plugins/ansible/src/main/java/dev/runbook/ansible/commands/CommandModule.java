@@ -1,8 +1,8 @@
 package dev.runbook.ansible.commands;
 
-import dev.runbook.ansible.support.Tasks;
 import dev.runbook.ansible.support.ArgumentRules;
 import dev.runbook.ansible.support.SharedNotes;
+import dev.runbook.ansible.support.Tasks;
 import dev.runbook.api.module.AnsibleModule;
 import dev.runbook.api.module.ModuleCall;
 import dev.runbook.api.module.ModuleContext;
@@ -87,8 +87,12 @@ public final class CommandModule implements AnsibleModule<CommandArguments> {
     @Override
     public ModuleReference reference() {
         return Program.REFERENCE
-                .warnsIf(Tasks.has("strip_empty_ends", "(?i)false|no").and(ModuleContext::handlesFailure), "strip_empty_ends", "with `false`, a shell starts the command, so `rc` is 127 for a missing binary and above 128 "
-                                + "after a signal", "remove the argument if a task tests such a status")
+                .warnsIf(
+                        Tasks.has("strip_empty_ends", "(?i)false|no").and(ModuleContext::handlesFailure),
+                        "strip_empty_ends",
+                        "with `false`, a shell starts the command, so `rc` is 127 for a missing binary and above 128 "
+                                + "after a signal",
+                        "remove the argument if a task tests such a status")
                 .returns("rc stdout stdout_lines stderr stderr_lines", ModuleReference.ALWAYS)
                 .returns("cmd msg", ModuleReference.ALWAYS)
                 .lacks("start end delta", SharedNotes.MISSING_START);

@@ -1,9 +1,7 @@
 package dev.runbook.ansible.commands;
 
-import dev.runbook.api.module.ModuleReference;
-import dev.runbook.ansible.support.Tasks;
-import dev.runbook.api.module.ModuleSyntax;
 import dev.runbook.ansible.support.Script;
+import dev.runbook.ansible.support.Tasks;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.CommandOptions;
 import dev.runbook.api.action.Effect;
@@ -14,6 +12,8 @@ import dev.runbook.api.model.CommandText;
 import dev.runbook.api.model.SecretText;
 import dev.runbook.api.module.ModuleCall;
 import dev.runbook.api.module.ModuleContext;
+import dev.runbook.api.module.ModuleReference;
+import dev.runbook.api.module.ModuleSyntax;
 import dev.runbook.api.module.StepReport;
 import dev.runbook.engine.formats.text.CommandWrappers;
 import dev.runbook.engine.jinja.LazyMap;
@@ -45,15 +45,17 @@ record Program(CommandArguments arguments, ModuleContext context) {
             "stderr_lines",
             List.of());
 
-    private static final String SESSION_EDIT = ".*(>|\\btee |\\bsed .*-i).*/etc/(environment|login\\.defs|security/limits).*";
+    private static final String SESSION_EDIT =
+            ".*(>|\\btee |\\bsed .*-i).*/etc/(environment|login\\.defs|security/limits).*";
 
-/** The differences that {@code command} and {@code shell} share. */
-static final ModuleReference REFERENCE = ModuleReference.EMPTY.warnsIf(
-    Tasks.has(ModuleSyntax.FREE_FORM, SESSION_EDIT).or(Tasks.has("cmd", SESSION_EDIT)), "cmd",
-    "later tasks share the sudo session, so they do not get the limits, the umask or the environment that a command configures",
-    "edit the file with a file module, or add `meta: reset_connection`");
+    /** The differences that {@code command} and {@code shell} share. */
+    static final ModuleReference REFERENCE = ModuleReference.EMPTY.warnsIf(
+            Tasks.has(ModuleSyntax.FREE_FORM, SESSION_EDIT).or(Tasks.has("cmd", SESSION_EDIT)),
+            "cmd",
+            "later tasks share the sudo session, so they do not get the limits, the umask or the environment that a command configures",
+            "edit the file with a file module, or add `meta: reset_connection`");
 
-private static final Script PATH_CHECK = new Script(Program.class, "creates");
+    private static final Script PATH_CHECK = new Script(Program.class, "creates");
 
     /** The task variable with the undo of a command. Ansible ignores it like any other unused variable. */
     private static final String UNDO = "runbook_undo";

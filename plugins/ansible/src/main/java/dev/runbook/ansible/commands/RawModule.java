@@ -1,16 +1,16 @@
 package dev.runbook.ansible.commands;
 
-import java.util.Set;
-import dev.runbook.api.module.ModuleTrait;
 import dev.runbook.ansible.support.Tasks;
 import dev.runbook.api.module.AnsibleModule;
 import dev.runbook.api.module.ModuleCall;
 import dev.runbook.api.module.ModuleContext;
 import dev.runbook.api.module.ModuleReference;
 import dev.runbook.api.module.ModuleSyntax;
+import dev.runbook.api.module.ModuleTrait;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** The module {@code raw}. */
 public final class RawModule implements AnsibleModule<CommandArguments> {
@@ -35,15 +35,23 @@ public final class RawModule implements AnsibleModule<CommandArguments> {
     }
 
     @Override
-public Set<ModuleTrait> traits() { return Set.of(ModuleTrait.RUNS_PROGRAM); }
+    public Set<ModuleTrait> traits() {
+        return Set.of(ModuleTrait.RUNS_PROGRAM);
+    }
 
-@Override
+    @Override
     public ModuleSyntax syntax() {
         return ModuleSyntax.USUAL.withText(ModuleSyntax.Text.COMMAND_LINE);
     }
 
     @Override
     public ModuleReference reference() {
-        return ModuleReference.EMPTY.warnsIf(Tasks.reads("stdout", "stderr"), "stdout stderr", "the command has no terminal, so its two outputs stay apart, and have no carriage returns or trailing line breaks", "trim the output, or use `stdout_lines`").returns("rc stdout stdout_lines stderr stderr_lines", ModuleReference.ALWAYS);
+        return ModuleReference.EMPTY
+                .warnsIf(
+                        Tasks.reads("stdout", "stderr"),
+                        "stdout stderr",
+                        "the command has no terminal, so its two outputs stay apart, and have no carriage returns or trailing line breaks",
+                        "trim the output, or use `stdout_lines`")
+                .returns("rc stdout stdout_lines stderr stderr_lines", ModuleReference.ALWAYS);
     }
 }

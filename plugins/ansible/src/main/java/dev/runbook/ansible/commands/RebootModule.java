@@ -43,9 +43,18 @@ public final class RebootModule implements AnsibleModule<RebootModule.Arguments>
     @Override
     public ModuleReference reference() {
         return ModuleReference.EMPTY
-                .differsHarmlessly("msg search_paths", "has no effect, because systemd is asked to reboot", SharedNotes.NOT_ON_HOST)
-                .differsHarmlessly("boot_time_command", "has no effect, because the boot ID identifies a reboot", SharedNotes.FAILS_INSTEAD)
-                .differsHarmlessly("connect_timeout", "has no effect. The settings of the connection apply", SharedNotes.FAILS_INSTEAD)
+                .differsHarmlessly(
+                        "msg search_paths",
+                        "has no effect, because systemd is asked to reboot",
+                        SharedNotes.NOT_ON_HOST)
+                .differsHarmlessly(
+                        "boot_time_command",
+                        "has no effect, because the boot ID identifies a reboot",
+                        SharedNotes.FAILS_INSTEAD)
+                .differsHarmlessly(
+                        "connect_timeout",
+                        "has no effect. The settings of the connection apply",
+                        SharedNotes.FAILS_INSTEAD)
                 .differsHarmlessly("pre_reboot_delay", "is not rounded down to minutes", SharedNotes.WAITS_LONGER)
                 .differsHarmlessly("post_reboot_delay", "begins when the host is back", SharedNotes.WAITS_LONGER)
                 .returns("rebooted", ModuleReference.ALWAYS)

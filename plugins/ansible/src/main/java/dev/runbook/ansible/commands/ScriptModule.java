@@ -1,10 +1,8 @@
 package dev.runbook.ansible.commands;
 
-import java.util.Set;
-import dev.runbook.api.module.ModuleTrait;
-import dev.runbook.ansible.support.Tasks;
 import dev.runbook.ansible.support.ArgumentRules;
 import dev.runbook.ansible.support.Script;
+import dev.runbook.ansible.support.Tasks;
 import dev.runbook.api.model.SecretMasker;
 import dev.runbook.api.module.AnsibleModule;
 import dev.runbook.api.module.InvalidArgumentException;
@@ -12,9 +10,11 @@ import dev.runbook.api.module.ModuleCall;
 import dev.runbook.api.module.ModuleContext;
 import dev.runbook.api.module.ModuleReference;
 import dev.runbook.api.module.ModuleSyntax;
+import dev.runbook.api.module.ModuleTrait;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
@@ -31,9 +31,11 @@ public final class ScriptModule implements AnsibleModule<CommandArguments> {
     }
 
     @Override
-public Set<ModuleTrait> traits() { return Set.of(ModuleTrait.RUNS_PROGRAM); }
+    public Set<ModuleTrait> traits() {
+        return Set.of(ModuleTrait.RUNS_PROGRAM);
+    }
 
-@Override
+    @Override
     public ModuleSyntax syntax() {
         return ModuleSyntax.USUAL.withText(ModuleSyntax.Text.COMMAND_LINE);
     }
@@ -92,7 +94,12 @@ public Set<ModuleTrait> traits() { return Set.of(ModuleTrait.RUNS_PROGRAM); }
                 .refuses(
                         "decrypt",
                         "a file that Ansible Vault has encrypted is refused. Put the content into an encrypted variable")
-                .limits("cmd", "the script must be text").warnsIf(Tasks.reads("stdout", "stderr"), "stdout stderr", "the script has no terminal, so its two outputs stay apart, and have no carriage returns or trailing line breaks", "trim the output, or use `stdout_lines`")
+                .limits("cmd", "the script must be text")
+                .warnsIf(
+                        Tasks.reads("stdout", "stderr"),
+                        "stdout stderr",
+                        "the script has no terminal, so its two outputs stay apart, and have no carriage returns or trailing line breaks",
+                        "trim the output, or use `stdout_lines`")
                 .returns("rc stdout stdout_lines stderr stderr_lines", ModuleReference.ALWAYS);
     }
 }

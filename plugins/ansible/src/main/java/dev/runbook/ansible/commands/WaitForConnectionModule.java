@@ -41,10 +41,19 @@ public final class WaitForConnectionModule implements AnsibleModule<WaitForConne
     @Override
     public ModuleReference reference() {
         return ModuleReference.EMPTY
-                .differsHarmlessly("connect_timeout", "has no effect. The option `--connect-timeout` applies", SharedNotes.FAILS_INSTEAD)
-                .differsHarmlessly("sleep", "has no effect. The pause grows from 1 s to 10 s", "the task succeeds as soon as a login does")
-                .differsHarmlessly("timeout", "the task fails earlier if the host denies the login three times, because fail2ban would then "
-                                + "block the open session too", SharedNotes.FAILS_INSTEAD)
+                .differsHarmlessly(
+                        "connect_timeout",
+                        "has no effect. The option `--connect-timeout` applies",
+                        SharedNotes.FAILS_INSTEAD)
+                .differsHarmlessly(
+                        "sleep",
+                        "has no effect. The pause grows from 1 s to 10 s",
+                        "the task succeeds as soon as a login does")
+                .differsHarmlessly(
+                        "timeout",
+                        "the task fails earlier if the host denies the login three times, because fail2ban would then "
+                                + "block the open session too",
+                        SharedNotes.FAILS_INSTEAD)
                 .lacks("elapsed", SharedNotes.MISSING_START);
     }
 }

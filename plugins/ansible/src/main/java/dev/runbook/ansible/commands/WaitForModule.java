@@ -1,9 +1,9 @@
 package dev.runbook.ansible.commands;
 
-import dev.runbook.ansible.support.SharedNotes;
-import dev.runbook.ansible.support.Tasks;
 import dev.runbook.ansible.support.Conversions;
 import dev.runbook.ansible.support.Script;
+import dev.runbook.ansible.support.SharedNotes;
+import dev.runbook.ansible.support.Tasks;
 import dev.runbook.api.action.CommandOptions;
 import dev.runbook.api.action.PythonPattern;
 import dev.runbook.api.action.RunCommandAction;
@@ -119,9 +119,16 @@ public final class WaitForModule implements AnsibleModule<WaitForModule.Wait> {
     public ModuleReference reference() {
         return ModuleReference.EMPTY
                 .differsHarmlessly("port", "the host needs bash, or ss for `drained`", SharedNotes.FAILS_INSTEAD)
-                .warnsIf(Tasks.hasPythonSyntax("search_regex"), "search_regex", "the host's grep matches with PCRE, and a match in a file cannot span a NUL byte. A port gets two"
-                                + " connections for each attempt", "write the expression in the syntax that both share")
-                .differsHarmlessly("timeout", "the condition is checked at least once, even if `delay` is longer", "the task succeeds only if the condition holds")
+                .warnsIf(
+                        Tasks.hasPythonSyntax("search_regex"),
+                        "search_regex",
+                        "the host's grep matches with PCRE, and a match in a file cannot span a NUL byte. A port gets two"
+                                + " connections for each attempt",
+                        "write the expression in the syntax that both share")
+                .differsHarmlessly(
+                        "timeout",
+                        "the condition is checked at least once, even if `delay` is longer",
+                        "the task succeeds only if the condition holds")
                 .returns("elapsed path port search_regex", ModuleReference.ALWAYS)
                 .returns("match_groups match_groupdict", ModuleReference.ON_DEMAND);
     }

@@ -72,7 +72,10 @@ public final class CopyModule implements AnsibleModule<FileArguments<CopyFileSte
                 .warnsIf(ModuleReference.Difference.REPORTED_ELSEWHERE, "backup", SharedNotes.DIFFERENT_BACKUP, "")
                 .limits("follow", SharedNotes.DIFFERENT_FOLLOW_OF_COPY)
                 .limits("decrypt", SharedNotes.DIFFERENT_DECRYPT)
-                .differsHarmlessly("local_follow", "with `remote_src`, `true` fails at a link that does not lead to a regular file", SharedNotes.FAILS_INSTEAD)
+                .differsHarmlessly(
+                        "local_follow",
+                        "with `remote_src`, `true` fails at a link that does not lead to a regular file",
+                        SharedNotes.FAILS_INSTEAD)
                 .returns("dest", ModuleReference.ALWAYS)
                 .returns("uid gid owner group mode size state", ModuleReference.ON_DEMAND)
                 .returns("checksum md5sum backup_file", ModuleReference.ON_DEMAND)

@@ -1,9 +1,9 @@
 package dev.runbook.ansible.files;
 
-import dev.runbook.ansible.support.SharedNotes;
 import dev.runbook.ansible.support.ArgumentRules;
 import dev.runbook.ansible.support.Conversions;
 import dev.runbook.ansible.support.Script;
+import dev.runbook.ansible.support.SharedNotes;
 import dev.runbook.api.module.AnsibleModule;
 import dev.runbook.api.module.InvalidArgumentException;
 import dev.runbook.api.module.ModuleCall;
@@ -166,7 +166,12 @@ public final class FetchModule implements AnsibleModule<FetchModule.Arguments> {
     public ModuleReference reference() {
         return ModuleReference.EMPTY
                 .differsHarmlessly("validate_checksum", "every transfer is verified", SharedNotes.FAILS_INSTEAD)
-                .warnsIf(_ -> true, "dest", "a new copy is readable only by its owner", "if other users need the copy, set its mode with `file` on localhost").differsHarmlessly("dest", "a rollback does not restore an earlier copy", "Ansible has no rollback")
+                .warnsIf(
+                        _ -> true,
+                        "dest",
+                        "a new copy is readable only by its owner",
+                        "if other users need the copy, set its mode with `file` on localhost")
+                .differsHarmlessly("dest", "a rollback does not restore an earlier copy", "Ansible has no rollback")
                 .returns("dest", ModuleReference.ALWAYS)
                 .returns("checksum remote_checksum md5sum", ModuleReference.ON_DEMAND);
     }

@@ -1,7 +1,5 @@
 package dev.runbook.ansible.files;
 
-import dev.runbook.system.BackupStep;
-import java.util.Optional;
 import dev.runbook.ansible.support.Conversions;
 import dev.runbook.api.module.ModuleArguments;
 import dev.runbook.api.module.ModuleCall;
@@ -10,8 +8,10 @@ import dev.runbook.api.module.StepReport;
 import dev.runbook.api.module.TaskFailedException;
 import dev.runbook.api.step.StepType;
 import dev.runbook.engine.jinja.Values;
+import dev.runbook.system.BackupStep;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
@@ -78,7 +78,9 @@ public record FileArguments<P extends Record>(P step, FileRequest request) {
     }
 
     ModuleCall.Step toStep(StepType<P> type, StepReport report) {
-        return ModuleCall.step(request.wantsBackup() ? new BackupStep<>(type, Optional.empty()) : type, step).writingTo(request.path()).reporting(report);
+        return ModuleCall.step(request.wantsBackup() ? new BackupStep<>(type, Optional.empty()) : type, step)
+                .writingTo(request.path())
+                .reporting(report);
     }
 
     /** Returns the call of a step that only changes paths, and so can run for another user than root. */

@@ -1,9 +1,9 @@
 package dev.runbook.ansible.files;
 
-import dev.runbook.ansible.support.Tasks;
 import dev.runbook.ansible.support.ArgumentRules;
 import dev.runbook.ansible.support.Conversions;
 import dev.runbook.ansible.support.SharedNotes;
+import dev.runbook.ansible.support.Tasks;
 import dev.runbook.api.action.PathAction;
 import dev.runbook.api.module.AnsibleModule;
 import dev.runbook.api.module.ModuleArguments;
@@ -169,10 +169,24 @@ public final class FileModule implements AnsibleModule<FileArguments<FileStep.Pa
         return ModuleReference.EMPTY
                 .refuses("attributes attr", SharedNotes.REFUSED_ATTRIBUTES)
                 .differsHarmlessly("unsafe_writes", SharedNotes.DIFFERENT_UNSAFE_WRITES, SharedNotes.FAILS_INSTEAD)
-                .limits("access_time modification_time", "a time is refused together with `recurse`, and for a symbolic link itself")
-                .warnsIf(Tasks.enables("recurse").and(context -> !context.givenArguments().containsKey("follow") && Tasks.testPath(context, "find -H \"$1\" -mindepth 1 -type l -print -quit", "path", "dest", "name")), "follow", "`recurse` never follows the links in a directory, whose owner could direct the change to any "
-                                + "file, and refuses them with an explicit `true`", "set `follow: false`, and change the targets of the links in another task")
-                .differsHarmlessly("force", "does not replace an empty directory with a link", SharedNotes.FAILS_INSTEAD)
+                .limits(
+                        "access_time modification_time",
+                        "a time is refused together with `recurse`, and for a symbolic link itself")
+                .warnsIf(
+                        Tasks.enables("recurse")
+                                .and(context -> !context.givenArguments().containsKey("follow")
+                                        && Tasks.testPath(
+                                                context,
+                                                "find -H \"$1\" -mindepth 1 -type l -print -quit",
+                                                "path",
+                                                "dest",
+                                                "name")),
+                        "follow",
+                        "`recurse` never follows the links in a directory, whose owner could direct the change to any "
+                                + "file, and refuses them with an explicit `true`",
+                        "set `follow: false`, and change the targets of the links in another task")
+                .differsHarmlessly(
+                        "force", "does not replace an empty directory with a link", SharedNotes.FAILS_INSTEAD)
                 .limits("state", "`hard` needs `src`, even if the path already has several names")
                 .returns("dest", ModuleReference.ALWAYS)
                 .returns("uid gid owner group mode size state", ModuleReference.ON_DEMAND)

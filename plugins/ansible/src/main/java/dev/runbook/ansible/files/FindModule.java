@@ -1,8 +1,8 @@
 package dev.runbook.ansible.files;
 
-import dev.runbook.ansible.support.Tasks;
 import dev.runbook.ansible.support.Conversions;
 import dev.runbook.ansible.support.Script;
+import dev.runbook.ansible.support.Tasks;
 import dev.runbook.api.action.PythonPattern;
 import dev.runbook.api.model.FileMode;
 import dev.runbook.api.module.AnsibleModule;
@@ -181,9 +181,17 @@ public final class FindModule implements AnsibleModule<FindModule.Search> {
                         "follow",
                         "find(1) would report the targets of links, but Ansible reports the links. Add the linked "
                                 + "directories to `paths`")
-                .warnsIf(Tasks.hasPythonSyntax("contains").or(Tasks.has("encoding", "(?i)(?!utf-?8$).*")), "contains encoding", "the host's grep matches the content with PCRE. A file that cannot be decoded does not end the "
-                                + "search, and is reported only if `encoding` is set", "write the expression in the syntax that both share, and search files in UTF-8")
-                .warnsIf(Tasks.has("limit", ".*").and(Tasks.reads("examined")), "limit", "`examined` counts all paths", "use `matched`")
+                .warnsIf(
+                        Tasks.hasPythonSyntax("contains").or(Tasks.has("encoding", "(?i)(?!utf-?8$).*")),
+                        "contains encoding",
+                        "the host's grep matches the content with PCRE. A file that cannot be decoded does not end the "
+                                + "search, and is reported only if `encoding` is set",
+                        "write the expression in the syntax that both share, and search files in UTF-8")
+                .warnsIf(
+                        Tasks.has("limit", ".*").and(Tasks.reads("examined")),
+                        "limit",
+                        "`examined` counts all paths",
+                        "use `matched`")
                 .returns("files matched examined skipped_paths msg", ModuleReference.ALWAYS);
     }
 

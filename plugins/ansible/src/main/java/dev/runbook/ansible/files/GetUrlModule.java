@@ -26,7 +26,7 @@ public final class GetUrlModule implements AnsibleModule<FileArguments<GetUrlSte
                 .ignore("timeout", "backup", "tmp_dest")
                 .ignoreIf("use_proxy", "true", "yes");
         BasicAuthentication.addHeader(context);
-Conversions.resolvePaths(context, "dest");
+        Conversions.resolvePaths(context, "dest");
         return FileArguments.bind(context, STEP);
     }
 
@@ -57,7 +57,6 @@ Conversions.resolvePaths(context, "dest");
     public ModuleReference reference() {
         return BasicAuthentication.REFERENCE
                 .refuses("attributes attr", SharedNotes.REFUSED_ATTRIBUTES)
-                
                 .refuses("http_agent", SharedNotes.REFUSED_HTTP_AGENT)
                 .refuses("ciphers decompress unredirected_headers", SharedNotes.REFUSED_CIPHERS)
                 .refuses(
@@ -66,9 +65,19 @@ Conversions.resolvePaths(context, "dest");
                 .refuses("use_proxy", "curl takes its proxy from the environment. Set no_proxy in `environment`")
                 .differsHarmlessly("unsafe_writes", SharedNotes.DIFFERENT_UNSAFE_WRITES, SharedNotes.FAILS_INSTEAD)
                 .warnsIf(ModuleReference.Difference.REPORTED_ELSEWHERE, "backup", SharedNotes.DIFFERENT_BACKUP, "")
-                .differsHarmlessly("timeout", "has no effect. A download ends after 30 s without a connection or 60 s without progress", SharedNotes.FAILS_INSTEAD)
-                .differsHarmlessly("tmp_dest", "has no effect, because the download goes to the run's directory", SharedNotes.NOT_ON_HOST)
-                .differsHarmlessly("checksum", "a list of checksums is read without the credentials and the headers", SharedNotes.FAILS_INSTEAD).returns("dest", ModuleReference.ALWAYS)
+                .differsHarmlessly(
+                        "timeout",
+                        "has no effect. A download ends after 30 s without a connection or 60 s without progress",
+                        SharedNotes.FAILS_INSTEAD)
+                .differsHarmlessly(
+                        "tmp_dest",
+                        "has no effect, because the download goes to the run's directory",
+                        SharedNotes.NOT_ON_HOST)
+                .differsHarmlessly(
+                        "checksum",
+                        "a list of checksums is read without the credentials and the headers",
+                        SharedNotes.FAILS_INSTEAD)
+                .returns("dest", ModuleReference.ALWAYS)
                 .returns("uid gid owner group mode size state", ModuleReference.ON_DEMAND)
                 .returns("url", ModuleReference.ALWAYS)
                 .returns("checksum_src md5sum backup_file", ModuleReference.ON_DEMAND)

@@ -1,9 +1,9 @@
 package dev.runbook.ansible.files;
 
-import dev.runbook.ansible.support.Tasks;
 import dev.runbook.ansible.support.Conversions;
 import dev.runbook.ansible.support.ModuleReport;
 import dev.runbook.ansible.support.SharedNotes;
+import dev.runbook.ansible.support.Tasks;
 import dev.runbook.api.module.AnsibleModule;
 import dev.runbook.api.module.ModuleCall;
 import dev.runbook.api.module.ModuleContext;
@@ -37,7 +37,8 @@ public final class IniFileModule implements AnsibleModule<FileArguments<IniFileS
     public ModuleCall call(FileArguments<IniFileStep.Parameters> arguments, ModuleContext context) {
         return arguments.toStepOfAnyUser(
                 STEP,
-                new ModuleReport(context, "backup_file").with("path", arguments.request().path()));
+                new ModuleReport(context, "backup_file")
+                        .with("path", arguments.request().path()));
     }
 
     @Override
@@ -47,8 +48,15 @@ public final class IniFileModule implements AnsibleModule<FileArguments<IniFileS
                         "section_has_values",
                         "the edit identifies a section only by its name, so it cannot choose among sections with the same"
                                 + " name. Use `blockinfile` or `template`")
-                .warnsIf(Tasks.enables("follow").negate().and(context -> Tasks.testPath(context, "readlink -- \"$1\"", "path", "dest")), "follow", SharedNotes.DIFFERENT_FOLLOW, "set `follow: true`, or remove the link first")
+                .warnsIf(
+                        Tasks.enables("follow")
+                                .negate()
+                                .and(context -> Tasks.testPath(context, "readlink -- \"$1\"", "path", "dest")),
+                        "follow",
+                        SharedNotes.DIFFERENT_FOLLOW,
+                        "set `follow: true`, or remove the link first")
                 .warnsIf(ModuleReference.Difference.REPORTED_ELSEWHERE, "backup", SharedNotes.DIFFERENT_BACKUP, "")
-                .returns("path", ModuleReference.ALWAYS).returns("backup_file", ModuleReference.ON_DEMAND);
+                .returns("path", ModuleReference.ALWAYS)
+                .returns("backup_file", ModuleReference.ON_DEMAND);
     }
 }

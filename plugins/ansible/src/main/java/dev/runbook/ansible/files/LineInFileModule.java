@@ -105,7 +105,9 @@ public final class LineInFileModule implements AnsibleModule<FileArguments<LineI
                 .differsHarmlessly("unsafe_writes", SharedNotes.DIFFERENT_UNSAFE_WRITES, SharedNotes.FAILS_INSTEAD)
                 .warnsIf(ModuleReference.Difference.REPORTED_ELSEWHERE, "backup", SharedNotes.DIFFERENT_BACKUP, "")
                 .limits("encoding", SharedNotes.DIFFERENT_ENCODING)
-                .limits("regexp search_string", "an empty value is refused with `state: absent`, where it would remove every line")
+                .limits(
+                        "regexp search_string",
+                        "an empty value is refused with `state: absent`, where it would remove every line")
                 .returns("diff", SharedNotes.SUPPLIED_DIFF)
                 .returns("rc", SharedNotes.SUPPLIED_RC)
                 .returns("msg backup found", ModuleReference.ON_DEMAND);

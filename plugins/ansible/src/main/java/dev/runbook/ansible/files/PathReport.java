@@ -2,10 +2,7 @@ package dev.runbook.ansible.files;
 
 import dev.runbook.ansible.support.ModuleReport;
 import dev.runbook.ansible.support.Script;
-import dev.runbook.api.module.ModuleCall;
 import dev.runbook.api.module.ModuleContext;
-import dev.runbook.system.CopyFileStep;
-import dev.runbook.system.FileStep;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -20,8 +17,6 @@ class PathReport extends ModuleReport {
     static final String STATUS_FIELDS = "uid gid owner group mode size state";
     static final Script WRITTEN = new Script(PathReport.class, "written");
 
-    
-
     final FileRequest request;
 
     /** The output of written.sh before the step, if a field needs it. */
@@ -29,7 +24,6 @@ class PathReport extends ModuleReport {
 
     Optional<PathInspector.Snapshot> snapshot = Optional.empty();
 
-    
     private Optional<Object> diff = Optional.empty();
     private boolean isDiffKnown;
 
@@ -107,18 +101,21 @@ class PathReport extends ModuleReport {
     }
 
     @Override
-    public void prepare() { if (!context.host().isUpToDate()) { return; }
+    public void prepare() {
+        if (!context.host().isUpToDate()) {
+            return;
+        }
         before = readState();
         if (observed.contains("diff") || needsEarlierText()) {
             snapshot = Optional.of(createInspector().takeSnapshot(needsEarlierText()));
         }
-        }
+    }
 
     @Override
     protected Map<String, Object> observe() {
         var after = readState();
         var fields = toFields(after, "uid|gid|size");
-        
+
         describe(after, fields);
         if (after.isEmpty()) {
             // Nothing is concluded if the host has not answered.

@@ -59,7 +59,9 @@ public final class TemplateModule implements AnsibleModule<FileArguments<Templat
                 .differsHarmlessly("unsafe_writes", SharedNotes.DIFFERENT_UNSAFE_WRITES, SharedNotes.FAILS_INSTEAD)
                 .warnsIf(ModuleReference.Difference.REPORTED_ELSEWHERE, "backup", SharedNotes.DIFFERENT_BACKUP, "")
                 .limits("follow", SharedNotes.DIFFERENT_FOLLOW_OF_COPY)
-                .limits("output_encoding", "only UTF-8, ASCII, ISO 8859 and Windows-125x are accepted, because Python and Java differ in "
+                .limits(
+                        "output_encoding",
+                        "only UTF-8, ASCII, ISO 8859 and Windows-125x are accepted, because Python and Java differ in "
                                 + "others. A file with a secret must be in UTF-8")
                 .returns("dest", ModuleReference.ALWAYS)
                 .returns("uid gid owner group mode size state", ModuleReference.ON_DEMAND)

@@ -47,12 +47,12 @@ class TransferReport extends PathReport {
     }
 
     /** The field {@code dest} depends on whether the destination is a directory, which a later task may move. */
-@Override
-public boolean readsHost() {
-    return super.readsHost() || (fileName.isPresent() && context.usesResultField("dest"));
-}
+    @Override
+    public boolean readsHost() {
+        return super.readsHost() || (fileName.isPresent() && context.usesResultField("dest"));
+    }
 
-@Override
+    @Override
     public void addFields(Ending ending, Map<Object, Object> result) {
         if (!ending.hasFailed() && context.keywords().registersResult()) {
             constants.put("dest", subject());

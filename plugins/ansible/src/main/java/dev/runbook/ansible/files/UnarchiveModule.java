@@ -1,10 +1,10 @@
 package dev.runbook.ansible.files;
 
-import dev.runbook.ansible.support.Tasks;
 import dev.runbook.ansible.support.ArgumentRules;
 import dev.runbook.ansible.support.Conversions;
 import dev.runbook.ansible.support.Script;
 import dev.runbook.ansible.support.SharedNotes;
+import dev.runbook.ansible.support.Tasks;
 import dev.runbook.api.action.ExtractionOptions;
 import dev.runbook.api.model.CommandText;
 import dev.runbook.api.module.AnsibleModule;
@@ -68,7 +68,11 @@ public final class UnarchiveModule implements AnsibleModule<FileArguments<Unarch
                 .refuses("attributes attr", SharedNotes.REFUSED_ATTRIBUTES)
                 .differsHarmlessly("unsafe_writes", SharedNotes.DIFFERENT_UNSAFE_WRITES, SharedNotes.FAILS_INSTEAD)
                 .limits("decrypt", SharedNotes.DIFFERENT_DECRYPT)
-                .warnsIf(Tasks.enables("keep_newer"), "keep_newer", "a file that is kept counts as a change only if it gets another owner or mode", "set `changed_when: true` if a handler must run in any case")
+                .warnsIf(
+                        Tasks.enables("keep_newer"),
+                        "keep_newer",
+                        "a file that is kept counts as a change only if it gets another owner or mode",
+                        "set `changed_when: true` if a handler must run in any case")
                 .differsHarmlessly("io_buffer_size", "has no effect", SharedNotes.NOT_ON_HOST)
                 .returns("dest", ModuleReference.ALWAYS)
                 .returns("uid gid owner group mode size state", ModuleReference.ON_DEMAND)

@@ -1,10 +1,8 @@
 package dev.runbook.ansible.files;
 
-import java.util.ArrayList;
-import java.time.Duration;
-import dev.runbook.ansible.support.Tasks;
 import dev.runbook.ansible.support.Conversions;
 import dev.runbook.ansible.support.SharedNotes;
+import dev.runbook.ansible.support.Tasks;
 import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.facts.Facts;
 import dev.runbook.api.model.CommandResult;
@@ -22,6 +20,8 @@ import dev.runbook.engine.jinja.JinjaException;
 import dev.runbook.engine.jinja.Values;
 import dev.runbook.system.GetUrlStep;
 import dev.runbook.system.UriStep;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -65,10 +65,10 @@ public final class UriModule implements AnsibleModule<UriStep.Parameters> {
         if ("json".equals(arguments.values().get("body_format"))) {
             Conversions.encodeAsJson(context, "body");
         } else if (arguments.values().containsKey("body")) {
-// This is the default of Python's HTTP client.
-BasicAuthentication.putHeader(arguments, "Content-Type", "application/x-www-form-urlencoded");
-}
-BasicAuthentication.addHeader(context);
+            // This is the default of Python's HTTP client.
+            BasicAuthentication.putHeader(arguments, "Content-Type", "application/x-www-form-urlencoded");
+        }
+        BasicAuthentication.addHeader(context);
         arguments
                 .ignoreIf("body_format", "json", "raw")
                 .ignore("return_content", "timeout")
@@ -95,8 +95,9 @@ BasicAuthentication.addHeader(context);
                     "`environment` on a request of " + user.get() + " in a run that has root's privileges",
                     "remove the variables that do not select a proxy, or run curl with `command`");
         }
-        var seconds = String.valueOf(context.givenArguments().get("timeout")).replaceFirst("(?s)^(?:([1-9]\\d{0,5})|.*)$", "$1");
-// The step consists of one request, which needs no facts.
+        var seconds = String.valueOf(context.givenArguments().get("timeout"))
+                .replaceFirst("(?s)^(?:([1-9]\\d{0,5})|.*)$", "$1");
+        // The step consists of one request, which needs no facts.
         var host = context.hostName();
         var planning = new StepContext(
                 host,
@@ -108,16 +109,25 @@ BasicAuthentication.addHeader(context);
                 _ -> Optional.empty(),
                 Set.of(),
                 Set.of(),
-                Optional.of(context.keywords().timeout().orElse(Duration.ofSeconds(seconds.isEmpty() ? 30 : 30 + 2 * Long.parseLong(seconds))))); var action = (RunCommandAction) ((StepPlan.PlannedActions) STEP.plan(parameters, planning))
+                Optional.of(context.keywords()
+                        .timeout()
+                        .orElse(Duration.ofSeconds(seconds.isEmpty() ? 30 : 30 + 2 * Long.parseLong(seconds)))));
+        var action = (RunCommandAction) ((StepPlan.PlannedActions) STEP.plan(parameters, planning))
                 .actions()
                 .getFirst();
         if (!seconds.isEmpty()) {
-// As in Ansible, the argument limits the time without progress.
-var argv = new ArrayList<>(action.argv());
-argv.addAll(List.of("--connect-timeout", seconds, "--speed-limit", "1", "--speed-time", seconds));
-action = new RunCommandAction(argv, action.workingDirectory(), action.deadline(), action.effect(), action.description(), action.options());
-}
-return new ModuleCall.Command(action, ModuleCall.Purpose.REQUEST, UriModule::describeResponse)
+            // As in Ansible, the argument limits the time without progress.
+            var argv = new ArrayList<>(action.argv());
+            argv.addAll(List.of("--connect-timeout", seconds, "--speed-limit", "1", "--speed-time", seconds));
+            action = new RunCommandAction(
+                    argv,
+                    action.workingDirectory(),
+                    action.deadline(),
+                    action.effect(),
+                    action.description(),
+                    action.options());
+        }
+        return new ModuleCall.Command(action, ModuleCall.Purpose.REQUEST, UriModule::describeResponse)
                 .returningOnly("status", "content");
     }
 
@@ -159,7 +169,6 @@ return new ModuleCall.Command(action, ModuleCall.Purpose.REQUEST, UriModule::des
     @Override
     public ModuleReference reference() {
         return BasicAuthentication.REFERENCE
-                
                 .refuses("http_agent", SharedNotes.REFUSED_HTTP_AGENT)
                 .refuses("ciphers decompress unredirected_headers", SharedNotes.REFUSED_CIPHERS)
                 .limits("dest", "only for a GET request. The task then has the arguments and the result of `get_url`")
@@ -172,9 +181,11 @@ return new ModuleCall.Command(action, ModuleCall.Purpose.REQUEST, UriModule::des
                         "body_format",
                         "only `json` and `raw` are accepted, because a secret is inserted into the body after the form "
                                 + "would have been encoded. Encode the body with a filter, and set Content-Type in `headers`")
-                
-                .warnsIf(Tasks.enables("return_content").negate().and(Tasks.reads("content")), "return_content", "the content is always returned", "set `return_content: true`")
-                
+                .warnsIf(
+                        Tasks.enables("return_content").negate().and(Tasks.reads("content")),
+                        "return_content",
+                        "the content is always returned",
+                        "set `return_content: true`")
                 .returns("status content json", ModuleReference.ALWAYS)
                 .lacks("msg", SharedNotes.MISSING_MSG)
                 .lacks("cookies cookies_string redirected url", "the headers of a response are not recorded")

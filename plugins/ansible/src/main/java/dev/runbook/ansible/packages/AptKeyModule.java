@@ -21,7 +21,10 @@ public final class AptKeyModule extends StepModule<AptKeyStep.Parameters> {
     @Override
     public ModuleReference reference() {
         return ModuleReference.EMPTY
-                .differsHarmlessly("keyring", "on a host without apt-key, the default is /etc/apt/trusted.gpg.d/runbook.gpg", "Ansible fails on such a host")
+                .differsHarmlessly(
+                        "keyring",
+                        "on a host without apt-key, the default is /etc/apt/trusted.gpg.d/runbook.gpg",
+                        "Ansible fails on such a host")
                 .lacks(
                         "after before fp id key_id short_id",
                         "the step does not report the keys. Run `gpg --show-keys` with `command`");

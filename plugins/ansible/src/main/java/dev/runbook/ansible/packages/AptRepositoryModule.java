@@ -1,13 +1,10 @@
 package dev.runbook.ansible.packages;
 
-import java.time.Duration;
-import dev.runbook.system.PackageStep;
-import dev.runbook.ansible.support.Tasks;
-import dev.runbook.system.ListUpdateStep;
 import dev.runbook.ansible.support.ModuleReport;
 import dev.runbook.ansible.support.Script;
 import dev.runbook.ansible.support.SharedNotes;
 import dev.runbook.ansible.support.StepModule;
+import dev.runbook.ansible.support.Tasks;
 import dev.runbook.api.module.ModuleArguments;
 import dev.runbook.api.module.ModuleCall;
 import dev.runbook.api.module.ModuleContext;
@@ -15,6 +12,9 @@ import dev.runbook.api.module.ModuleHost;
 import dev.runbook.api.module.ModuleReference;
 import dev.runbook.api.module.StepReport;
 import dev.runbook.system.LineInFileStep;
+import dev.runbook.system.ListUpdateStep;
+import dev.runbook.system.PackageStep;
+import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -26,7 +26,7 @@ public final class AptRepositoryModule extends StepModule<LineInFileStep.Paramet
 
     private static final SourceListsStep LISTS = new SourceListsStep();
 
-public AptRepositoryModule() {
+    public AptRepositoryModule() {
         super(new LineInFileStep(), "apt_repository");
     }
 
@@ -47,44 +47,48 @@ public AptRepositoryModule() {
                 .ignore("update_cache_retries", "update_cache_retry_max_delay")
                 .put("path", "/etc/apt/sources.list.d/" + name + ".list")
                 .put("line", line)
-                .put("create", true)
-                ;
+                .put("create", true);
         if (!"absent".equals(arguments.values().get("state"))) {
             arguments.values().putIfAbsent("mode", "0644");
         }
     }
 
     private static String normalize(String source) {
-    return source.replaceFirst("#.*", "").strip().replaceAll("\\s+", " ");
-}
+        return source.replaceFirst("#.*", "").strip().replaceAll("\\s+", " ");
+    }
 
-/** Returns the output of sources.sh, or empty if the search would put a secret into the arguments of a command. */
-private static Optional<String> findMatches(ModuleContext context) {
-    if (!(context.givenArguments().get("repo") instanceof String source) || context.isPrivate()) {
-        return Optional.empty();
+    /** Returns the output of sources.sh, or empty if the search would put a secret into the arguments of a command. */
+    private static Optional<String> findMatches(ModuleContext context) {
+        if (!(context.givenArguments().get("repo") instanceof String source) || context.isPrivate()) {
+            return Optional.empty();
+        }
+        return Optional.of(context.host()
+                .inspect(
+                        "the lists of apt that have the repository",
+                        ModuleHost.createScript(SCRIPT.text(), SCRIPT.name(), normalize(source), "/etc/apt")));
     }
-    return Optional.of(context.host().inspect("the lists of apt that have the repository", ModuleHost.createScript(SCRIPT.text(), SCRIPT.name(), normalize(source), "/etc/apt")));
-}
 
-@Override
-public ModuleCall call(LineInFileStep.Parameters parameters, ModuleContext context) {
-    var matches = findMatches(context).orElse("");
-    boolean isPresent = parameters.state() == LineInFileStep.State.PRESENT;
-    var step = (ModuleCall.Step) super.call(parameters, context);
-    boolean changes = isPresent;
-    if (!matches.isBlank()) {
-        var edits = SourceListsStep.Parameters.of(parameters.line().orElseThrow().toString(), isPresent, matches);
-        changes = !edits.paths().isEmpty();
-        step = ModuleCall.step(LISTS, edits).reporting(step.report()).writingTo("/etc/apt");
+    @Override
+    public ModuleCall call(LineInFileStep.Parameters parameters, ModuleContext context) {
+        var matches = findMatches(context).orElse("");
+        boolean isPresent = parameters.state() == LineInFileStep.State.PRESENT;
+        var step = (ModuleCall.Step) super.call(parameters, context);
+        boolean changes = isPresent;
+        if (!matches.isBlank()) {
+            var edits = SourceListsStep.Parameters.of(
+                    parameters.line().orElseThrow().toString(), isPresent, matches);
+            changes = !edits.paths().isEmpty();
+            step = ModuleCall.step(LISTS, edits).reporting(step.report()).writingTo("/etc/apt");
+        }
+        var given = context.givenArguments();
+        var updates = given.getOrDefault("update_cache", given.getOrDefault("update-cache", true));
+        if (!changes || !ModuleArguments.parseBoolean(updates).orElse(true)) {
+            return step;
+        }
+        context.arguments().flags().add(PackageModule.LISTS_UPDATED + 0);
+        return step.plannedBy(
+                new ListUpdateStep<>(step.type(), PackageStep.Manager.APT, Duration.ZERO, ListUpdateStep.Timing.LAST));
     }
-    var given = context.givenArguments();
-    var updates = given.getOrDefault("update_cache", given.getOrDefault("update-cache", true));
-    if (!changes || !ModuleArguments.parseBoolean(updates).orElse(true)) {
-        return step;
-    }
-    context.arguments().flags().add(PackageModule.LISTS_UPDATED + 0);
-    return step.plannedBy(new ListUpdateStep<>(step.type(), PackageStep.Manager.APT, Duration.ZERO, ListUpdateStep.Timing.LAST));
-}
 
     @Override
     protected Optional<String> findDestination(LineInFileStep.Parameters parameters) {
@@ -102,11 +106,36 @@ public ModuleCall call(LineInFileStep.Parameters parameters, ModuleContext conte
     @Override
     public ModuleReference reference() {
         return ModuleReference.EMPTY
-                .limits("repo codename validate_certs", "a PPA is refused, because its key would come from Launchpad without a review. Use "
+                .limits(
+                        "repo codename validate_certs",
+                        "a PPA is refused, because its key would come from Launchpad without a review. Use "
                                 + "`deb822_repository` with the URL and the key")
-                .differsHarmlessly("update_cache_retries update_cache_retry_max_delay", "has no effect. Use `retries`", SharedNotes.FAILS_INSTEAD)
-                .warnsIf(Tasks.has("state", "absent").and(context -> !findMatches(context).orElse("").isBlank() || !context.host().isUpToDate()), "state", "a list stays as an empty file after its last source is removed", "remove the file with `file`").warnsIf(context -> findMatches(context).isEmpty(), "repo", "with a private value, only the file that `filename` or the address names is searched", "check that no other list has the source")
-                .warnsIf(context -> context.handlesFailure() && Tasks.has("state", "absent").or(Tasks.has("update_cache", "false|no")).negate().test(context), "update_cache", "if the update of the lists fails, the new source stays, where Ansible would remove it", "remove the source after a failure, with `state: absent`").differsHarmlessly("install_python_apt", "has no effect", "hosts need no Python")
+                .differsHarmlessly(
+                        "update_cache_retries update_cache_retry_max_delay",
+                        "has no effect. Use `retries`",
+                        SharedNotes.FAILS_INSTEAD)
+                .warnsIf(
+                        Tasks.has("state", "absent")
+                                .and(context -> !findMatches(context).orElse("").isBlank()
+                                        || !context.host().isUpToDate()),
+                        "state",
+                        "a list stays as an empty file after its last source is removed",
+                        "remove the file with `file`")
+                .warnsIf(
+                        context -> findMatches(context).isEmpty(),
+                        "repo",
+                        "with a private value, only the file that `filename` or the address names is searched",
+                        "check that no other list has the source")
+                .warnsIf(
+                        context -> context.handlesFailure()
+                                && Tasks.has("state", "absent")
+                                        .or(Tasks.has("update_cache", "false|no"))
+                                        .negate()
+                                        .test(context),
+                        "update_cache",
+                        "if the update of the lists fails, the new source stays, where Ansible would remove it",
+                        "remove the source after a failure, with `state: absent`")
+                .differsHarmlessly("install_python_apt", "has no effect", "hosts need no Python")
                 .returns("repo state", ModuleReference.ALWAYS)
                 .lacks(
                         "sources_added sources_removed",

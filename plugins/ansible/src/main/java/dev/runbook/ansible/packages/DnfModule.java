@@ -25,7 +25,10 @@ public final class DnfModule extends PackageModule {
                         "download_only download_dir list install_repoquery",
                         "the step records only changes of installed packages, so it has no undo for a download and no "
                                 + "result for a query. Use `command` or `package_facts`")
-                .refusesIf(Tasks.enables("autoremove"), "autoremove", "the step for dnf changes only the packages that it names and their dependencies")
+                .refusesIf(
+                        Tasks.enables("autoremove"),
+                        "autoremove",
+                        "the step for dnf changes only the packages that it names and their dependencies")
                 .limits("name", "groups, URLs and `*` are refused, because the plan looks up each name as one package")
                 .differsHarmlessly("lock_timeout use_backend", "has no effect", SharedNotes.FAILS_INSTEAD);
     }

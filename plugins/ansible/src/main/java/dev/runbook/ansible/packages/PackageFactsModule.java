@@ -1,7 +1,7 @@
 package dev.runbook.ansible.packages;
 
-import dev.runbook.ansible.support.Tasks;
 import dev.runbook.ansible.support.Script;
+import dev.runbook.ansible.support.Tasks;
 import dev.runbook.api.module.AnsibleModule;
 import dev.runbook.api.module.ModuleCall;
 import dev.runbook.api.module.ModuleContext;
@@ -38,7 +38,12 @@ public final class PackageFactsModule implements AnsibleModule<PackageFactsModul
     @Override
     public ModuleReference reference() {
         return ModuleReference.EMPTY
-                .warnsIf(Tasks.has("manager", "(?!\\[?(auto|apt|rpm|dnf5?|yum)]?$).*").or(Tasks.has("strategy", "all")), "manager strategy", "has no effect. dpkg is queried if it has a database, and otherwise rpm", "query other package managers with `command`")
+                .warnsIf(
+                        Tasks.has("manager", "(?!\\[?(auto|apt|rpm|dnf5?|yum)]?$).*")
+                                .or(Tasks.has("strategy", "all")),
+                        "manager strategy",
+                        "has no effect. dpkg is queried if it has a database, and otherwise rpm",
+                        "query other package managers with `command`")
                 .returns("ansible_facts", ModuleReference.ALWAYS);
     }
 }

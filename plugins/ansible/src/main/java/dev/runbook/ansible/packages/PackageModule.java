@@ -1,40 +1,59 @@
 package dev.runbook.ansible.packages;
 
-import java.util.Comparator;
-import java.util.Collections;
-import java.time.Duration;
-import java.util.Set;
+import dev.runbook.ansible.support.StepModule;
+import dev.runbook.ansible.support.Tasks;
+import dev.runbook.api.module.ModuleArguments;
+import dev.runbook.api.module.ModuleCall;
+import dev.runbook.api.module.ModuleContext;
 import dev.runbook.api.module.ModuleReference;
 import dev.runbook.api.module.ModuleSyntax;
-import dev.runbook.system.PackageTaskStep;
-import dev.runbook.api.module.ModuleCall;
-import dev.runbook.ansible.support.Tasks;
-import dev.runbook.system.ListUpdateStep;
-import dev.runbook.ansible.support.StepModule;
-import dev.runbook.api.module.ModuleArguments;
-import dev.runbook.api.module.ModuleContext;
 import dev.runbook.api.module.StepReport;
 import dev.runbook.api.step.RawStepParameter;
+import dev.runbook.system.ListUpdateStep;
 import dev.runbook.system.PackageStep;
+import dev.runbook.system.PackageTaskStep;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** The module {@code package}, and the arguments that the modules of the single package managers share with it. */
 public class PackageModule extends StepModule<PackageStep.Parameters> {
-/** Starts the flag of a host whose package lists a task updates. The age in seconds above which it does so follows. */
-static final String LISTS_UPDATED = "package lists updated after ";
+    /** Starts the flag of a host whose package lists a task updates. The age in seconds above which it does so follows. */
+    static final String LISTS_UPDATED = "package lists updated after ";
 
-/** The differences that the modules share. */
-static final ModuleReference REFERENCE = ModuleReference.EMPTY
-    .warnsIf(ModuleReference.Difference.REPORTED_ELSEWHERE, "state", "an upgrade does not restart etcd, the API server or their container runtime, and does not run needrestart", "")
-    .differsHarmlessly("state", "a failed restart after an upgrade always fails the task, although the scripts of some packages ignore it", "the task says which service has failed")
-.differsHarmlessly("state", "a restart counts even under a false condition in the script of an RPM, or of a package that calls systemctl by its path", "the plan lists the running services of the package, and the result names each restart").warnsIf(PackageModule::hasEnvironment, "environment", "the package manager does not get these variables", "configure a proxy in /etc/apt/apt.conf.d or /etc/dnf/dnf.conf")
-    .warnsIf(Tasks.reads("stdout", "stderr"), "stdout stderr", "is undefined, because the output is not recorded", "use the fields `changed` and `failed`");
+    /** The differences that the modules share. */
+    static final ModuleReference REFERENCE = ModuleReference.EMPTY
+            .warnsIf(
+                    ModuleReference.Difference.REPORTED_ELSEWHERE,
+                    "state",
+                    "an upgrade does not restart etcd, the API server or their container runtime, and does not run needrestart",
+                    "")
+            .differsHarmlessly(
+                    "state",
+                    "a failed restart after an upgrade always fails the task, although the scripts of some packages ignore it",
+                    "the task says which service has failed")
+            .differsHarmlessly(
+                    "state",
+                    "a restart counts even under a false condition in the script of an RPM, or of a package that calls systemctl by its path",
+                    "the plan lists the running services of the package, and the result names each restart")
+            .warnsIf(
+                    PackageModule::hasEnvironment,
+                    "environment",
+                    "the package manager does not get these variables",
+                    "configure a proxy in /etc/apt/apt.conf.d or /etc/dnf/dnf.conf")
+            .warnsIf(
+                    Tasks.reads("stdout", "stderr"),
+                    "stdout stderr",
+                    "is undefined, because the output is not recorded",
+                    "use the fields `changed` and `failed`");
 
-private static final PackageTaskStep STEP = new PackageTaskStep();
+    private static final PackageTaskStep STEP = new PackageTaskStep();
 
     private static final StepReport REPORT = new StepReport() {
         @Override
@@ -77,9 +96,9 @@ private static final PackageTaskStep STEP = new PackageTaskStep();
                     .put("allow_unauthenticated", true);
         }
         findMaxListAge(context).ifPresent(age -> arguments.flags().add(LISTS_UPDATED + age.toSeconds()));
-if (!context.moduleName().equals("package")) {
-    arguments.values().putIfAbsent("use", context.moduleName().equals("apt") ? "apt" : "dnf");
-}
+        if (!context.moduleName().equals("package")) {
+            arguments.values().putIfAbsent("use", context.moduleName().equals("apt") ? "apt" : "dnf");
+        }
         var state = arguments.ignore("update_cache", "cache_valid_time").takeText("state", "present");
         if (state.equals("latest")
                 && String.valueOf(arguments.values().get("name")).matches("\\*|\\[\\*]")) {
@@ -89,9 +108,10 @@ if (!context.moduleName().equals("package")) {
         upgrade.ifPresent(mode -> arguments.put(
                 "upgrade", Map.of("true", "safe", "yes", "safe", "full", "dist").getOrDefault(mode, mode)));
         boolean hasPackages = upgrade.isPresent() || arguments.values().containsKey("name");
-// Without packages, Ansible ends the task after the update of the lists.
-boolean autoremoves = arguments.takeFlag("autoremove", false) && (hasPackages || findMaxListAge(context).isEmpty());
-boolean onlyAutoremoves = autoremoves && !hasPackages;
+        // Without packages, Ansible ends the task after the update of the lists.
+        boolean autoremoves = arguments.takeFlag("autoremove", false)
+                && (hasPackages || findMaxListAge(context).isEmpty());
+        boolean onlyAutoremoves = autoremoves && !hasPackages;
         boolean purges = arguments.takeFlag("purge", false) && (onlyAutoremoves || state.matches("absent|removed"));
         // Repositories drop superseded versions, so most hosts cannot obtain what the undo of such a task needs.
         boolean isIrreversible = arguments.takeFlag("irreversible", purges || upgrade.isPresent() || onlyAutoremoves);
@@ -103,7 +123,9 @@ boolean onlyAutoremoves = autoremoves && !hasPackages;
                 .put("autoremove", autoremoves)
                 .put("irreversible", isIrreversible)
                 // invoke-rc.d(8) runs the action for these statuses of the policy.
-.put("start_services", arguments.take("policy_rc_d").orElse(0).toString().matches("0|104"));
+                .put(
+                        "start_services",
+                        arguments.take("policy_rc_d").orElse(0).toString().matches("0|104"));
         var names = arguments.take("name").orElse(List.of());
         arguments.put(
                 "name",
@@ -116,41 +138,52 @@ boolean onlyAutoremoves = autoremoves && !hasPackages;
     }
 
     /** Returns the age above which the task updates the package lists, or empty if it never does. */
-private static Optional<Duration> findMaxListAge(ModuleContext context) {
-    var seconds = String.valueOf(context.givenArguments().get("cache_valid_time"));
-    if (seconds.matches("0*[1-9]\\d{0,9}")) {
-        return Optional.of(Duration.ofSeconds(Long.parseLong(seconds)));
+    private static Optional<Duration> findMaxListAge(ModuleContext context) {
+        var seconds = String.valueOf(context.givenArguments().get("cache_valid_time"));
+        if (seconds.matches("0*[1-9]\\d{0,9}")) {
+            return Optional.of(Duration.ofSeconds(Long.parseLong(seconds)));
+        }
+        return Tasks.enables("update_cache", "update-cache", "expire-cache").test(context)
+                ? Optional.of(Duration.ZERO)
+                : Optional.empty();
     }
-    return Tasks.enables("update_cache", "update-cache", "expire-cache").test(context) ? Optional.of(Duration.ZERO) : Optional.empty();
-}
 
-@Override
-public ModuleCall call(PackageStep.Parameters packages, ModuleContext context) {
-    var maxAge = context.arguments().flags().stream()
-        .filter(flag -> flag.startsWith(LISTS_UPDATED))
-        .map(flag -> Duration.ofSeconds(Long.parseLong(flag.substring(LISTS_UPDATED.length()))))
-        .min(Comparator.naturalOrder());
-    var step = ModuleCall.step(STEP, new PackageTaskStep.Parameters(packages, maxAge)).reporting(REPORT);
-    // Ansible's dnf never reports the update as a change.
-    var timing = packages.isEmpty() && packages.use() != PackageStep.Manager.DNF ? ListUpdateStep.Timing.ALONE : ListUpdateStep.Timing.FIRST;
-    return findMaxListAge(context).map(age -> step.plannedBy(new ListUpdateStep<>(STEP, packages.use(), age, timing))).orElse(step);
-}
+    @Override
+    public ModuleCall call(PackageStep.Parameters packages, ModuleContext context) {
+        var maxAge = context.arguments().flags().stream()
+                .filter(flag -> flag.startsWith(LISTS_UPDATED))
+                .map(flag -> Duration.ofSeconds(Long.parseLong(flag.substring(LISTS_UPDATED.length()))))
+                .min(Comparator.naturalOrder());
+        var step = ModuleCall.step(STEP, new PackageTaskStep.Parameters(packages, maxAge))
+                .reporting(REPORT);
+        // Ansible's dnf never reports the update as a change.
+        var timing = packages.isEmpty() && packages.use() != PackageStep.Manager.DNF
+                ? ListUpdateStep.Timing.ALONE
+                : ListUpdateStep.Timing.FIRST;
+        return findMaxListAge(context)
+                .map(age -> step.plannedBy(new ListUpdateStep<>(STEP, packages.use(), age, timing)))
+                .orElse(step);
+    }
 
-@Override
-public boolean mayLackUndo(Set<String> argumentNames) {
-    return !Collections.disjoint(argumentNames, List.of("purge", "upgrade", "autoremove", ModuleSyntax.FREE_FORM));
-}
+    @Override
+    public boolean mayLackUndo(Set<String> argumentNames) {
+        return !Collections.disjoint(argumentNames, List.of("purge", "upgrade", "autoremove", ModuleSyntax.FREE_FORM));
+    }
 
-/** The step sets the variables that keep a package from asking questions by itself. */
-private static boolean hasEnvironment(ModuleContext context) {
-    return context.keywords().environment().entrySet().stream().anyMatch(variable -> !variable.getValue().toString().isEmpty()
-        && variable.getKey().matches("(?i)(?!no_)\\w+_proxy|(APT|DPKG|DNF|UCF|SSL)_\\w+|RUNLEVEL|ACCEPT_EULA|TMPDIR"));
-}
+    /** The step sets the variables that keep a package from asking questions by itself. */
+    private static boolean hasEnvironment(ModuleContext context) {
+        return context.keywords().environment().entrySet().stream()
+                .anyMatch(
+                        variable -> !variable.getValue().toString().isEmpty()
+                                && variable.getKey()
+                                        .matches(
+                                                "(?i)(?!no_)\\w+_proxy|(APT|DPKG|DNF|UCF|SSL)_\\w+|RUNLEVEL|ACCEPT_EULA|TMPDIR"));
+    }
 
-@Override
-public ModuleReference reference() {
-    return REFERENCE;
-}
+    @Override
+    public ModuleReference reference() {
+        return REFERENCE;
+    }
 
     @Override
     public StepReport reportTypedStep(Supplier<RawStepParameter> parameters) {

@@ -64,6 +64,9 @@ public final class AssertModule implements AnsibleModule<AssertModule.Arguments>
 
     @Override
     public ModuleReference reference() {
-        return ModuleReference.EMPTY.differsHarmlessly("success_msg quiet", "an assertion that holds prints nothing. `success_msg` is only the `msg` of the result", SharedNotes.NOT_ON_HOST);
+        return ModuleReference.EMPTY.differsHarmlessly(
+                "success_msg quiet",
+                "an assertion that holds prints nothing. `success_msg` is only the `msg` of the result",
+                SharedNotes.NOT_ON_HOST);
     }
 }

@@ -139,7 +139,10 @@ public final class IncludeVarsModule implements AnsibleModule<IncludeVarsModule.
     @Override
     public ModuleReference reference() {
         return ModuleReference.EMPTY
-                .differsHarmlessly("hash_behaviour", "a merged mapping is evaluated at once, so the variables that it uses must be defined", SharedNotes.FAILS_INSTEAD)
+                .differsHarmlessly(
+                        "hash_behaviour",
+                        "a merged mapping is evaluated at once, so the variables that it uses must be defined",
+                        SharedNotes.FAILS_INSTEAD)
                 .returns("ansible_included_var_files", ModuleReference.ALWAYS)
                 .lacks("ansible_facts", "a variable is evaluated only when a task uses it. Use `name`");
     }

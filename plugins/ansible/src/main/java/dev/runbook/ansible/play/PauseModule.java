@@ -106,7 +106,10 @@ public final class PauseModule implements AnsibleModule<PauseModule.Arguments> {
     @Override
     public ModuleReference reference() {
         return ModuleReference.EMPTY
-                .differsHarmlessly("prompt echo", "without `register`, a prompt asks only for a confirmation", "without `register`, no task can read the answer")
+                .differsHarmlessly(
+                        "prompt echo",
+                        "without `register`, a prompt asks only for a confirmation",
+                        "without `register`, no task can read the answer")
                 .returns("user_input echo", ModuleReference.ALWAYS)
                 .returns("delta stdout", "after a timed pause")
                 .lacks("start stop", "a resumed run does not repeat the wait");

@@ -1,8 +1,8 @@
 package dev.runbook.ansible.play;
 
-import dev.runbook.api.module.ModuleArguments;
 import dev.runbook.api.module.AnsibleModule;
 import dev.runbook.api.module.InvalidArgumentException;
+import dev.runbook.api.module.ModuleArguments;
 import dev.runbook.api.module.ModuleCall;
 import dev.runbook.api.module.ModuleContext;
 import dev.runbook.api.module.ModuleReference;
@@ -62,6 +62,13 @@ public final class SetFactModule implements AnsibleModule<SetFactModule.Argument
 
     @Override
     public ModuleReference reference() {
-        return ModuleReference.EMPTY.warnsIf(context -> context.writtenArguments().findSource("cacheable").filter(text -> ModuleArguments.parseBoolean(text).orElse(true)).isPresent(), "cacheable", "has no effect. The variable is not kept between runs, and is not in `ansible_facts`", "read the variable by its name, and store in a file what later runs need");
+        return ModuleReference.EMPTY.warnsIf(
+                context -> context.writtenArguments()
+                        .findSource("cacheable")
+                        .filter(text -> ModuleArguments.parseBoolean(text).orElse(true))
+                        .isPresent(),
+                "cacheable",
+                "has no effect. The variable is not kept between runs, and is not in `ansible_facts`",
+                "read the variable by its name, and store in a file what later runs need");
     }
 }

@@ -1,14 +1,14 @@
 package dev.runbook.ansible.support;
 
-import java.util.Objects;
-import dev.runbook.system.BackupStep;
 import dev.runbook.api.module.ModuleContext;
 import dev.runbook.api.module.StepReport;
 import dev.runbook.engine.jinja.LazyMap;
 import dev.runbook.engine.jinja.Values;
+import dev.runbook.system.BackupStep;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -62,18 +62,18 @@ public class ModuleReport implements StepReport {
     @Override
     public void addFields(Ending ending, Map<Object, Object> result) {
         var backup = String.valueOf(Objects.requireNonNullElse(result.remove(BackupStep.OUTPUT), ""));
-if (ending.hasFailed()) {
+        if (ending.hasFailed()) {
             return;
         }
         result.putAll(constants);
         if (!observed.isEmpty()) {
             var values = new TreeMap<>(observe());
             boolean hasBackup = !backup.isEmpty() && Tasks.testHost(context, "ls -d -- \"$1\"", backup);
-values.put("backup", hasBackup ? backup : "");
-if (hasBackup) {
-    values.put("backup_file", backup);
-}
-values.keySet().retainAll(observed);
+            values.put("backup", hasBackup ? backup : "");
+            if (hasBackup) {
+                values.put("backup_file", backup);
+            }
+            values.keySet().retainAll(observed);
             result.putAll(values);
             // An observed field without a value is undefined in Ansible too.
             markUndefined(result, listKnownFields());

@@ -2,11 +2,12 @@ package dev.runbook.ansible.support;
 
 /** The texts that the references of several modules share. Each is named after its first argument or field. */
 public final class SharedNotes {
-    public static final String DIFFERENT_BACKUP = "in a directory of static pods, where the kubelet could run it, the backup goes to the parent directory. A rollback removes a backup";
-public static final String FAILS_INSTEAD = "where that matters, the task fails and says why";
-public static final String NOT_ON_HOST = "nothing on the host and no result depends on it";
-public static final String WAITS_LONGER = "the task waits at least as long as in Ansible, for the same outcome";
-public static final String DIFFERENT_DECRYPT =
+    public static final String DIFFERENT_BACKUP =
+            "in a directory of static pods, where the kubelet could run it, the backup goes to the parent directory. A rollback removes a backup";
+    public static final String FAILS_INSTEAD = "where that matters, the task fails and says why";
+    public static final String NOT_ON_HOST = "nothing on the host and no result depends on it";
+    public static final String WAITS_LONGER = "the task waits at least as long as in Ansible, for the same outcome";
+    public static final String DIFFERENT_DECRYPT =
             "a file that Ansible Vault has encrypted is refused, unless the value is `false`";
     public static final String DIFFERENT_ENCODING =
             "only UTF-8, ASCII, ISO 8859 and Windows-125x are accepted, because Python and Java differ in " + "others";

@@ -1,12 +1,12 @@
 package dev.runbook.ansible.support;
 
-import dev.runbook.system.BackupStep;
 import dev.runbook.api.module.AnsibleModule;
 import dev.runbook.api.module.ModuleArguments;
 import dev.runbook.api.module.ModuleCall;
 import dev.runbook.api.module.ModuleContext;
 import dev.runbook.api.module.StepReport;
 import dev.runbook.api.step.StepType;
+import dev.runbook.system.BackupStep;
 import java.util.List;
 import java.util.Optional;
 
@@ -33,13 +33,15 @@ public abstract class StepModule<P extends Record> implements AnsibleModule<P> {
     }
 
     /** Returns the directory for the backups of a module with the argument {@code backup}, unless they are next to their files. */
-protected Optional<String> findBackupDirectory() {
-    return Optional.empty();
-}
+    protected Optional<String> findBackupDirectory() {
+        return Optional.empty();
+    }
 
-protected StepReport createReport(P parameters, ModuleContext context) {
-    return context.givenArguments().containsKey("backup") ? new ModuleReport(context, "backup_file") : StepReport.NONE;
-}
+    protected StepReport createReport(P parameters, ModuleContext context) {
+        return context.givenArguments().containsKey("backup")
+                ? new ModuleReport(context, "backup_file")
+                : StepReport.NONE;
+    }
 
     @Override
     public List<String> names() {
@@ -55,7 +57,8 @@ protected StepReport createReport(P parameters, ModuleContext context) {
     @Override
     public ModuleCall call(P parameters, ModuleContext context) {
         boolean wantsBackup = Conversions.isSet(context.givenArguments(), "backup");
-var step = ModuleCall.step(wantsBackup ? new BackupStep<>(type, findBackupDirectory()) : type, parameters).reporting(createReport(parameters, context));
+        var step = ModuleCall.step(wantsBackup ? new BackupStep<>(type, findBackupDirectory()) : type, parameters)
+                .reporting(createReport(parameters, context));
         return findDestination(parameters).map(step::writingTo).orElse(step);
     }
 }

@@ -1,27 +1,34 @@
 package dev.runbook.ansible.support;
 
-import java.util.function.Predicate;
 import dev.runbook.api.module.ModuleArguments;
-import java.util.stream.Stream;
-import dev.runbook.api.module.ModuleHost;
-import java.util.regex.Pattern;
 import dev.runbook.api.module.ModuleContext;
+import dev.runbook.api.module.ModuleHost;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
 /** The conditions under which a difference from Ansible affects a task. A value that a forecast does not know counts. */
 public final class Tasks {
     /** The syntax of Python's regular expressions that PCRE lacks, or reads differently. */
-    private static final Pattern PYTHON_SYNTAX = Pattern.compile("\\\\[ZuUNv]|\\{,\\d|\\(\\?[a-z]*[aLu][a-z]*[:)]|\\[:\\w+:]");
+    private static final Pattern PYTHON_SYNTAX =
+            Pattern.compile("\\\\[ZuUNv]|\\{,\\d|\\(\\?[a-z]*[aLu][a-z]*[:)]|\\[:\\w+:]");
 
     private Tasks() {}
 
     /** Tests whether a task has one of the arguments, with a value other than false. */
     public static Predicate<ModuleContext> enables(String... names) {
-        return context -> Stream.of(names).anyMatch(name -> ModuleArguments.parseBoolean(context.givenArguments().getOrDefault(name, false)).orElse(true));
+        return context -> Stream.of(names)
+                .anyMatch(name -> ModuleArguments.parseBoolean(
+                                context.givenArguments().getOrDefault(name, false))
+                        .orElse(true));
     }
 
     /** Tests whether a task has an argument whose text matches a regular expression. */
     public static Predicate<ModuleContext> has(String name, String pattern) {
         var compiled = Pattern.compile(pattern, Pattern.DOTALL);
-        return context -> context.givenArguments().containsKey(name) && compiled.matcher(String.valueOf(context.givenArguments().get(name))).matches();
+        return context -> context.givenArguments().containsKey(name)
+                && compiled.matcher(String.valueOf(context.givenArguments().get(name)))
+                        .matches();
     }
 
     /** Tests whether the playbook may read one of the fields of a task's result. */
@@ -46,6 +53,9 @@ public final class Tasks {
 
     /** Returns whether a shell script prints anything on the host, before the pending tasks have run. */
     public static boolean testHost(ModuleContext context, String script, String argument) {
-        return context.host().read(ModuleHost.createScript(script, "sh", argument)).filter(output -> !output.stdout().isBlank()).isPresent();
+        return context.host()
+                .read(ModuleHost.createScript(script, "sh", argument))
+                .filter(output -> !output.stdout().isBlank())
+                .isPresent();
     }
 }

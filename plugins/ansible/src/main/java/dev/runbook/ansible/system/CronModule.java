@@ -1,7 +1,5 @@
 package dev.runbook.ansible.system;
 
-import java.util.Optional;
-import dev.runbook.ansible.support.SharedNotes;
 import dev.runbook.ansible.support.StepModule;
 import dev.runbook.api.module.ModuleArguments;
 import dev.runbook.api.module.ModuleCall;
@@ -9,6 +7,7 @@ import dev.runbook.api.module.ModuleContext;
 import dev.runbook.api.module.ModuleReference;
 import dev.runbook.system.CronStep;
 import dev.runbook.system.Presence;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** The module {@code cron}. */
@@ -30,11 +29,11 @@ public final class CronModule extends StepModule<CronStep.Parameters> {
     }
 
     @Override
-protected Optional<String> findBackupDirectory() {
-    return Optional.of("/tmp");
-}
+    protected Optional<String> findBackupDirectory() {
+        return Optional.of("/tmp");
+    }
 
-@Override
+    @Override
     public ModuleCall call(CronStep.Parameters parameters, ModuleContext context) {
         if (parameters.state() == Presence.PRESENT) {
             if (parameters.cronFile().filter(IGNORED_FILE.asMatchPredicate()).isPresent()) {
@@ -56,6 +55,11 @@ protected Optional<String> findBackupDirectory() {
 
     @Override
     public ModuleReference reference() {
-        return ModuleReference.EMPTY.differsHarmlessly("backup", "the backup is /tmp/NAME.NUMBER.TIME~", "Ansible also gives the backup an arbitrary name in /tmp").returns("backup_file", ModuleReference.ON_DEMAND);
+        return ModuleReference.EMPTY
+                .differsHarmlessly(
+                        "backup",
+                        "the backup is /tmp/NAME.NUMBER.TIME~",
+                        "Ansible also gives the backup an arbitrary name in /tmp")
+                .returns("backup_file", ModuleReference.ON_DEMAND);
     }
 }

@@ -32,6 +32,7 @@ public final class MountModule extends StepModule<MountStep.Parameters> {
     public ModuleReference reference() {
         return ModuleReference.EMPTY
                 .refuses("opts_no_log", "the options are stored in the plan. Put a password into a credentials file")
-                .warnsIf(ModuleReference.Difference.REPORTED_ELSEWHERE, "backup", SharedNotes.DIFFERENT_BACKUP, "").returns("backup_file", ModuleReference.ON_DEMAND);
+                .warnsIf(ModuleReference.Difference.REPORTED_ELSEWHERE, "backup", SharedNotes.DIFFERENT_BACKUP, "")
+                .returns("backup_file", ModuleReference.ON_DEMAND);
     }
 }

@@ -4,14 +4,12 @@ import dev.runbook.ansible.support.ModuleReport;
 import dev.runbook.ansible.support.Script;
 import dev.runbook.ansible.support.StepModule;
 import dev.runbook.api.module.ModuleArguments;
-import dev.runbook.api.module.ModuleCall;
 import dev.runbook.api.module.ModuleContext;
 import dev.runbook.api.module.ModuleReference;
 import dev.runbook.api.module.StepReport;
 import dev.runbook.system.SystemdServiceStep;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 
 /** The module {@code service}, and the arguments that {@link SystemdModule} shares with it. */
@@ -59,7 +57,10 @@ public class ServiceModule extends StepModule<SystemdServiceStep.Parameters> {
                 .refuses(
                         "use",
                         "a rollback restores the state that systemd has reported, so no other service manager can be used")
-                .differsHarmlessly("sleep pattern runlevel arguments", "has no effect", "Ansible ignores these arguments under systemd too")
+                .differsHarmlessly(
+                        "sleep pattern runlevel arguments",
+                        "has no effect",
+                        "Ansible ignores these arguments under systemd too")
                 .returns("name state enabled", ModuleReference.ALWAYS)
                 .returns("status", ModuleReference.ON_DEMAND);
     }
@@ -87,15 +88,18 @@ public class ServiceModule extends StepModule<SystemdServiceStep.Parameters> {
         }
 
         /** Playbooks search for Ansible's words to accept a service that is not installed. */
-@Override
-public void addFields(Ending ending, Map<Object, Object> result) {
-super.addFields(ending, result);
-if (ending.hasFailed() && context.keywords().registersResult() && "not-found".equals(UNIT.readProperties(context.host(), unit).get("LoadState"))) {
-result.put("msg", "Could not find the requested service " + unit + ": host");
-}
-}
+        @Override
+        public void addFields(Ending ending, Map<Object, Object> result) {
+            super.addFields(ending, result);
+            if (ending.hasFailed()
+                    && context.keywords().registersResult()
+                    && "not-found"
+                            .equals(UNIT.readProperties(context.host(), unit).get("LoadState"))) {
+                result.put("msg", "Could not find the requested service " + unit + ": host");
+            }
+        }
 
-@Override
+        @Override
         protected Map<String, Object> observe() {
             return status.isEmpty() ? Map.of() : Map.of("status", status);
         }

@@ -1,7 +1,7 @@
 package dev.runbook.ansible.system;
 
-import dev.runbook.ansible.support.SharedNotes;
 import dev.runbook.ansible.support.Conversions;
+import dev.runbook.ansible.support.SharedNotes;
 import dev.runbook.api.module.AnsibleModule;
 import dev.runbook.api.module.ModuleCall;
 import dev.runbook.api.module.ModuleContext;
@@ -70,7 +70,13 @@ public final class SetupModule implements AnsibleModule<SetupModule.Arguments> {
                 .refuses("fact_path", "one fixed query gathers all facts. Read other files with `slurp`")
                 .refuses("parallel", "one fixed query gathers all facts")
                 .differsHarmlessly("gather_timeout", "has no effect", SharedNotes.FAILS_INSTEAD)
-                .differsHarmlessly("gather_subset", "one query gathers all facts, so a subset can only keep the earlier `date_time`", "a task that reads one of the additional facts fails in Ansible")
-                .differsHarmlessly("filter", "a fact that does not match keeps its earlier value, but is gathered too if it has none", "a task that reads one of the additional facts fails in Ansible");
+                .differsHarmlessly(
+                        "gather_subset",
+                        "one query gathers all facts, so a subset can only keep the earlier `date_time`",
+                        "a task that reads one of the additional facts fails in Ansible")
+                .differsHarmlessly(
+                        "filter",
+                        "a fact that does not match keeps its earlier value, but is gathered too if it has none",
+                        "a task that reads one of the additional facts fails in Ansible");
     }
 }

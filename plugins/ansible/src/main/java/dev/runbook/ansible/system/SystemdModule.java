@@ -1,7 +1,7 @@
 package dev.runbook.ansible.system;
 
-import dev.runbook.ansible.support.Tasks;
 import dev.runbook.ansible.support.Script;
+import dev.runbook.ansible.support.Tasks;
 import dev.runbook.api.module.AnsibleModule;
 import dev.runbook.api.module.ModuleCall;
 import dev.runbook.api.module.ModuleContext;
@@ -34,7 +34,11 @@ public final class SystemdModule extends ServiceModule {
                         "scope",
                         "a user's service manager may end with the user's session, so a later rollback could not reach "
                                 + "it. Run systemctl with `command`")
-                .warnsIf(Tasks.enables("daemon_reexec"), "daemon_reexec", "counts as a change, although it does not in Ansible", "set `changed_when: false` if nothing else in the task can change")
+                .warnsIf(
+                        Tasks.enables("daemon_reexec"),
+                        "daemon_reexec",
+                        "counts as a change, although it does not in Ansible",
+                        "set `changed_when: false` if nothing else in the task can change")
                 .returns("name state enabled", ModuleReference.ALWAYS)
                 .returns("status", ModuleReference.ON_DEMAND);
     }

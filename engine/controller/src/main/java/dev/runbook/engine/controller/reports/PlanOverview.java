@@ -1,21 +1,21 @@
 package dev.runbook.engine.controller.reports;
 
-import dev.runbook.engine.formats.text.CountFormatter;
-import java.util.LinkedHashSet;
-import dev.runbook.engine.interpreter.stage.Forecast;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.Effect;
 import dev.runbook.api.action.RollbackStrategy;
 import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.StepExecutionRole;
+import dev.runbook.engine.formats.text.CountFormatter;
 import dev.runbook.engine.formats.text.OutputStyle;
+import dev.runbook.engine.interpreter.stage.Forecast;
 import dev.runbook.engine.language.TaskOrigin;
 import dev.runbook.engine.runtime.plan.Plan;
 import dev.runbook.engine.runtime.plan.PlannedStep;
 import dev.runbook.engine.runtime.text.PlanFormatter;
 import dev.runbook.engine.runtime.text.PlanSummaryFormatter;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -110,7 +110,7 @@ public final class PlanOverview {
                             case Effect.StopsService(var unit) -> interrupted.add(unit);
                             case Effect.RestartsService(var unit) -> interrupted.add(unit);
                             case Effect.MayRestartServices(var units, var _) -> interrupted.addAll(units);
-case Effect.StopsContainer(var name) -> interrupted.add(name);
+                            case Effect.StopsContainer(var name) -> interrupted.add(name);
                             case Effect.RebootsHost _ -> interrupted.add("every service on a host that reboots");
                             case Effect _ -> {}
                         }
@@ -130,7 +130,8 @@ case Effect.StopsContainer(var name) -> interrupted.add(name);
                 ? "back to the last checkpoint."
                 : "every host back.";
         var lines = new ArrayList<>(
-                undoable.stream().anyMatch(PlanOverview::mayLackUndo) ? describeStops(undoable)
+                undoable.stream().anyMatch(PlanOverview::mayLackUndo)
+                        ? describeStops(undoable)
                         : List.of("A failure or Ctrl-C" + limit + " rolls " + extent));
         listSteps(undoable, step -> step.streamForwardActions().anyMatch(PlanOverview::isIrreversible))
                 .ifPresent(found -> lines.add("Exception: a rollback cannot undo everything in " + found + "."));
@@ -139,9 +140,10 @@ case Effect.StopsContainer(var name) -> interrupted.add(name);
                         step -> !step.rollsBack() || step.roles().contains(StepExecutionRole.CONTINUES_AFTER_FAILURE))
                 .ifPresent(found -> lines.add("Exception: a failure in " + found + " starts no rollback."));
         describeAssumption(undoable).ifPresent(lines::add);
-if (plan.warnings().stream().anyMatch(warning -> warning.code().equals("incomplete-forecast"))) {
-lines.add("Exception: a part that the plan cannot show may have a command without an undo, after which a failure stops the run.");
-}
+        if (plan.warnings().stream().anyMatch(warning -> warning.code().equals("incomplete-forecast"))) {
+            lines.add(
+                    "Exception: a part that the plan cannot show may have a command without an undo, after which a failure stops the run.");
+        }
         if (undoable.size() + 1 < steps.size()) {
             lines.add("After a later failure, fix the cause and resume the run.");
         }
@@ -177,48 +179,59 @@ lines.add("Exception: a part that the plan cannot show may have a command withou
         var first = part.getFirst();
         var subject = first.isCheckpoint() ? "After " + first.describePosition() + ", a failure" : "A failure";
         var extent = first.isCheckpoint() ? " rolls back to that checkpoint." : " rolls back.";
-        var earliest = part.stream().filter(PlanOverview::mayLackUndo).findFirst().orElse(null);
-if (earliest == null) {
-    return subject + extent;
-}
-var certain = part.stream().filter(PlanOverview::lacksUndo).findFirst().map(PlanOverview::nameTask);
-var text = new StringBuilder(subject + " before " + nameTask(earliest) + extent);
-if (certain.equals(Optional.of(nameTask(earliest)))) {
-    return text + " Once that task has started, a failure stops the run and undoes nothing, because the task has no undo.";
-}
-text.append(" That task may make a change without an undo, after which a failure stops the run and undoes nothing.");
-certain.ifPresent(task -> text.append(" That is certain once " + task + " has started."));
-return text.toString();
-}
-
-private static boolean mayLackUndo(PlannedStep step) {
-    return step.canPreventRollback() || step.roles().contains(Forecast.MAY_LACK_UNDO) || step.roles().contains(Forecast.LACKS_UNDO);
-}
-
-/** Returns whether a run that reaches the step cannot roll back. Unlike a command, another action may find nothing to do. */
-private static boolean lacksUndo(PlannedStep step) {
-    return !step.roles().contains(Forecast.MAY_LACK_UNDO)
-        && (step.roles().contains(Forecast.LACKS_UNDO)
-            || step.hosts().values().stream().anyMatch(host -> host.triggers().isEmpty()
-                && host.actions().stream().anyMatch(action -> action instanceof RunCommandAction && action.canPreventRollback())));
-}
-
-/** Names the commands that a rollback passes only because of {@code changed_when: false}. */
-private static Optional<String> describeAssumption(List<PlannedStep> undoable) {
-    var tasks = new LinkedHashSet<String>();
-    boolean rollsBack = true;
-    for (var step : undoable) {
-        rollsBack = step.isCheckpoint() || (rollsBack && !lacksUndo(step));
-        if (rollsBack && (step.roles().contains(Forecast.DECLARED_UNCHANGED) || step.streamForwardActions().anyMatch(Action::isDeclaredUnchanged))) {
-            tasks.add(nameTask(step));
+        var earliest =
+                part.stream().filter(PlanOverview::mayLackUndo).findFirst().orElse(null);
+        if (earliest == null) {
+            return subject + extent;
         }
+        var certain = part.stream().filter(PlanOverview::lacksUndo).findFirst().map(PlanOverview::nameTask);
+        var text = new StringBuilder(subject + " before " + nameTask(earliest) + extent);
+        if (certain.equals(Optional.of(nameTask(earliest)))) {
+            return text
+                    + " Once that task has started, a failure stops the run and undoes nothing, because the task has no undo.";
+        }
+        text.append(
+                " That task may make a change without an undo, after which a failure stops the run and undoes nothing.");
+        certain.ifPresent(task -> text.append(" That is certain once " + task + " has started."));
+        return text.toString();
     }
-    if (tasks.isEmpty()) {
-        return Optional.empty();
+
+    private static boolean mayLackUndo(PlannedStep step) {
+        return step.canPreventRollback()
+                || step.roles().contains(Forecast.MAY_LACK_UNDO)
+                || step.roles().contains(Forecast.LACKS_UNDO);
     }
-    var others = tasks.size() == 1 ? "" : " and of " + CountFormatter.format(tasks.size() - 1, "more task");
-    return Optional.of("A rollback relies on `changed_when: false` of " + tasks.getFirst() + others + ", and undoes nothing that such a command has changed.");
-}
+
+    /** Returns whether a run that reaches the step cannot roll back. Unlike a command, another action may find nothing to do. */
+    private static boolean lacksUndo(PlannedStep step) {
+        return !step.roles().contains(Forecast.MAY_LACK_UNDO)
+                && (step.roles().contains(Forecast.LACKS_UNDO)
+                        || step.hosts().values().stream()
+                                .anyMatch(host -> host.triggers().isEmpty()
+                                        && host.actions().stream()
+                                                .anyMatch(action -> action instanceof RunCommandAction
+                                                        && action.canPreventRollback())));
+    }
+
+    /** Names the commands that a rollback passes only because of {@code changed_when: false}. */
+    private static Optional<String> describeAssumption(List<PlannedStep> undoable) {
+        var tasks = new LinkedHashSet<String>();
+        boolean rollsBack = true;
+        for (var step : undoable) {
+            rollsBack = step.isCheckpoint() || (rollsBack && !lacksUndo(step));
+            if (rollsBack
+                    && (step.roles().contains(Forecast.DECLARED_UNCHANGED)
+                            || step.streamForwardActions().anyMatch(Action::isDeclaredUnchanged))) {
+                tasks.add(nameTask(step));
+            }
+        }
+        if (tasks.isEmpty()) {
+            return Optional.empty();
+        }
+        var others = tasks.size() == 1 ? "" : " and of " + CountFormatter.format(tasks.size() - 1, "more task");
+        return Optional.of("A rollback relies on `changed_when: false` of " + tasks.getFirst() + others
+                + ", and undoes nothing that such a command has changed.");
+    }
 
     private static String nameTask(PlannedStep step) {
         return "task \"" + step.task().map(TaskOrigin::name).orElse(step.name()) + "\" (" + step.describePosition()

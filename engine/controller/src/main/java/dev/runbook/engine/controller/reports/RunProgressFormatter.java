@@ -1,15 +1,15 @@
 package dev.runbook.engine.controller.reports;
 
-import dev.runbook.engine.runtime.plan.Planner;
-import dev.runbook.engine.runtime.journal.TaskRecord;
-import dev.runbook.engine.language.TaskOrigin;
 import dev.runbook.api.action.Effect;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.engine.formats.text.OutputStyle;
+import dev.runbook.engine.language.TaskOrigin;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunPlan;
 import dev.runbook.engine.runtime.journal.StepVerdict;
+import dev.runbook.engine.runtime.journal.TaskRecord;
+import dev.runbook.engine.runtime.plan.Planner;
 import dev.runbook.engine.runtime.text.PlanFormatter;
 import dev.runbook.engine.runtime.text.StepCondenser;
 import java.time.Duration;
@@ -68,12 +68,12 @@ public final class RunProgressFormatter {
     private boolean hostsDiffer;
 
     private Optional<TaskOrigin.Play> latestPlay = Optional.empty();
-private String latestCleanupLine = "";
+    private String latestCleanupLine = "";
 
-/** The task that the rollback has announced last, and the hosts that it has named for that task. */
-private String undoneTask = "";
+    /** The task that the rollback has announced last, and the hosts that it has named for that task. */
+    private String undoneTask = "";
 
-private final Set<String> undoneHosts = new HashSet<>();
+    private final Set<String> undoneHosts = new HashSet<>();
 
     private final Set<Note> printedNotes = new HashSet<>();
 
@@ -104,14 +104,15 @@ private final Set<String> undoneHosts = new HashSet<>();
     public List<String> render(RunEvent event) {
         var endedTasks = tasks.accept(event);
         var lines = renderEvent(event);
-var all = new ArrayList<>(renderCleanup(event));
-if (tasks.isPlaybook()) { all.addAll(renderTasks(endedTasks));
+        var all = new ArrayList<>(renderCleanup(event));
+        if (tasks.isPlaybook()) {
+            all.addAll(renderTasks(endedTasks));
             all.addAll(selectLinesOfPlaybook(event, lines));
             return all;
         }
         all.addAll(lines);
-lines = all;
-if (event instanceof RunEvent.StepIntended intended) {
+        lines = all;
+        if (event instanceof RunEvent.StepIntended intended) {
             namesIdleSteps |= isCondensed(intended);
             withheldHeading = isShown(intended) ? List.of() : lines;
             if (!withheldHeading.isEmpty()) {
@@ -176,13 +177,14 @@ if (event instanceof RunEvent.StepIntended intended) {
     private List<String> renderTasks(List<TaskResult> ended) {
         var lines = new ArrayList<String>();
         for (var result : ended) {
-    var play = result.task().play();
-    if (play.isPresent() && !play.equals(latestPlay)) {
-        lines.add(style.bold("PLAY [" + play.get().name() + "]") + style.dim("  (" + play.get().location() + ")"));
-        latestPlay = play;
-    }
-    lines.addAll(createTaskFormatter().render(result));
-}
+            var play = result.task().play();
+            if (play.isPresent() && !play.equals(latestPlay)) {
+                lines.add(style.bold("PLAY [" + play.get().name() + "]")
+                        + style.dim("  (" + play.get().location() + ")"));
+                latestPlay = play;
+            }
+            lines.addAll(createTaskFormatter().render(result));
+        }
         return lines;
     }
 
@@ -235,7 +237,9 @@ if (event instanceof RunEvent.StepIntended intended) {
             // The message of a task that has yet to end, such as a pause, cannot wait for the result of that task.
             case RunEvent.ActionEnded ended
             when tasks.isPlaybook() ->
-                tasks.findTaskOf(ended.step()).isPresent() ? List.of() : renderNote(ended.step(), ended.host(), ended.result());
+                tasks.findTaskOf(ended.step()).isPresent()
+                        ? List.of()
+                        : renderNote(ended.step(), ended.host(), ended.result());
             case RunEvent.ActionEnded ended ->
                 Stream.of(
                                 renderNote(ended.step(), ended.host(), ended.result()),
@@ -264,45 +268,50 @@ if (event instanceof RunEvent.StepIntended intended) {
             case RunEvent.RunFailed failed -> {
                 var lines = renderHandledFailures(failed);
                 lines.addAll(renderNewCause(failed.cause()));
-                
+
                 yield lines;
             }
             case RunEvent.RunResumed _ -> List.of();
             case RunEvent.RollbackBegan began -> {
                 var lines = new ArrayList<>(renderNewCause(began.cause()));
                 lines.add(style.yellow(describeRollback()));
-                undoneTask = ""; yield lines;
+                undoneTask = "";
+                yield lines;
             }
         };
     }
 
     /** The items of a loop share one line. */
-private List<String> renderUndoOfTask(RunEvent.StepUndoBegan began) {
-    var name = tasks.findTaskOf(began.step()).map(TaskRecord::name).orElse(names.getOrDefault(began.step(), ""));
-    var location = formatLocation(began.step());
-    var task = location.isEmpty() ? name : location;
-    if (!task.equals(undoneTask)) {
-        undoneTask = task;
-        undoneHosts.clear();
+    private List<String> renderUndoOfTask(RunEvent.StepUndoBegan began) {
+        var name = tasks.findTaskOf(began.step()).map(TaskRecord::name).orElse(names.getOrDefault(began.step(), ""));
+        var location = formatLocation(began.step());
+        var task = location.isEmpty() ? name : location;
+        if (!task.equals(undoneTask)) {
+            undoneTask = task;
+            undoneHosts.clear();
+        }
+        var added = began.hosts().stream().filter(undoneHosts::add).toList();
+        return added.isEmpty()
+                ? List.of()
+                : List.of(createTaskFormatter().formatHeading(name) + "  " + style.yellow("rolling back") + ": "
+                        + String.join(", ", added) + location);
     }
-    var added = began.hosts().stream().filter(undoneHosts::add).toList();
-    return added.isEmpty() ? List.of() : List.of(createTaskFormatter().formatHeading(name) + "  " + style.yellow("rolling back") + ": " + String.join(", ", added) + location);
-}
 
-/** Announces the stages that follow a failure. */
-private List<String> renderCleanup(RunEvent event) {
-    if (!(event instanceof RunEvent.StagePlanned staged)) {
-        return List.of();
+    /** Announces the stages that follow a failure. */
+    private List<String> renderCleanup(RunEvent event) {
+        if (!(event instanceof RunEvent.StagePlanned staged)) {
+            return List.of();
+        }
+        var line = "";
+        if (staged.plan().stages().getFirst().kind() == RunPlan.StageKind.CLEANUP) {
+            line = staged.plan().steps().stream().allMatch(step -> step.roles().contains(Planner.HANDLER))
+                    ? "Running the forced handlers."
+                    : "Running the tasks of `always`.";
+        }
+        boolean isNew = !line.isEmpty() && !line.equals(latestCleanupLine);
+        latestCleanupLine = line;
+        return isNew ? List.of(style.yellow(line)) : List.of();
     }
-    var line = "";
-    if (staged.plan().stages().getFirst().kind() == RunPlan.StageKind.CLEANUP) {
-        line = staged.plan().steps().stream().allMatch(step -> step.roles().contains(Planner.HANDLER))
-            ? "Running the forced handlers." : "Running the tasks of `always`.";
-    }
-    boolean isNew = !line.isEmpty() && !line.equals(latestCleanupLine);
-    latestCleanupLine = line;
-    return isNew ? List.of(style.yellow(line)) : List.of();
-}
 
     /** Learns the steps from the journal, as a resumed run must. Their total is unknown until the last stage. */
     private void addSteps(RunPlan plan) {

@@ -65,7 +65,9 @@ record TaskFormatter(OutputStyle style, boolean isDetailed, Optional<StopCause> 
         var hostsByDetail = new LinkedHashMap<String, List<String>>();
         for (var host : result.hosts()) {
             hostsByWord
-                    .computeIfAbsent(Word.of(host.status(), host.isChanged()), _ -> new ArrayList<>()).add(host.name() + host.delegates().map(" -> "::concat).orElse("")); for (var detail : listDetails(result.task(), host)) {
+                    .computeIfAbsent(Word.of(host.status(), host.isChanged()), _ -> new ArrayList<>())
+                    .add(host.name() + host.delegates().map(" -> "::concat).orElse(""));
+            for (var detail : listDetails(result.task(), host)) {
                 hostsByDetail.computeIfAbsent(detail, _ -> new ArrayList<>()).add(host.name());
             }
         }

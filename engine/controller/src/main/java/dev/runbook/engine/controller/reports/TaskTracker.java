@@ -50,8 +50,8 @@ final class TaskTracker {
 
     /** Returns the task of a step. A task that needs a result becomes known only in the next stage. */
     Optional<TaskRecord> findTaskOf(int step) {
-return Optional.ofNullable(tasksByStep.get(step));
-}
+        return Optional.ofNullable(tasksByStep.get(step));
+    }
 
     /** Returns the tasks that end with an event. */
     List<TaskResult> accept(RunEvent event) {

@@ -199,7 +199,7 @@ final class Evaluation implements AutoCloseable {
                 switch (outcome.kind()) {
                     case FINISHED -> interpreter.next(all);
                     case STOPPING -> interpreter.cleanUpBeforeStop();
-case ABORTED -> interpreter.abort(all);
+                    case ABORTED -> interpreter.abort(all);
                     case RETRY -> interpreter.retry(all, outcome.dueHandlers());
                 });
     }

@@ -584,7 +584,8 @@ public final class StageDriver implements StageSource, AutoCloseable {
         return answer(
                 state,
                 () -> planOrFail(
-                        evaluation.advance(RollbackObstacle.find(state).isPresent() ? StageOutcome.STOPPING : StageOutcome.EMPTY),
+                        evaluation.advance(
+                                RollbackObstacle.find(state).isPresent() ? StageOutcome.STOPPING : StageOutcome.EMPTY),
                         state,
                         new StageResults(Map.of(), Optional.empty(), unavailableHosts)));
     }

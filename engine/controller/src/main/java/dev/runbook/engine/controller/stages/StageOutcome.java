@@ -25,8 +25,8 @@ record StageOutcome(Kind kind, List<Entry> entries, Map<String, List<String>> du
     enum Kind {
         FINISHED,
         /** The cleanup after a failure begins, and the run will then stop instead of rolling back. */
-STOPPING,
-/** The stage could not be planned or finished. */
+        STOPPING,
+        /** The stage could not be planned or finished. */
         ABORTED,
         /** The operator has resumed the run after its failure. */
         RETRY
@@ -34,7 +34,7 @@ STOPPING,
 
     static final StageOutcome EMPTY = new StageOutcome(Kind.FINISHED, List.of());
     static final StageOutcome STOPPING = new StageOutcome(Kind.STOPPING, List.of());
-static final StageOutcome NOT_PLANNED = new StageOutcome(Kind.ABORTED, List.of());
+    static final StageOutcome NOT_PLANNED = new StageOutcome(Kind.ABORTED, List.of());
 
     record Entry(StepResult.Key key, StepResult result) {}
 

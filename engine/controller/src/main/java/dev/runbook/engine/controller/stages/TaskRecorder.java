@@ -1,9 +1,9 @@
 package dev.runbook.engine.controller.stages;
 
-import dev.runbook.engine.language.TaskOrigin;
 import dev.runbook.engine.formats.text.Secrets;
 import dev.runbook.engine.interpreter.stage.EvaluatedTask;
 import dev.runbook.engine.interpreter.stage.StepResult;
+import dev.runbook.engine.language.TaskOrigin;
 import dev.runbook.engine.language.TaskStatus;
 import dev.runbook.engine.runtime.journal.TaskRecord;
 import dev.runbook.engine.runtime.plan.StageLayout;
@@ -98,7 +98,11 @@ final class TaskRecorder {
                     continue;
                 }
                 if (!items.isEmpty() || host.items().isEmpty()) {
-                    hosts.add(new TaskRecord.Host(host.name(), notifiers, items, host.delegates().stream().reduce((first, next) -> first + "/" + next)));
+                    hosts.add(new TaskRecord.Host(
+                            host.name(),
+                            notifiers,
+                            items,
+                            host.delegates().stream().reduce((first, next) -> first + "/" + next)));
                 }
             }
             records.add(new TaskRecord(
@@ -107,7 +111,9 @@ final class TaskRecorder {
                     task.location(),
                     task.isLoop(),
                     task.isInclude(),
-                    task.isFinished(), hosts, task.play().map(play -> new TaskOrigin.Play(secrets.mask(play.name()), play.location()))));
+                    task.isFinished(),
+                    hosts,
+                    task.play().map(play -> new TaskOrigin.Play(secrets.mask(play.name()), play.location()))));
         }
         return records;
     }

@@ -1,8 +1,8 @@
 package dev.runbook.engine.interpreter.model;
 
+import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SourcePosition;
 import dev.runbook.api.module.ModuleReference;
-import dev.runbook.api.model.Problem;
 import dev.runbook.engine.formats.yaml.YamlValue;
 import dev.runbook.engine.jinja.JinjaException;
 import dev.runbook.engine.language.Concealment;
@@ -22,30 +22,31 @@ public final class ProblemLog {
     private final Set<Problem> delivered = new HashSet<>();
 
     /** The warnings of differences that the plan has shown. A run shares this set with its forecast. */
-private final Set<Problem> announcedDifferences;
+    private final Set<Problem> announcedDifferences;
 
-private final Set<Problem> differences = new LinkedHashSet<>();
+    private final Set<Problem> differences = new LinkedHashSet<>();
 
-public ProblemLog(ForecastLimits limits, Set<Problem> announcedDifferences) {
-    this.limits = limits;
-    this.announcedDifferences = announcedDifferences;
-}
+    public ProblemLog(ForecastLimits limits, Set<Problem> announcedDifferences) {
+        this.limits = limits;
+        this.announcedDifferences = announcedDifferences;
+    }
 
-/** Warns that a construct does not work as in Ansible. The places with the same warning are listed together. */
-public void warnOfDifference(SourcePosition position, String summary, String hint) {
-    // The source line may have a password.
-var place = new SourcePosition(position.file(), position.line(), position.column(), position.length(), "");
-differences.add(Problem.at(place, ModuleReference.Difference.CODE, summary, hint).asWarning());
-}
+    /** Warns that a construct does not work as in Ansible. The places with the same warning are listed together. */
+    public void warnOfDifference(SourcePosition position, String summary, String hint) {
+        // The source line may have a password.
+        var place = new SourcePosition(position.file(), position.line(), position.column(), position.length(), "");
+        differences.add(Problem.at(place, ModuleReference.Difference.CODE, summary, hint)
+                .asWarning());
+    }
 
-/** Like {@link #takeNew}, and adds the warnings of differences that have not been shown yet. */
-public List<Problem> takeNewWithDifferences() {
-    var all = new ArrayList<>(takeNew());
-    differences.removeAll(announcedDifferences);
-    announcedDifferences.addAll(differences);
-    all.addAll(RepeatedErrors.merge(differences));
-    return all;
-}
+    /** Like {@link #takeNew}, and adds the warnings of differences that have not been shown yet. */
+    public List<Problem> takeNewWithDifferences() {
+        var all = new ArrayList<>(takeNew());
+        differences.removeAll(announcedDifferences);
+        announcedDifferences.addAll(differences);
+        all.addAll(RepeatedErrors.merge(differences));
+        return all;
+    }
 
     public void add(Problem problem) {
         problems.add(problem);
@@ -102,8 +103,7 @@ public List<Problem> takeNewWithDifferences() {
     public void warnAboutKeywordsWithoutEffect(Task task) {
         for (var entry : task.own().entries()) {
             var reason = switch (entry.name()) {
-                case "max_fail_percentage" ->
-                    "a failure that nothing handles ends the run on all hosts";
+                case "max_fail_percentage" -> "a failure that nothing handles ends the run on all hosts";
                 case "ignore_unreachable" -> "an unreachable host stops the run, unless --unreachable names the host";
                 case "strategy" -> "the hosts run the tasks together, as with the strategy `linear`";
                 case "debugger" -> "there is no debugger";

@@ -1,7 +1,7 @@
 package dev.runbook.engine.interpreter.model;
 
-import dev.runbook.api.module.ModuleReference;
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.module.ModuleReference;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -22,7 +22,8 @@ final class RepeatedErrors {
     static List<Problem> merge(Collection<Problem> problems) {
         var groups = new LinkedHashMap<Object, List<Problem>>();
         for (var problem : problems) {
-            Object cause = (problem.isError() || problem.code().equals(ModuleReference.Difference.CODE)) && problem.where() instanceof Problem.ProblemLocation.FileLocation
+            Object cause = (problem.isError() || problem.code().equals(ModuleReference.Difference.CODE))
+                            && problem.where() instanceof Problem.ProblemLocation.FileLocation
                     ? List.of(
                             problem.code(),
                             TASK_PREFIX.matcher(problem.summary()).replaceFirst(""),

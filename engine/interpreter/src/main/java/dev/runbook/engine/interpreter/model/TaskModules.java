@@ -1,13 +1,13 @@
 package dev.runbook.engine.interpreter.model;
 
-import java.util.Map;
-import java.util.List;
-import dev.runbook.api.module.ModuleReference;
-import java.util.HashMap;
 import dev.runbook.api.module.AnsibleModule;
+import dev.runbook.api.module.ModuleReference;
 import dev.runbook.api.module.ModuleSyntax;
 import dev.runbook.api.module.ModuleTrait;
 import dev.runbook.engine.language.catalog.Catalog;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -16,15 +16,15 @@ public record TaskModules(Catalog catalog, Map<AnsibleModule<?>, List<ModuleRefe
     private static final ModuleSyntax OF_CONTROL = ModuleSyntax.USUAL.withText(ModuleSyntax.Text.ARGUMENTS_AND_TEXT);
 
     public TaskModules(Catalog catalog) {
-    this(catalog, new HashMap<>());
-}
+        this(catalog, new HashMap<>());
+    }
 
-/** Caches the declarations of a module, because every evaluation tests them. */
-public List<ModuleReference.Difference> listDifferences(AnsibleModule<?> module) {
-    return differences.computeIfAbsent(module, _ -> module.reference().differences());
-}
+    /** Caches the declarations of a module, because every evaluation tests them. */
+    public List<ModuleReference.Difference> listDifferences(AnsibleModule<?> module) {
+        return differences.computeIfAbsent(module, _ -> module.reference().differences());
+    }
 
-public Optional<AnsibleModule<?>> find(Task task) {
+    public Optional<AnsibleModule<?>> find(Task task) {
         return catalog.findModule(task.getModule());
     }
 

@@ -222,11 +222,11 @@ final class TaskContext implements ModuleContext {
     }
 
     @Override
-public SecretText protectCredential(String text) {
-    return sources.stages().nameSecret(text);
-}
+    public SecretText protectCredential(String text) {
+        return sources.stages().nameSecret(text);
+    }
 
-@Override
+    @Override
     public void markResultPrivate() {
         sources.privacy().add(Privacy.PRIVATE);
     }

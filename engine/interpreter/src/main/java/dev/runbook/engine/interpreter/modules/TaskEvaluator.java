@@ -1,10 +1,10 @@
 package dev.runbook.engine.interpreter.modules;
 
-import dev.runbook.api.module.ModuleReference;
 import dev.runbook.api.module.AnsibleModule;
 import dev.runbook.api.module.InvalidArgumentException;
 import dev.runbook.api.module.LoginStep;
 import dev.runbook.api.module.ModuleCall;
+import dev.runbook.api.module.ModuleReference;
 import dev.runbook.api.module.ModuleSyntax;
 import dev.runbook.api.module.ModuleTrait;
 import dev.runbook.api.module.TaskFailedException;
@@ -99,8 +99,8 @@ public record TaskEvaluator(VariableSources sources, TaskScope scope, boolean is
             var module = sources.modules().find(task).orElseThrow(() -> refuseModule(context));
             var variant = module.findVariant(context);
             var call = callModule(variant.orElse(module), context);
-reportDifferences(module, context);
-return call;
+            reportDifferences(module, context);
+            return call;
         } catch (TaskFailedException e) {
             return e.failure();
         } catch (InvalidArgumentException e) {
@@ -112,19 +112,23 @@ return call;
     }
 
     private void reportDifferences(AnsibleModule<?> module, TaskContext context) {
-    for (var difference : sources.modules().listDifferences(module)) {
-        if (!difference.affects().test(context)) {
-            continue;
+        for (var difference : sources.modules().listDifferences(module)) {
+            if (!difference.affects().test(context)) {
+                continue;
+            }
+            var summary = "`" + String.join("`, `", difference.names()) + "` of " + context.moduleName() + ": "
+                    + difference.text();
+            if (difference.handling() == ModuleReference.Difference.Handling.REFUSES) {
+                throw Refusals.create(
+                        "ansible-construct", summary, "remove the argument, or do this work with a command");
+            }
+            sources.stages()
+                    .problems()
+                    .warnOfDifference(scope.task().getCall().key().position(), summary, difference.note());
         }
-        var summary = "`" + String.join("`, `", difference.names()) + "` of " + context.moduleName() + ": " + difference.text();
-        if (difference.handling() == ModuleReference.Difference.Handling.REFUSES) {
-            throw Refusals.create("ansible-construct", summary, "remove the argument, or do this work with a command");
-        }
-        sources.stages().problems().warnOfDifference(scope.task().getCall().key().position(), summary, difference.note());
     }
-}
 
-private ModuleCall evaluateTypedStep(RunbookPlay.Single definition, TaskContext context) {
+    private ModuleCall evaluateTypedStep(RunbookPlay.Single definition, TaskContext context) {
         var call = new TypedTask(sources, scope, definition).evaluate();
         if (isInCheckMode() && call instanceof ModuleCall.Step) {
             throw context.unsupportedCheckMode();
@@ -166,7 +170,7 @@ private ModuleCall evaluateTypedStep(RunbookPlay.Single definition, TaskContext 
     }
 
     private static void checkVariable(String name, Object value) {
-if (name.equals(ModuleSyntax.FREE_FORM) || (ConnectionVariables.includes(name) && !TaskScope.isEmpty(value))) {
+        if (name.equals(ModuleSyntax.FREE_FORM) || (ConnectionVariables.includes(name) && !TaskScope.isEmpty(value))) {
             throw Refusals.unsupported(
                     "setting \"" + name + "\"", "use NAME: VALUE. Set connection variables in the inventory");
         }

@@ -82,10 +82,13 @@ public record PlayReader(PlaybookFiles files, Stages stages, Play play, StaticEv
                     readTasks(task.find("always"), task));
         }
         var register = task.find("register").orElse(null);
-if (register != null && !(register instanceof Scalar name && !name.isTemplate())) {
-    throw Refusals.unsupported("a value of `register` other than a name", "register the result under one name, and derive the other variables with `set_fact`").at(register.position());
-}
-var module = task.getModule();
+        if (register != null && !(register instanceof Scalar name && !name.isTemplate())) {
+            throw Refusals.unsupported(
+                            "a value of `register` other than a name",
+                            "register the result under one name, and derive the other variables with `set_fact`")
+                    .at(register.position());
+        }
+        var module = task.getModule();
         if (module.equals("action") || module.equals("local_action")) {
             return readTask(rewriteAction(task));
         }

@@ -1,18 +1,16 @@
 package dev.runbook.engine.interpreter.run;
 
-import dev.runbook.engine.interpreter.stage.Forecast;
-import dev.runbook.api.module.ModuleSyntax;
-import dev.runbook.engine.formats.yaml.YamlValue;
-import java.util.Set;
-import java.util.regex.Pattern;
-import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.api.action.ControllerEvaluatedAction;
 import dev.runbook.api.module.ModuleCall;
+import dev.runbook.api.module.ModuleSyntax;
 import dev.runbook.api.module.ModuleTrait;
+import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.api.step.StepType;
 import dev.runbook.engine.formats.ssh.HostConnectionConfig;
+import dev.runbook.engine.formats.yaml.YamlValue;
 import dev.runbook.engine.interpreter.playbook.PlaybookFiles;
 import dev.runbook.engine.interpreter.stage.ActionStep;
+import dev.runbook.engine.interpreter.stage.Forecast;
 import dev.runbook.engine.interpreter.stage.HostStep;
 import dev.runbook.engine.interpreter.stage.StepWriter;
 import dev.runbook.engine.language.RunbookPlay;
@@ -24,6 +22,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
 
 /** Writes the steps of one item. */
 record ItemWriter(ItemRun item) {
@@ -35,8 +35,6 @@ record ItemWriter(ItemRun item) {
         var effects = call.isPrediction() ? StepWriter.Effects.NONE : describeEffects(call.destination());
         return write(createKind(call.type(), new ItemJudge(item).mustSeeResult(), timeout), call, effects);
     }
-
-    
 
     HostStep writeCommand(ModuleCall.Command command, boolean needsOutput) {
         var action = command.action();
@@ -81,49 +79,67 @@ record ItemWriter(ItemRun item) {
     }
 
     /** Returns what the actions of a step cannot tell a plan about the limit of a rollback. */
-private Set<StepExecutionRole> describeUndo(StepWriter.Kind kind, Record parameters) {
-    var task = item.task;
-    boolean mayReportChange = task.find("changed_when").isPresent() && task.findConstantCondition("changed_when").orElse(true);
-    boolean isOpen = item.doubt().isPresent() || (mayReportChange && task.findConstantCondition("changed_when").isEmpty());
-    if (kind.type().equals(ActionStep.UNKNOWN)) {
-        return guessUndo(isOpen, mayReportChange);
-    }
-    if (!(parameters instanceof ActionStep.Parameters(var actions))) {
-        return isOpen && item.has(ModuleTrait.RUNS_PROGRAM) && !isWritten("undo|read_only") ? Set.of(Forecast.MAY_LACK_UNDO) : Set.of();
-    }
-    boolean mayLackUndo = actions.stream().anyMatch(action -> action.canPreventRollback()
-        ? isOpen : mayReportChange && item.has(ModuleTrait.SENDS_REQUEST) && !action.isObservation());
-    return mayLackUndo ? Set.of(Forecast.MAY_LACK_UNDO) : Set.of();
-}
-
-/** Decides from the task as it is written, because its arguments are unknown. */
-private Set<StepExecutionRole> guessUndo(boolean isOpen, boolean mayReportChange) {
-    var task = item.task;
-    if (item.has(ModuleTrait.RUNS_PROGRAM)) {
-        if (task.findOwnVariable("runbook_undo").isPresent() || (item.findTypedStep().isPresent() && isWritten("undo|read_only"))) {
-            return Set.of();
+    private Set<StepExecutionRole> describeUndo(StepWriter.Kind kind, Record parameters) {
+        var task = item.task;
+        boolean mayReportChange = task.find("changed_when").isPresent()
+                && task.findConstantCondition("changed_when").orElse(true);
+        boolean isOpen = item.doubt().isPresent()
+                || (mayReportChange
+                        && task.findConstantCondition("changed_when").isEmpty());
+        if (kind.type().equals(ActionStep.UNKNOWN)) {
+            return guessUndo(isOpen, mayReportChange);
         }
-        if (!task.findConstantCondition("changed_when").orElse(true)) {
-            return Set.of(Forecast.DECLARED_UNCHANGED);
+        if (!(parameters instanceof ActionStep.Parameters(var actions))) {
+            return isOpen && item.has(ModuleTrait.RUNS_PROGRAM) && !isWritten("undo|read_only")
+                    ? Set.of(Forecast.MAY_LACK_UNDO)
+                    : Set.of();
         }
-        boolean maySkip = !item.condition.trigger().isCertain() || isWritten("creates|removes") || item.createScope().mayHaveFlag("check_mode", true);
-        return Set.of(isOpen || maySkip ? Forecast.MAY_LACK_UNDO : Forecast.LACKS_UNDO);
+        boolean mayLackUndo = actions.stream()
+                .anyMatch(action -> action.canPreventRollback()
+                        ? isOpen
+                        : mayReportChange && item.has(ModuleTrait.SENDS_REQUEST) && !action.isObservation());
+        return mayLackUndo ? Set.of(Forecast.MAY_LACK_UNDO) : Set.of();
     }
-    var names = task.getCall().value() instanceof YamlValue.Mapping arguments && task.find("args").isEmpty()
-        ? Set.copyOf(arguments.keys()) : Set.of(ModuleSyntax.FREE_FORM);
-    boolean mayLackUndo = task.includes("tasks|role")
-        || isWritten("irreversible")
-        || (mayReportChange && item.has(ModuleTrait.SENDS_REQUEST))
-        || item.sources.modules().find(task).filter(module -> module.mayLackUndo(names)).isPresent();
-    return mayLackUndo ? Set.of(Forecast.MAY_LACK_UNDO) : Set.of();
-}
 
-/** Returns whether the task has one of the arguments, as a key or as {@code NAME=VALUE}. */
-private boolean isWritten(String names) {
-    return Pattern.compile("\\b(" + names + ")=").matcher(String.valueOf(item.task.own().toJavaValue())).find();
-}
+    /** Decides from the task as it is written, because its arguments are unknown. */
+    private Set<StepExecutionRole> guessUndo(boolean isOpen, boolean mayReportChange) {
+        var task = item.task;
+        if (item.has(ModuleTrait.RUNS_PROGRAM)) {
+            if (task.findOwnVariable("runbook_undo").isPresent()
+                    || (item.findTypedStep().isPresent() && isWritten("undo|read_only"))) {
+                return Set.of();
+            }
+            if (!task.findConstantCondition("changed_when").orElse(true)) {
+                return Set.of(Forecast.DECLARED_UNCHANGED);
+            }
+            boolean maySkip = !item.condition.trigger().isCertain()
+                    || isWritten("creates|removes")
+                    || item.createScope().mayHaveFlag("check_mode", true);
+            return Set.of(isOpen || maySkip ? Forecast.MAY_LACK_UNDO : Forecast.LACKS_UNDO);
+        }
+        var names = task.getCall().value() instanceof YamlValue.Mapping arguments
+                        && task.find("args").isEmpty()
+                ? Set.copyOf(arguments.keys())
+                : Set.of(ModuleSyntax.FREE_FORM);
+        boolean mayLackUndo = task.includes("tasks|role")
+                || isWritten("irreversible")
+                || (mayReportChange && item.has(ModuleTrait.SENDS_REQUEST))
+                || item.sources
+                        .modules()
+                        .find(task)
+                        .filter(module -> module.mayLackUndo(names))
+                        .isPresent();
+        return mayLackUndo ? Set.of(Forecast.MAY_LACK_UNDO) : Set.of();
+    }
 
-private StepWriter.Kind createKind(StepType<?> type, boolean isJudged, Optional<Duration> timeout) {
+    /** Returns whether the task has one of the arguments, as a key or as {@code NAME=VALUE}. */
+    private boolean isWritten(String names) {
+        return Pattern.compile("\\b(" + names + ")=")
+                .matcher(String.valueOf(item.task.own().toJavaValue()))
+                .find();
+    }
+
+    private StepWriter.Kind createKind(StepType<?> type, boolean isJudged, Optional<Duration> timeout) {
         return new StepWriter.Kind(
                 type, item.evaluation.orElseThrow().delegate().map(InventoryHost::name), isJudged, timeout);
     }
@@ -206,7 +222,15 @@ private StepWriter.Kind createKind(StepType<?> type, boolean isJudged, Optional<
         item.sources
                 .stages()
                 .writer()
-                .add(new StepWriter.Entry(part, kind, shown, item.task.getCall().key(), parameters, hostTask, effects, describeUndo(kind, parameters)));
+                .add(new StepWriter.Entry(
+                        part,
+                        kind,
+                        shown,
+                        item.task.getCall().key(),
+                        parameters,
+                        hostTask,
+                        effects,
+                        describeUndo(kind, parameters)));
         return part;
     }
 }

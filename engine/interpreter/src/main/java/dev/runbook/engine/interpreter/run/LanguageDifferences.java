@@ -21,13 +21,20 @@ record LanguageDifferences(ProblemLog problems, Task play, PlayHosts members) {
     void check(Task task, List<TaskRun> runs) {
         for (var keyword : List.of("when", "changed_when", "failed_when", "until")) {
             if (mentions(task.find(keyword), SEARCH_IN_MESSAGE)) {
-                warn(task, "the condition tests `msg`, which usually has other words than in Ansible if a module has failed",
+                warn(
+                        task,
+                        "the condition tests `msg`, which usually has other words than in Ansible if a module has failed",
                         "test `failed`, `rc`, `stderr` or `status` instead");
             }
         }
         if (task.getModule().equals(PlayReader.ARGUMENT_SPECS)
-                && UNCHECKED_RULE.matcher(String.valueOf(task.getCall().value().toJavaValue())).find()) {
-            warn(task, "the rules of `argument_specs` that relate options to each other are not checked", "check them with `assert`");
+                && UNCHECKED_RULE
+                        .matcher(String.valueOf(task.getCall().value().toJavaValue()))
+                        .find()) {
+            warn(
+                    task,
+                    "the rules of `argument_specs` that relate options to each other are not checked",
+                    "check them with `assert`");
         }
         for (var run : runs) {
             run.items.forEach(item -> item.findCall().ifPresent(call -> check(item, call)));
@@ -39,23 +46,36 @@ record LanguageDifferences(ProblemLog problems, Task play, PlayHosts members) {
         var own = item.owner.state.host();
         var target = item.getTarget();
         boolean isDelegated = !target.name().equals(own.name());
-        if (isDelegated && task.findInherited("delegate_to").isPresent() && !own.vars().containsKey("ansible_host")
+        if (isDelegated
+                && task.findInherited("delegate_to").isPresent()
+                && !own.vars().containsKey("ansible_host")
                 && mentions(Optional.of(task.getCall().value()), OWN_ADDRESS)) {
-            warn(task, "`ansible_host` is the name of the task's own host here, but that of the delegate in Ansible",
+            warn(
+                    task,
+                    "`ansible_host` is the name of the task's own host here, but that of the delegate in Ansible",
                     "use `inventory_hostname` or the name of the delegate");
         }
         if (isDelegated && call instanceof ModuleCall.Step && isInLaterBatch(target.name())) {
-            warn(task, "this task changes a host of a later batch, whose facts were gathered before the first batch",
+            warn(
+                    task,
+                    "this task changes a host of a later batch, whose facts were gathered before the first batch",
                     "begin the play with a `setup` task if it needs the new facts");
         }
         for (var name : item.result.variables.keySet()) {
-            if (play.find("vars_files").isPresent() && mentions(play.find("vars_files"), Pattern.compile("\\{\\{[^}]*\\b" + Pattern.quote(name) + "\\b"))) {
-                warn(task, "this task sets a variable that selects one of the `vars_files`, but those are read only when the play starts",
+            if (play.find("vars_files").isPresent()
+                    && mentions(
+                            play.find("vars_files"), Pattern.compile("\\{\\{[^}]*\\b" + Pattern.quote(name) + "\\b"))) {
+                warn(
+                        task,
+                        "this task sets a variable that selects one of the `vars_files`, but those are read only when the play starts",
                         "read the file with `include_vars` after this task");
             }
         }
         if (call instanceof ModuleCall.Membership change && overridesHostVars(item, change)) {
-            warn(task, "a variable of `add_host` overrides the value in host_vars, but in Ansible it does not", "define the variable in only one place");
+            warn(
+                    task,
+                    "a variable of `add_host` overrides the value in host_vars, but in Ansible it does not",
+                    "define the variable in only one place");
         }
     }
 
@@ -67,13 +87,17 @@ record LanguageDifferences(ProblemLog problems, Task play, PlayHosts members) {
 
     private static boolean overridesHostVars(ItemRun item, ModuleCall.Membership change) {
         var host = item.sources.inventory().current().findHost(change.host());
-        return host.isPresent() && host.get().vars().entrySet().stream()
-                .anyMatch(variable -> change.variables().containsKey(variable.getKey())
-                        && variable.getValue().position().file().contains("host_vars/"));
+        return host.isPresent()
+                && host.get().vars().entrySet().stream()
+                        .anyMatch(variable -> change.variables().containsKey(variable.getKey())
+                                && variable.getValue().position().file().contains("host_vars/"));
     }
 
     private static boolean mentions(Optional<YamlValue> value, Pattern pattern) {
-        return value.isPresent() && value.get().streamScalars().anyMatch(scalar -> pattern.matcher(scalar.text()).find());
+        return value.isPresent()
+                && value.get()
+                        .streamScalars()
+                        .anyMatch(scalar -> pattern.matcher(scalar.text()).find());
     }
 
     private void warn(Task task, String summary, String hint) {

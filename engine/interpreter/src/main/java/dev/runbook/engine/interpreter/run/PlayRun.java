@@ -1,6 +1,5 @@
 package dev.runbook.engine.interpreter.run;
 
-import dev.runbook.engine.language.TaskOrigin;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SourcePosition;
 import dev.runbook.api.module.ModuleArguments;
@@ -35,6 +34,7 @@ import dev.runbook.engine.language.PlayControl;
 import dev.runbook.engine.language.RunbookPlay;
 import dev.runbook.engine.language.StepSafeguards;
 import dev.runbook.engine.language.StepWhenCondition.TaskCondition.HostTask;
+import dev.runbook.engine.language.TaskOrigin;
 import dev.runbook.engine.language.TaskSyntax;
 import dev.runbook.engine.language.expression.MissingValueException;
 import dev.runbook.engine.language.inventory.pattern.HostPattern;
@@ -91,7 +91,7 @@ final class PlayRun {
     private final FactGathering facts;
     private final HandlerNotifications notifications;
     private final LanguageDifferences differences;
-private final PlayReader reader;
+    private final PlayReader reader;
     private final Task root;
 
     /** The dynamic includes around the current task. */
@@ -101,10 +101,10 @@ private final PlayReader reader;
     private List<HostState> wholeBatch = List.of();
 
     private boolean isInHandler;
-private boolean forcesHandlers;
+    private boolean forcesHandlers;
 
-/** The handlers that a play with {@code force_handlers} has begun. */
-private final List<TaskRun> handlerRuns = new ArrayList<>();
+    /** The handlers that a play with {@code force_handlers} has begun. */
+    private final List<TaskRun> handlerRuns = new ArrayList<>();
 
     /** The checkpoint of a task variable, and the index of the step that follows it. */
     private record Checkpoint(Task task, int nextStep) {}
@@ -130,7 +130,7 @@ private final List<TaskRun> handlerRuns = new ArrayList<>();
         notifications = new HandlerNotifications(scopes);
         reader = new PlayReader(sources.files(), stages, play, scopes);
         root = Task.ofPlay(play.keys());
-differences = new LanguageDifferences(problems, root, members);
+        differences = new LanguageDifferences(problems, root, members);
     }
 
     /** Runs a play of a playbook. {@code imported} has the conditions, tags and variables of the imports around it. */
@@ -163,9 +163,12 @@ differences = new LanguageDifferences(problems, root, members);
         if (hosts.isEmpty()) {
             return;
         }
-        forcesHandlers = scope.findFlag("force_handlers").or(() -> sources.files().findSetting("force_handlers").flatMap(ModuleArguments::parseBoolean)).orElse(false);
-writer.beginPlay(new TaskOrigin.Play(new TaskLoop(scope).findName().orElseGet(pattern::toString), root.formatLocation()));
-members.all = hosts;
+        forcesHandlers = scope.findFlag("force_handlers")
+                .or(() -> sources.files().findSetting("force_handlers").flatMap(ModuleArguments::parseBoolean))
+                .orElse(false);
+        writer.beginPlay(new TaskOrigin.Play(
+                new TaskLoop(scope).findName().orElseGet(pattern::toString), root.formatLocation()));
+        members.all = hosts;
         // A lookup in the keywords of the play can add a step, which does not belong to a batch of the previous play.
         writer.beginBatch(pattern, OptionalInt.empty(), play.keys().position());
         var parent = new Task(
@@ -339,53 +342,55 @@ members.all = hosts;
     private void runSections(List<HostState> batch, List<List<PlayNode>> sections) {
         wholeBatch = batch;
         if (!forcesHandlers) {
-    runEachSection(batch, sections);
-    return;
-}
-// The interpreter must still be in this batch when it learns of a failure.
-var boundary = new Progress.Boundary(play.keys().position(), "a play with `force_handlers` begins or ends");
-stages.end(boundary);
-stages.setForcesHandlers(true);
-try {
-    runEachSection(batch, sections);
-    stages.end(boundary);
-} catch (Stages.RunFailedException e) {
-    if (stages.beginForcedHandlers()) {
-        runForcedHandlers(batch);
+            runEachSection(batch, sections);
+            return;
+        }
+        // The interpreter must still be in this batch when it learns of a failure.
+        var boundary = new Progress.Boundary(play.keys().position(), "a play with `force_handlers` begins or ends");
         stages.end(boundary);
+        stages.setForcesHandlers(true);
+        try {
+            runEachSection(batch, sections);
+            stages.end(boundary);
+        } catch (Stages.RunFailedException e) {
+            if (stages.beginForcedHandlers()) {
+                runForcedHandlers(batch);
+                stages.end(boundary);
+            }
+            throw e;
+        } finally {
+            stages.setForcesHandlers(false);
+        }
     }
-    throw e;
-} finally {
-    stages.setForcesHandlers(false);
-}
-}
 
-private void runEachSection(List<HostState> batch, List<List<PlayNode>> sections) {
-for (var section : sections) {
+    private void runEachSection(List<HostState> batch, List<List<PlayNode>> sections) {
+        for (var section : sections) {
             run(section, batch);
             flushHandlers(batch);
         }
     }
 
-/** Runs the due handlers like an `always` section. As in Ansible, a handler that has failed is not repeated. */
-private void runForcedHandlers(List<HostState> hosts) {
-    for (var host : hosts) {
-        host.failures.clear();
-        host.topics.clear();
-        host.notifications.clear();
-        stages.dueHandlers().listDue(play.listHandlers(), host.name()).forEach(handler -> host.notifications.put(handler, Trigger.ALWAYS));
-    }
-    handlerRuns.stream().filter(TaskRun::hasFailed).forEach(run -> run.state.notifications.remove(run.task));
-    stages.setInAlways(true);
-    try {
-        for (var handler : play.listHandlers()) {
-            hosts.forEach(host -> host.failures.clear());
-            runHandlers(hosts, List.of(handler));
+    /** Runs the due handlers like an `always` section. As in Ansible, a handler that has failed is not repeated. */
+    private void runForcedHandlers(List<HostState> hosts) {
+        for (var host : hosts) {
+            host.failures.clear();
+            host.topics.clear();
+            host.notifications.clear();
+            stages.dueHandlers()
+                    .listDue(play.listHandlers(), host.name())
+                    .forEach(handler -> host.notifications.put(handler, Trigger.ALWAYS));
         }
-    } finally {
-        stages.setInAlways(false);
+        handlerRuns.stream().filter(TaskRun::hasFailed).forEach(run -> run.state.notifications.remove(run.task));
+        stages.setInAlways(true);
+        try {
+            for (var handler : play.listHandlers()) {
+                hosts.forEach(host -> host.failures.clear());
+                runHandlers(hosts, List.of(handler));
+            }
+        } finally {
+            stages.setInAlways(false);
+        }
     }
-}
 
     private static List<HostState> sort(List<HostState> hosts, String order) {
         var sorted = switch (order.replaceFirst("^reverse_", "")) {
@@ -670,9 +675,9 @@ private void runForcedHandlers(List<HostState> hosts) {
         }
         int limit = findThrottle(scope, runs.size(), typed.isPresent());
         if (isInHandler && forcesHandlers) {
-handlerRuns.addAll(runs);
-}
-runs.forEach(TaskRun::start);
+            handlerRuns.addAll(runs);
+        }
+        runs.forEach(TaskRun::start);
         // The output of a runbook lists its steps instead. Ansible does not count `meta` as a task.
         if (task.source().isEmpty() && !task.is(PlayControl.META)) {
             var summary = TaskSummary.of(scope, writer.findPlay(), runs);
@@ -693,7 +698,7 @@ runs.forEach(TaskRun::start);
         typed.ifPresent(step -> reachedSteps.record(task, step, runs));
         taskListener.accept(runs.size());
         differences.check(task, runs);
-recordFailures(task, runs, runsOnce);
+        recordFailures(task, runs, runsOnce);
         for (var run : runs) {
             if (isInHandler && run.findFailure().isEmpty()) {
                 stages.dueHandlers().recordRun(task, run.state.name());
@@ -748,9 +753,12 @@ recordFailures(task, runs, runsOnce);
             return;
         }
         if (forcesHandlers) {
-problems.warnOfDifference(task.own().position(), "a rollback to this checkpoint does not run the forced handlers, although the earlier changes stay", "add `meta: flush_handlers` before the checkpoint, or move the work of the handler into an `always` section");
-}
-var hosts = runs.stream().map(run -> run.state).toList();
+            problems.warnOfDifference(
+                    task.own().position(),
+                    "a rollback to this checkpoint does not run the forced handlers, although the earlier changes stay",
+                    "add `meta: flush_handlers` before the checkpoint, or move the work of the handler into an `always` section");
+        }
+        var hosts = runs.stream().map(run -> run.state).toList();
         writeCheckpoint(task, "Checkpoint after \"" + task.describe() + "\"", hosts);
     }
 
@@ -766,7 +774,8 @@ var hosts = runs.stream().map(run -> run.state).toList();
                     task.getCall().key(),
                     new ActionStep.Parameters(List.of()),
                     new HostTask(List.of(), Optional.empty(), Concealment.NONE, false, List.of()),
-                    StepWriter.Effects.NONE, Set.of()));
+                    StepWriter.Effects.NONE,
+                    Set.of()));
         }
         writer.flush();
         lastCheckpoint = Optional.of(new Checkpoint(task, writer.nextIndex()));

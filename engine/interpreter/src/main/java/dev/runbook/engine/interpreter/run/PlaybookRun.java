@@ -61,7 +61,8 @@ public final class PlaybookRun {
             RunIdentity run,
             IntConsumer taskListener,
             HostReads.FirstStage firstReads,
-            Map<Integer, String> randomSeeds, Set<Problem> announcedDifferences) {}
+            Map<Integer, String> randomSeeds,
+            Set<Problem> announcedDifferences) {}
 
     private final Source source;
     private final Stages stages;
@@ -76,7 +77,11 @@ public final class PlaybookRun {
         this.source = source;
         var loaded = source.loaded();
         var environment = source.request().environment();
-        stages = new Stages(new StepWriter(loaded.runbook().steps().getLast().index() + 1), engine, new Participants(), source.announcedDifferences());
+        stages = new Stages(
+                new StepWriter(loaded.runbook().steps().getLast().index() + 1),
+                engine,
+                new Participants(),
+                source.announcedDifferences());
         problems = stages.problems();
         files = new PlaybookFiles(environment, loaded.inventory(), stages, reader);
         sources = new VariableSources(
@@ -221,8 +226,10 @@ public final class PlaybookRun {
                 return;
             }
         }
-        problems.warnOfDifference(play.position(), "this play sees the group_vars and host_vars next to the main playbook, but in Ansible it does not",
-"check the values in the plan. To get the same values in both tools, move the variables next to the inventory");
+        problems.warnOfDifference(
+                play.position(),
+                "this play sees the group_vars and host_vars next to the main playbook, but in Ansible it does not",
+                "check the values in the plan. To get the same values in both tools, move the variables next to the inventory");
     }
 
     private static boolean hasVariablesDirectory(Path directory) {

@@ -1,12 +1,12 @@
 package dev.runbook.engine.interpreter.run;
 
-import dev.runbook.engine.interpreter.stage.HostStep;
-import dev.runbook.engine.interpreter.stage.StepResult;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.module.ModuleCall;
 import dev.runbook.api.module.ModuleTrait;
 import dev.runbook.engine.interpreter.model.Task;
 import dev.runbook.engine.interpreter.modules.TaskResults;
+import dev.runbook.engine.interpreter.stage.HostStep;
+import dev.runbook.engine.interpreter.stage.StepResult;
 import dev.runbook.engine.interpreter.stage.Trigger;
 import dev.runbook.engine.interpreter.variables.TaskLoop;
 import dev.runbook.engine.interpreter.variables.TaskScope;
@@ -248,13 +248,14 @@ final class TaskRun {
     }
 
     /** Returns whether the task has failed, even if the interpreter had gone on before the result of its step was known. */
-boolean hasFailed() {
-    return findFailure().isPresent() || items.stream()
-        .flatMap(item -> item.findStep().flatMap(HostStep::findResult).stream())
-        .anyMatch(result -> result.status() == StepResult.Status.FAILED);
-}
+    boolean hasFailed() {
+        return findFailure().isPresent()
+                || items.stream()
+                        .flatMap(item -> item.findStep().flatMap(HostStep::findResult).stream())
+                        .anyMatch(result -> result.status() == StepResult.Status.FAILED);
+    }
 
-/** Returns the unknown value that decides in a forecast whether the task fails. */
+    /** Returns the unknown value that decides in a forecast whether the task fails. */
     Optional<String> findPossibleFailure() {
         for (var item : items) {
             if (item.result.possibleFailure.isPresent()) {

@@ -1,6 +1,5 @@
 package dev.runbook.engine.interpreter.run;
 
-import dev.runbook.engine.language.TaskOrigin;
 import dev.runbook.engine.interpreter.model.Task;
 import dev.runbook.engine.interpreter.modules.ControlCall;
 import dev.runbook.engine.interpreter.stage.EvaluatedTask;
@@ -9,18 +8,21 @@ import dev.runbook.engine.interpreter.stage.StepResult;
 import dev.runbook.engine.interpreter.stage.TaskLog;
 import dev.runbook.engine.interpreter.variables.TaskLoop;
 import dev.runbook.engine.interpreter.variables.TaskScope;
+import dev.runbook.engine.language.TaskOrigin;
 import dev.runbook.engine.language.TaskStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /** Describes a task of a playbook on all its hosts, for the output of the run. */
-record TaskSummary(Task task, String name, Optional<TaskOrigin.Play> play, List<TaskRun> runs) implements TaskLog.Source {
+record TaskSummary(Task task, String name, Optional<TaskOrigin.Play> play, List<TaskRun> runs)
+        implements TaskLog.Source {
     /** Evaluates the name once for all hosts, as Ansible does. */
     static TaskSummary of(TaskScope firstHost, Optional<TaskOrigin.Play> play, List<TaskRun> runs) {
         var task = firstHost.task();
         boolean mayBePrivate = task.findInherited("no_log").isPresent();
-        return new TaskSummary(task, mayBePrivate ? task.describe() : new TaskLoop(firstHost).describeTask(), play, runs);
+        return new TaskSummary(
+                task, mayBePrivate ? task.describe() : new TaskLoop(firstHost).describeTask(), play, runs);
     }
 
     /** Returns the task with which Ansible begins a play that gathers facts. */
@@ -33,7 +35,8 @@ record TaskSummary(Task task, String name, Optional<TaskOrigin.Play> play, List<
         return (number, isFinished) -> new EvaluatedTask(
                 number,
                 "Gathering Facts",
-                keys.formatLocation(), play,
+                keys.formatLocation(),
+                play,
                 /* isLoop= */ false,
                 /* isInclude= */ false,
                 isFinished,
@@ -55,8 +58,12 @@ record TaskSummary(Task task, String name, Optional<TaskOrigin.Play> play, List<
                 items.add(describe(item));
                 isInclude |= item.findCall().orElse(null) instanceof ControlCall.Include;
             }
-            var delegates = run.items.stream().map(item -> item.getTarget().name()).distinct().filter(target -> !target.equals(run.state.name())).toList();
-hosts.add(new EvaluatedTask.Host(run.state.name(), delegates, listKeys(notification.steps()), items));
+            var delegates = run.items.stream()
+                    .map(item -> item.getTarget().name())
+                    .distinct()
+                    .filter(target -> !target.equals(run.state.name()))
+                    .toList();
+            hosts.add(new EvaluatedTask.Host(run.state.name(), delegates, listKeys(notification.steps()), items));
         }
         return new EvaluatedTask(
                 number, name, task.formatLocation(), play, TaskLoop.hasLoop(task), isInclude, isFinished, hosts);

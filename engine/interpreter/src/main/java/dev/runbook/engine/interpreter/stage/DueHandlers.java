@@ -86,19 +86,19 @@ public final class DueHandlers {
     }
 
     /** Returns the handlers that are due on a host after a failure. The last handler of a name counts. */
-public List<Task> listDue(List<Task> handlers, String host) {
-    var due = list(List.of());
-    var found = new ArrayList<Task>();
-    for (var handler : handlers.reversed()) {
-        var hosts = due.remove(describe(handler));
-        if (hosts != null && hosts.contains(host)) {
-            found.add(handler);
+    public List<Task> listDue(List<Task> handlers, String host) {
+        var due = list(List.of());
+        var found = new ArrayList<Task>();
+        for (var handler : handlers.reversed()) {
+            var hosts = due.remove(describe(handler));
+            if (hosts != null && hosts.contains(host)) {
+                found.add(handler);
+            }
         }
+        return found;
     }
-    return found;
-}
 
-/** Only its position distinguishes a handler without a name. */
+    /** Only its position distinguishes a handler without a name. */
     private static String describe(Task handler) {
         return handler.find("name").isPresent()
                 ? handler.describe()

@@ -16,7 +16,9 @@ import java.util.Optional;
 public record EvaluatedTask(
         int number,
         String name,
-        String location, Optional<TaskOrigin.Play> play, boolean isLoop,
+        String location,
+        Optional<TaskOrigin.Play> play,
+        boolean isLoop,
         boolean isInclude,
         boolean isFinished,
         List<Host> hosts) {

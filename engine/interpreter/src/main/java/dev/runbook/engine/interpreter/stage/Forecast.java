@@ -1,7 +1,7 @@
 package dev.runbook.engine.interpreter.stage;
 
-import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.engine.language.Step;
 import dev.runbook.engine.language.inventory.InventoryHost;
 import java.nio.file.Path;
@@ -27,15 +27,15 @@ public record Forecast(
         List<Path> sources,
         boolean needsEscalation) {
     /** The role of a command without an undo whose arguments are unknown. */
-public static final StepExecutionRole LACKS_UNDO = new StepExecutionRole("LACKS_UNDO");
+    public static final StepExecutionRole LACKS_UNDO = new StepExecutionRole("LACKS_UNDO");
 
-/** The role of a step of which only the run can tell whether it makes a change without an undo. */
-public static final StepExecutionRole MAY_LACK_UNDO = new StepExecutionRole("MAY_LACK_UNDO");
+    /** The role of a step of which only the run can tell whether it makes a change without an undo. */
+    public static final StepExecutionRole MAY_LACK_UNDO = new StepExecutionRole("MAY_LACK_UNDO");
 
-/** The role of a command with {@code changed_when: false} whose arguments are unknown. */
-public static final StepExecutionRole DECLARED_UNCHANGED = new StepExecutionRole("DECLARED_UNCHANGED");
+    /** The role of a command with {@code changed_when: false} whose arguments are unknown. */
+    public static final StepExecutionRole DECLARED_UNCHANGED = new StepExecutionRole("DECLARED_UNCHANGED");
 
-/** The forecast of a run that has only one stage. */
+    /** The forecast of a run that has only one stage. */
     public static final Forecast NONE = new Forecast(List.of(), Map.of(), List.of(), List.of(), List.of(), false);
 
     /** Returns whether a step stands for a task that may change its hosts, but whose arguments are unknown. */

@@ -1,6 +1,5 @@
 package dev.runbook.engine.interpreter.stage;
 
-import java.util.Set;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SecretText;
 import dev.runbook.engine.interpreter.model.ForecastLimits;
@@ -17,6 +16,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
@@ -33,8 +33,8 @@ public final class Stages {
             /** The stage has finished, or the tasks of {@code always} must run after a failure. */
             FINISHED,
             /** The same after a failure, if the run will then stop instead of rolling back. */
-STOPPING,
-/** The stage could not be planned or finished. */
+            STOPPING,
+            /** The stage could not be planned or finished. */
             ABORTED,
             /** The operator has resumed the run after a failure. */
             RETRY
@@ -96,14 +96,17 @@ STOPPING,
     private boolean isUnwinding;
 
     /** Whether the current play has {@code force_handlers}. */
-private boolean forcesHandlers;
+    private boolean forcesHandlers;
 
-private boolean isStopping;
-private int endedStages;
+    private boolean isStopping;
+    private int endedStages;
     private boolean isCleanup;
     private boolean isInPreview;
 
-    public Stages(StepWriter writer, Optional<Engine> engine, Participants participants, Set<Problem> announcedDifferences) { problems = new ProblemLog(limits, announcedDifferences); this.participants = participants;
+    public Stages(
+            StepWriter writer, Optional<Engine> engine, Participants participants, Set<Problem> announcedDifferences) {
+        problems = new ProblemLog(limits, announcedDifferences);
+        this.participants = participants;
         this.writer = writer;
         this.engine = engine;
         dueHandlers = new DueHandlers(writer);
@@ -288,9 +291,11 @@ private int endedStages;
         if (isCleanup) {
             return Optional.empty();
         }
-        var failure = createFailure(causes, awaitsCleanup() || hasForcedHandlers(unfinished), /* isRetriable= */ true, unfinished);
+        var failure = createFailure(
+                causes, awaitsCleanup() || hasForcedHandlers(unfinished), /* isRetriable= */ true, unfinished);
         var reply = engine.orElseThrow().await(failure);
-        isStopping = reply.kind() == Reply.Kind.STOPPING; isUnwinding = isStopping || reply.kind() == Reply.Kind.FINISHED;
+        isStopping = reply.kind() == Reply.Kind.STOPPING;
+        isUnwinding = isStopping || reply.kind() == Reply.Kind.FINISHED;
         if (reply.kind() != Reply.Kind.RETRY) {
             return Optional.empty();
         }
@@ -305,35 +310,35 @@ private int endedStages;
     }
 
     private boolean hasForcedHandlers(List<StepWriter.Written> unfinished) {
-    return forcesHandlers && !listDueHandlers(unfinished).isEmpty();
-}
-
-private Map<String, List<String>> listDueHandlers(List<StepWriter.Written> unfinished) {
-    var notRun = new ArrayList<>(unfinished);
-    notRun.addAll(writer.listSteps());
-    return dueHandlers.list(notRun);
-}
-
-public void setForcesHandlers(boolean value) {
-    forcesHandlers = value;
-}
-
-/**
- * Begins the cleanup for the forced handlers after a failure, and returns whether they must run. A run that rolls back omits
- * them, because they would activate the changes that it takes back.
- */
-public boolean beginForcedHandlers() {
-    if (!hasStarted() || (!isCleanup && !isUnwinding && !hasForcedHandlers(List.of()))) {
-        return false;
+        return forcesHandlers && !listDueHandlers(unfinished).isEmpty();
     }
-    discardPendingSteps();
-    if (!isCleanup) {
-        beginCleanup();
-    }
-    return isStopping;
-}
 
-private static void deliver(List<StepWriter.Written> steps, Map<StepResult.Key, StepResult> results) {
+    private Map<String, List<String>> listDueHandlers(List<StepWriter.Written> unfinished) {
+        var notRun = new ArrayList<>(unfinished);
+        notRun.addAll(writer.listSteps());
+        return dueHandlers.list(notRun);
+    }
+
+    public void setForcesHandlers(boolean value) {
+        forcesHandlers = value;
+    }
+
+    /**
+     * Begins the cleanup for the forced handlers after a failure, and returns whether they must run. A run that rolls back omits
+     * them, because they would activate the changes that it takes back.
+     */
+    public boolean beginForcedHandlers() {
+        if (!hasStarted() || (!isCleanup && !isUnwinding && !hasForcedHandlers(List.of()))) {
+            return false;
+        }
+        discardPendingSteps();
+        if (!isCleanup) {
+            beginCleanup();
+        }
+        return isStopping;
+    }
+
+    private static void deliver(List<StepWriter.Written> steps, Map<StepResult.Key, StepResult> results) {
         for (var step : steps) {
             for (var part : step.parts()) {
                 part.finish(Optional.of(results.getOrDefault(part.key(), StepResult.NOT_RUN)));
@@ -365,7 +370,11 @@ private static void deliver(List<StepWriter.Written> steps, Map<StepResult.Key, 
         return new Progress.Stage(
                 endedStages + 1,
                 // The forecast lists the differences of all stages together.
-participants.createRunbook(steps, isFirstStage() && boundary.isPresent() ? problems.takeNew() : problems.takeNewWithDifferences()),
+                participants.createRunbook(
+                        steps,
+                        isFirstStage() && boundary.isPresent()
+                                ? problems.takeNew()
+                                : problems.takeNewWithDifferences()),
                 boundary,
                 isCleanup,
                 awaitsCleanup(),
@@ -472,8 +481,8 @@ participants.createRunbook(steps, isFirstStage() && boundary.isPresent() ? probl
         }
         var failure = createFailure(drain(failures), /* awaitsCleanup= */ true, /* isRetriable= */ false, List.of());
         var reply = engine.orElseThrow().await(failure).kind();
-isStopping |= reply == Reply.Kind.STOPPING;
-if (reply == Reply.Kind.ABORTED) {
+        isStopping |= reply == Reply.Kind.STOPPING;
+        if (reply == Reply.Kind.ABORTED) {
             throw new RunFailedException();
         }
     }
@@ -492,7 +501,8 @@ if (reply == Reply.Kind.ABORTED) {
                 drain(verdicts),
                 tasks.takeForFailure(),
                 awaitsCleanup,
-                isRetriable, listDueHandlers(unfinished),
+                isRetriable,
+                listDueHandlers(unfinished),
                 drain(failedHosts).stream().findFirst());
     }
 

@@ -1,9 +1,8 @@
 package dev.runbook.engine.interpreter.stage;
 
-import dev.runbook.api.step.StepExecutionRole;
-import java.util.HashSet;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.model.SourcePosition;
+import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.api.step.StepType;
 import dev.runbook.engine.formats.yaml.YamlValue.Scalar;
 import dev.runbook.engine.interpreter.model.Task;
@@ -22,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -54,7 +54,14 @@ public final class StepWriter {
 
     /** One step on one host. {@code key} is the name of the module in the source. */
     public record Entry(
-            HostStep part, Kind kind, String name, Scalar key, Record parameters, HostTask task, Effects effects, Set<StepExecutionRole> roles) {}
+            HostStep part,
+            Kind kind,
+            String name,
+            Scalar key,
+            Record parameters,
+            HostTask task,
+            Effects effects,
+            Set<StepExecutionRole> roles) {}
 
     /** A step that has not been handed to the engine yet. */
     record Written(Step step, List<HostStep> parts, boolean isJudged, List<Effects> effects) {}
@@ -83,7 +90,7 @@ public final class StepWriter {
     private Optional<TaskOrigin> origin = Optional.empty();
 
     private Optional<TaskOrigin.Play> play = Optional.empty();
-private boolean runsOnce;
+    private boolean runsOnce;
     private boolean isHandler;
 
     public StepWriter(int nextIndex) {
@@ -100,14 +107,14 @@ private boolean runsOnce;
     }
 
     public void beginPlay(TaskOrigin.Play next) {
-play = Optional.of(next);
-}
+        play = Optional.of(next);
+    }
 
-public Optional<TaskOrigin.Play> findPlay() {
-return play;
-}
+    public Optional<TaskOrigin.Play> findPlay() {
+        return play;
+    }
 
-/** Makes the following steps belong to a task. */
+    /** Makes the following steps belong to a task. */
     public void beginTask(Task task, Optional<Step> definition, boolean hasRunOnce) {
         source = task.source().map(RunbookPlay.Single::step);
         origin = source.isEmpty()
@@ -145,7 +152,7 @@ return play;
             var parameters = new HashMap<String, Record>();
             var parts = new ArrayList<HostStep>();
             var effects = new ArrayList<Effects>();
-var roles = new HashSet<StepExecutionRole>();
+            var roles = new HashSet<StepExecutionRole>();
             for (var queue : entries.values()) {
                 if (queue.getFirst().kind().equals(first.kind())) {
                     var entry = queue.removeFirst();
@@ -153,7 +160,7 @@ var roles = new HashSet<StepExecutionRole>();
                     parameters.put(entry.part().host(), entry.parameters());
                     parts.add(entry.part());
                     effects.add(entry.effects());
-roles.addAll(entry.roles());
+                    roles.addAll(entry.roles());
                 }
             }
             entries.values().removeIf(List::isEmpty);

@@ -37,8 +37,7 @@ final class UnfinishedSteps {
                 }
             }
             if (!parts.isEmpty()) {
-                var step =
-                        written.step().withCondition(original.withHosts(tasks));
+                var step = written.step().withCondition(original.withHosts(tasks));
                 remaining.add(new StepWriter.Written(step, parts, written.isJudged(), written.effects()));
             }
         }

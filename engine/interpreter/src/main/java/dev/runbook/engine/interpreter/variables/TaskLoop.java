@@ -37,7 +37,9 @@ public record TaskLoop(TaskScope scope) {
     private static Optional<MappingEntry> findEntry(Task task) {
         return task.own().entries().stream()
                 // As in Ansible, `loop` without a value is no loop.
-.filter(entry -> (entry.name().equals("loop") && task.find("loop").isPresent()) || entry.name().startsWith("with_"))
+                .filter(entry ->
+                        (entry.name().equals("loop") && task.find("loop").isPresent())
+                                || entry.name().startsWith("with_"))
                 .findFirst();
     }
 

@@ -567,11 +567,11 @@ public final class TaskScope {
     }
 
     /** Returns whether a value is null, {@code omit} or blank. A template that renders nothing yields null. */
-public static boolean isEmpty(Object value) {
-    return value == JinjaValue.None.NONE || OMIT.equals(value) || (value instanceof String text && text.isBlank());
-}
+    public static boolean isEmpty(Object value) {
+        return value == JinjaValue.None.NONE || OMIT.equals(value) || (value instanceof String text && text.isBlank());
+    }
 
-/** Evaluates a value. Returns empty for {@code omit} and for null. */
+    /** Evaluates a value. Returns empty for {@code omit} and for null. */
     public Optional<Object> evaluateNow(YamlValue value) {
         try {
             return Optional.of(evaluate(value))

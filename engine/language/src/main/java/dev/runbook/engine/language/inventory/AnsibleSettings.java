@@ -66,7 +66,7 @@ public final class AnsibleSettings {
             Map.entry("defaults.allow_broken_conditionals", "ANSIBLE_ALLOW_BROKEN_CONDITIONALS"),
             Map.entry("defaults.fact_caching", "ANSIBLE_CACHE_PLUGIN"),
             Map.entry("defaults.force_handlers", "ANSIBLE_FORCE_HANDLERS"),
-Map.entry("defaults.gathering", "ANSIBLE_GATHERING"),
+            Map.entry("defaults.gathering", "ANSIBLE_GATHERING"),
             Map.entry("defaults.hash_behaviour", "ANSIBLE_HASH_BEHAVIOUR"),
             Map.entry("defaults.private_role_vars", "ANSIBLE_PRIVATE_ROLE_VARS"),
             Map.entry("defaults.precedence", "ANSIBLE_PRECEDENCE"),

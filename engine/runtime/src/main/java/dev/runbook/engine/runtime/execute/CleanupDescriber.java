@@ -1,11 +1,11 @@
 package dev.runbook.engine.runtime.execute;
 
-import dev.runbook.engine.runtime.plan.Planner;
 import dev.runbook.engine.runtime.journal.RunPlan;
 import dev.runbook.engine.runtime.journal.RunState;
 import dev.runbook.engine.runtime.journal.RunState.ActionStatus;
 import dev.runbook.engine.runtime.journal.StepState;
 import dev.runbook.engine.runtime.journal.StepVerdict;
+import dev.runbook.engine.runtime.plan.Planner;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,8 +35,9 @@ final class CleanupDescriber {
                                     .add(host));
                 }
             }
-            hostsByResult.forEach((result, hosts) ->
-                    lines.add(step.describe() + (step.roles().contains(Planner.HANDLER) ? ", a forced handler, on " : " of `always` on ") + String.join(", ", hosts) + " " + result));
+            hostsByResult.forEach((result, hosts) -> lines.add(step.describe()
+                    + (step.roles().contains(Planner.HANDLER) ? ", a forced handler, on " : " of `always` on ")
+                    + String.join(", ", hosts) + " " + result));
         }
         lines.addAll(state.failures().listCleanupProblems());
         return lines;

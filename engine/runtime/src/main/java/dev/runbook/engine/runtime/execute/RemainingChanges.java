@@ -1,6 +1,5 @@
 package dev.runbook.engine.runtime.execute;
 
-import java.util.LinkedHashMap;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.Effect;
 import dev.runbook.api.action.RollbackStrategy;
@@ -14,6 +13,7 @@ import dev.runbook.engine.runtime.journal.StepVerdict;
 import dev.runbook.engine.runtime.journal.WithheldAction;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +29,7 @@ public final class RemainingChanges {
     /** Describes what a complete rollback has not undone. A sentence that holds for several hosts is listed once. */
     static List<String> describeAfterRollback(RunState state) {
         var lines = new LinkedHashSet<String>();
-var assumptions = new LinkedHashMap<String, List<String>>();
+        var assumptions = new LinkedHashMap<String, List<String>>();
         state.undoableSteps().forEach((number, step) -> {
             var trustedHosts = new TreeSet<String>();
             for (var host : new TreeSet<>(step.actions().keySet())) {
@@ -47,15 +47,24 @@ var assumptions = new LinkedHashMap<String, List<String>>();
                 }
             }
             if (!trustedHosts.isEmpty()) {
-    var task = state.plan().orElseThrow().steps().get(number).location().orElse(number.toString());
-    assumptions.computeIfAbsent(task + trustedHosts, _ -> new ArrayList<>())
-        .add(nameStep(state, number, trustedHosts) + " is assumed to have changed nothing, because `changed_when` was false" + quoteCommand(step, trustedHosts.first()));
-}
+                var task = state.plan()
+                        .orElseThrow()
+                        .steps()
+                        .get(number)
+                        .location()
+                        .orElse(number.toString());
+                assumptions
+                        .computeIfAbsent(task + trustedHosts, _ -> new ArrayList<>())
+                        .add(nameStep(state, number, trustedHosts)
+                                + " is assumed to have changed nothing, because `changed_when` was false"
+                                + quoteCommand(step, trustedHosts.first()));
+            }
         });
         for (var ofTask : assumptions.values()) {
-lines.add(ofTask.getFirst() + (ofTask.size() == 1 ? "" : " (and the same for " + (ofTask.size() - 1) + " more of this task)"));
-}
-lines.addAll(state.failures().undoNotes());
+            lines.add(ofTask.getFirst()
+                    + (ofTask.size() == 1 ? "" : " (and the same for " + (ofTask.size() - 1) + " more of this task)"));
+        }
+        lines.addAll(state.failures().undoNotes());
         BackgroundCommand.listIn(state).forEach(command -> lines.add(command.describe()));
         lines.addAll(CleanupDescriber.describe(state));
         return List.copyOf(lines);

@@ -1,7 +1,5 @@
 package dev.runbook.engine.runtime.execute;
 
-import dev.runbook.engine.runtime.journal.StepVerdict;
-import dev.runbook.engine.runtime.journal.RollbackObstacle;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.ActionExecutionPhase;
 import dev.runbook.api.action.Effect;
@@ -22,8 +20,10 @@ import dev.runbook.engine.runtime.execute.UndoWork.Phase;
 import dev.runbook.engine.runtime.execute.UndoWork.Position;
 import dev.runbook.engine.runtime.journal.CleanupUndoFilter;
 import dev.runbook.engine.runtime.journal.RevertPathAction;
+import dev.runbook.engine.runtime.journal.RollbackObstacle;
 import dev.runbook.engine.runtime.journal.RunState;
 import dev.runbook.engine.runtime.journal.StepState;
+import dev.runbook.engine.runtime.journal.StepVerdict;
 import dev.runbook.engine.runtime.journal.WithheldAction;
 import dev.runbook.engine.transport.Node;
 import java.time.Duration;
@@ -45,7 +45,7 @@ public final class RevertScheduler {
     private final String run;
     private final RunState state;
     private final String host;
-private final Map<Integer, Map<String, StepVerdict>> verdicts;
+    private final Map<Integer, Map<String, StepVerdict>> verdicts;
     private final NavigableMap<Position, UndoWork> parts = new TreeMap<>(Position.ORDER);
     private final List<String> remainingChanges = new ArrayList<>();
 
@@ -56,7 +56,7 @@ private final Map<Integer, Map<String, StepVerdict>> verdicts;
         this.run = run;
         this.state = state;
         this.host = host;
-verdicts = state.collectVerdicts();
+        verdicts = state.collectVerdicts();
         int lastKept = state.cause().isPresent() && !state.isStopped()
                 ? state.findLastCheckpoint().orElse(-1)
                 : Integer.MAX_VALUE;
@@ -103,10 +103,14 @@ verdicts = state.collectVerdicts();
             if (step.status(host, index).hasBegun()
                     && (action.rollbackStrategy() instanceof RollbackStrategy.UnsupportedRollback
                             || action.rollbackStrategy() instanceof RollbackStrategy.PermanentChange)) {
-                if (!action.hasEffect(Effect.HasNoUndo.class) || RollbackObstacle.hasChangeWithoutUndo(step, host, verdicts.getOrDefault(number, Map.of()).get(host))) {
-remainingChanges.add(
-                        state.describeStep(number) + " cannot be undone, and stays in place: " + action.describe());
-}
+                if (!action.hasEffect(Effect.HasNoUndo.class)
+                        || RollbackObstacle.hasChangeWithoutUndo(
+                                step,
+                                host,
+                                verdicts.getOrDefault(number, Map.of()).get(host))) {
+                    remainingChanges.add(
+                            state.describeStep(number) + " cannot be undone, and stays in place: " + action.describe());
+                }
                 step = step.withStatus(host, index, RunState.ActionStatus.NOT_STARTED);
             }
         }

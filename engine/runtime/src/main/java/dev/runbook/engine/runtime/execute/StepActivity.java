@@ -68,7 +68,7 @@ record StepActivity(List<Action> actions, Kind kind, Optional<SetUnitState> unit
                 serviceEffects.addAll(action.effects());
             }
             isRestart |= action.hasEffect(Effect.MayRestartServices.class);
-readsUnitFiles |= action instanceof ReloadUnits || action.hasEffect(Effect.ReloadsUnitFiles.class);
+            readsUnitFiles |= action instanceof ReloadUnits || action.hasEffect(Effect.ReloadsUnitFiles.class);
         }
         var kind = Kind.NONE;
         if ((isRestart || restartsUnit(serviceEffects)) && Collections.disjoint(roles, OUTAGE_ROLES)) {
@@ -184,7 +184,8 @@ readsUnitFiles |= action instanceof ReloadUnits || action.hasEffect(Effect.Reloa
                 } else if (actsOnlyOnServices(action) && action.direction().appliesToNormalRun()) {
                     restart.add(action instanceof RestartUnit unit ? new RestartUnit(unit.unit()) : action);
                 }
-action.streamEffects(Effect.MayRestartServices.class).forEach(effect -> restart.add(effect.repetition()));
+                action.streamEffects(Effect.MayRestartServices.class)
+                        .forEach(effect -> restart.add(effect.repetition()));
             }
             restart.addAll(waits);
         }

@@ -10,7 +10,6 @@ import dev.runbook.api.action.SystemdUnitAction;
 import dev.runbook.api.action.SystemdUnitAction.RestoreUnitState.Baseline;
 import dev.runbook.api.action.UnitActivation;
 import dev.runbook.api.action.WaitForProbeAction;
-import dev.runbook.engine.runtime.journal.RevertPathAction;
 import dev.runbook.engine.runtime.journal.RunPlan;
 import dev.runbook.engine.runtime.journal.RunState;
 import dev.runbook.engine.runtime.journal.StepState;
@@ -160,7 +159,9 @@ record StepRollbackActions(List<UndoAction> undos, Optional<IrreversibleAction> 
         for (var step : steps) {
             var actions = step.actionsOn(host);
             for (int index = 0; index < actions.size(); index++) {
-                if (actions.get(index) instanceof PathAction || actions.get(index).listUndoActions().stream().anyMatch(FileAction.RestorePath.class::isInstance)) {
+                if (actions.get(index) instanceof PathAction
+                        || actions.get(index).listUndoActions().stream()
+                                .anyMatch(FileAction.RestorePath.class::isInstance)) {
                     records.add(ActionSequenceNumbers.nameRecord(step.index(), index));
                 }
             }

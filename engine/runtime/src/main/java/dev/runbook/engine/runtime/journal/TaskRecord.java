@@ -13,7 +13,14 @@ import java.util.Optional;
  * @param finished false if the run has failed while the interpreter was at this task
  */
 public record TaskRecord(
-        int number, String name, String location, boolean loop, boolean include, boolean finished, List<Host> hosts, Optional<TaskOrigin.Play> play) {
+        int number,
+        String name,
+        String location,
+        boolean loop,
+        boolean include,
+        boolean finished,
+        List<Host> hosts,
+        Optional<TaskOrigin.Play> play) {
     public TaskRecord {
         hosts = List.copyOf(hosts);
     }

@@ -2,7 +2,6 @@ package dev.runbook.engine.runtime.plan;
 
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.engine.interpreter.stage.Progress;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -21,7 +20,8 @@ public record PlanForecast(Progress.Boundary boundary, List<PlannedStep> steps) 
 
     /** Explains  why the steps are not exact. */
     public List<String> explain() {
-        return List.of("The first stage ends at " + boundary.position() + ", because " + boundary.reason() + ".",
-"The remaining tasks are planned during the run with their real values, and run without another confirmation.");
+        return List.of(
+                "The first stage ends at " + boundary.position() + ", because " + boundary.reason() + ".",
+                "The remaining tasks are planned during the run with their real values, and run without another confirmation.");
     }
 }

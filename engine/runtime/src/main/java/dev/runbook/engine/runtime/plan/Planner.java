@@ -680,7 +680,8 @@ public final class Planner {
                                 hidesNotes ? Optional.empty() : planned.routineNote()));
                 planned.question().ifPresent(questions::add);
                 if (planned.question().isPresent()
-                        && step.when().orElse(null) instanceof StepWhenCondition.TaskCondition(var _, var origin, var _, var _)
+                        && step.when().orElse(null)
+                                instanceof StepWhenCondition.TaskCondition(var _, var origin, var _, var _)
                         && origin.isPresent()) {
                     // The operator may change any host before the answer, so no later task may be planned as done.
                     states.replaceAll((_, known) -> known.withStaleFiles());
@@ -729,8 +730,11 @@ public final class Planner {
             roles.add(StepExecutionRole.CONTINUES_AFTER_FAILURE);
         }
         if (step.when().orElse(null) instanceof StepWhenCondition.TaskCondition task) {
-roles.addAll(task.roles());
-if (task.isHandler()) { roles.add(HANDLER); } }
+            roles.addAll(task.roles());
+            if (task.isHandler()) {
+                roles.add(HANDLER);
+            }
+        }
         return roles;
     }
 

@@ -1,11 +1,11 @@
 package dev.runbook.engine.runtime.text;
 
-import dev.runbook.engine.language.TaskOrigin;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.engine.formats.text.CountFormatter;
 import dev.runbook.engine.formats.text.OutputStyle;
+import dev.runbook.engine.language.TaskOrigin;
 import dev.runbook.engine.runtime.plan.HostPlan;
 import dev.runbook.engine.runtime.plan.Plan;
 import dev.runbook.engine.runtime.plan.PlanForecast;
@@ -75,19 +75,20 @@ public record PlanSummaryFormatter(OutputStyle style, List<StepCondenser> conden
     private List<String> renderSections(List<Section> sections, Plan plan, boolean isNumbered) {
         var lines = new ArrayList<String>();
         var idle = new ArrayList<PlannedStep>();
-Optional<TaskOrigin.Play> play = Optional.empty();
+        Optional<TaskOrigin.Play> play = Optional.empty();
         // A condensed step is named even if it is idle, so a single line without a name would look like a mistake.
         boolean namesIdleSteps = sections.stream().anyMatch(this::isCondensed);
         for (var section : sections) {
             if (isCondensed(section) || section.listEntries().stream().anyMatch(Entry::isShown)) {
                 lines.addAll(renderIdleSteps(idle, namesIdleSteps));
                 idle.clear();
-var next = section.steps().getFirst().task().flatMap(TaskOrigin::play);
-if (next.isPresent() && !next.equals(play)) {
-    lines.add(style.bold("PLAY [" + next.get().name() + "]") + " (" + next.get().location() + ")");
-    play = next;
-}
-lines.addAll(renderSection(section, plan, isNumbered));
+                var next = section.steps().getFirst().task().flatMap(TaskOrigin::play);
+                if (next.isPresent() && !next.equals(play)) {
+                    lines.add(style.bold("PLAY [" + next.get().name() + "]") + " ("
+                            + next.get().location() + ")");
+                    play = next;
+                }
+                lines.addAll(renderSection(section, plan, isNumbered));
             } else if (isNumbered) {
                 idle.addAll(section.steps());
             }

@@ -1,6 +1,5 @@
 package dev.runbook.engine.transport.shell;
 
-import java.util.regex.Pattern;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.ControllerEvaluatedAction.LogIn;
 import dev.runbook.api.action.Effect;
@@ -61,11 +60,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -78,7 +77,8 @@ public final class RemoteShellNode implements Node {
     private static final Logger LOG = LoggerFactory.getLogger(RemoteShellNode.class);
 
     /** The files that pam_umask(8), pam_env(8) and pam_limits(8) read when a session starts. */
-    private static final Pattern SESSION_FILES = Pattern.compile("/etc/(login\\.defs|environment|default/locale|security/(pam_env|limits)\\..*)");
+    private static final Pattern SESSION_FILES =
+            Pattern.compile("/etc/(login\\.defs|environment|default/locale|security/(pam_env|limits)\\..*)");
 
     /** With the check at the end of the run, this stays below the five failures at which fail2ban blocks an address. */
     private static final int MAX_DENIALS_OF_LOGIN_TASK = 3;

@@ -200,7 +200,8 @@ final class EtcdPlanAssessment {
                 .filter(step -> !EtcdStepCondenser.isEtcdStep(step.type()))
                 .flatMap(PlannedStep::streamForwardActions)
                 .anyMatch(action -> action.hasEffect(Effect.StopsService.class)
-                        || action.hasEffect(Effect.RestartsService.class) || action.hasEffect(Effect.MayRestartServices.class)
+                        || action.hasEffect(Effect.RestartsService.class)
+                        || action.hasEffect(Effect.MayRestartServices.class)
                         || action.hasEffect(Effect.RebootsHost.class));
     }
 

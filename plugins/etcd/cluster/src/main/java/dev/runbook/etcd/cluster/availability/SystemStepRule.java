@@ -122,7 +122,8 @@ public final class SystemStepRule implements PlanRule {
 
     private static boolean mayInterruptUnit(Action action) {
         return action.hasEffect(Effect.StopsService.class)
-                || action.hasEffect(Effect.RestartsService.class) || action.hasEffect(Effect.MayRestartServices.class)
+                || action.hasEffect(Effect.RestartsService.class)
+                || action.hasEffect(Effect.MayRestartServices.class)
                 || action.hasEffect(Effect.RebootsHost.class);
     }
 
