@@ -271,6 +271,7 @@ class HintsTest {
                 "authorized_keys",
                 "host_paths",
                 "ignore_errors",
+                "backup_file",
                 "start_time",
                 "stop_time",
                 "sshd_config",

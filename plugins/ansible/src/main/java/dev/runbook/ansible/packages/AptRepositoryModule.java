@@ -59,7 +59,9 @@ public final class AptRepositoryModule extends StepModule<LineInFileStep.Paramet
 
     /** Returns the output of sources.sh, or empty if the search would put a secret into the arguments of a command. */
     private static Optional<String> findMatches(ModuleContext context) {
-        if (!(context.givenArguments().get("repo") instanceof String source) || context.isPrivate()) {
+        if (!(context.givenArguments().get("repo") instanceof String source)
+                || context.isPrivate()
+                || context.keywords().hasNoLog()) {
             return Optional.empty();
         }
         return Optional.of(context.host()
@@ -124,7 +126,7 @@ public final class AptRepositoryModule extends StepModule<LineInFileStep.Paramet
                 .warnsIf(
                         context -> findMatches(context).isEmpty(),
                         "repo",
-                        "with a private value, only the file that `filename` or the address names is searched",
+                        "with a secret or `no_log`, only the file that `filename` or the address names is searched",
                         "check that no other list has the source")
                 .warnsIf(
                         context -> context.handlesFailure()
