@@ -398,7 +398,7 @@ class SystemStepsTest {
 
         apply("""
         - {systemd: {name: demo, masked: false, state: started, daemon_reexec: true}, register: unit, failed_when: unit.status.LoadState != 'masked'}
-        - {service: {name: missing, state: stopped, enabled: false}, register: unit, failed_when: "'Could not find the requested service' not in unit.msg"}
+        - {ansible.builtin.service: {name: missing, state: stopped, enabled: false}, register: unit, failed_when: "'Could not find the requested service' not in unit.msg"}
         - {systemd: {name: demo}, register: unit, failed_when: unit.status.ActiveState != 'active'}
         - {ansible.builtin.user: {name: root}, register: account, failed_when: "[account.uid, account.home] != [0, '/root']"}
         """, Ending.SUCCEEDED);
