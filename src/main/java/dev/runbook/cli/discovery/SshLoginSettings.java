@@ -18,6 +18,8 @@ import dev.runbook.engine.language.RunbookLoader;
 import dev.runbook.engine.language.inventory.InventoryHost;
 import dev.runbook.engine.transport.ConnectionAttempts;
 import dev.runbook.engine.transport.NodeSet;
+import dev.runbook.engine.transport.SudoLogException;
+import dev.runbook.engine.transport.SudoLogPolicy;
 import dev.runbook.etcd.cluster.discovery.ClusterDiscoverer;
 import dev.runbook.etcd.cluster.discovery.ClusterMembership;
 import dev.runbook.etcd.cluster.discovery.DiscoveredHost;
@@ -193,8 +195,12 @@ record SshLoginSettings(List<ConnectionVariable> variables, Map<String, String> 
         List<InventoryHost> usable = problems.stream().anyMatch(Problem::isError)
                 ? List.of()
                 : hosts.inventory().hosts();
-        return new CliHostConnector(options, keys == ClusterDiscoverer.HostKeyPolicy.AS_REQUESTED)
+        var nodes = new CliHostConnector(options, keys == ClusterDiscoverer.HostKeyPolicy.AS_REQUESTED)
                 .open(usable, password);
+        if (findVariable(InventoryHost.ALLOW_VARIABLE).equals(Optional.of(SudoLogException.CODE))) {
+            nodes.relaxSudoLogPolicy(SudoLogPolicy.ACCEPT);
+        }
+        return nodes;
     }
 
     private Predicate<String> createSshConfigHostMatcher() {
