@@ -33,10 +33,11 @@ class BucketBackupsTest {
     private final String older;
     private final String newer;
     private final String bucket = "bucket-" + UUID.randomUUID();
-    private Map<String, String> key = server.environment();
+    private Map<String, String> key;
 
     BucketBackupsTest(@TempDir Path directory) throws Exception {
         this.directory = directory;
+        key = server.environment();
         samples = SampleStore.create(directory);
         older = samples.add(Instant.now().minus(Duration.ofHours(30)), "namespace");
         newer = samples.add(Instant.now().minus(Duration.ofHours(6)), "namespace-later");
