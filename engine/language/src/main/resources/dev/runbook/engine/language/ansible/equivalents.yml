@@ -15,7 +15,7 @@ TASK:
   ignore_unreachable: "pass `--unreachable HOST` for a host that is known to be down"
   rescue, always: "put this section next to a `block`"
   listen: "use this field only on an entry directly under `handlers`"
-  async, poll: "set `timeout`. A command continues on the host if the connection is lost"
+  async, poll: "set `timeout`. A command continues on the host if the connection is lost, unless logind has `KillUserProcesses` set"
 MODULE:
   yum_repository: "write the source with `copy`, and download its key with `get-url`"
   sysvinit: "use `service`"
