@@ -76,6 +76,7 @@ public record FakeHost(
                 new Class<?>[] {Node.class},
                 (_, method, arguments) -> switch (method.getName()) {
                     case "name" -> "h1";
+                    case "checkSudoLogBeforeReading" -> null;
                     case "query" ->
                         ((List<?>) arguments[0])
                                 .stream()
