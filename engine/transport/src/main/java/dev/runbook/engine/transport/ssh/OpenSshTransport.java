@@ -104,7 +104,10 @@ record OpenSshTransport(
                                 // The last report is that of our own ssh, and any earlier one is that of the proxy.
                                 || DroppedLoginRetry.isReportedIn(String.valueOf(e.getMessage())
                                         .replaceFirst("(?s)(.*)kex_exchange_identification.*", "$1")));
-                if (!wasDropped || !retry.awaitNextAttempt()) {
+                // ssh reports the loss of the jump host like a dropped login. Only a new call replaces that connection.
+                if (!wasDropped
+                        || !retry.awaitNextAttempt()
+                        || (jump.isPresent() && !jump.get().connection().isConnected())) {
                     jump.ifPresent(JumpHostPool.Lease::close);
                     throw e;
                 }

@@ -19,6 +19,7 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
@@ -106,6 +107,31 @@ class JumpHostSharingTest {
             assertRunsCommand(transport);
             transport.close();
         }
+    }
+
+    @ParameterizedTest
+    @EnumSource(SshClientType.class)
+    void replacesLostConnectionThatHostsStillUse(SshClientType client) throws Exception {
+        var earlier = connect("cp1", client);
+        jump.killSessions();
+
+        // The client may need a moment to notice the loss.
+        var later = new ArrayList<HostTransport>();
+        TestWaits.waitUntil(() -> {
+            try {
+                return later.add(connector.connect("cp2", route(client)));
+            } catch (NodeUnreachableException _) {
+                return false;
+            }
+        });
+        earlier.close();
+
+        try (var second = later.getFirst();
+                var third = connect("cp3", client)) {
+            assertRunsCommand(second);
+            assertRunsCommand(third);
+        }
+        assertThat(countLogLines(jump, "Accepted publickey")).isEqualTo(2);
     }
 
     @ParameterizedTest
