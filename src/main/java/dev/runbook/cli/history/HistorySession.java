@@ -61,6 +61,12 @@ public final class HistorySession {
             throws IOException, InvalidSnapshotException, UnreachablePointException {
         this.terminal = terminal;
         this.scratch = scratch;
+        if (cluster.facts().hosts().isEmpty() && !hasBackups) {
+            throw new UnreachablePointException(
+                    UnreachablePointException.Reason.NO_MATCHING_LOG,
+                    "cannot read the history, because no host could be examined",
+                    "fix the errors above, and run the command again");
+        }
         var cache = openCache(terminal, directories.cache(), scratch);
         facts = cluster.facts();
         logs = new ClusterLogs(cluster.fleet(), facts);

@@ -99,6 +99,7 @@ class SudoLogTest {
         stdin  | copy: {dest: FILES/new, src: FILES/large}
         stdin  | lineinfile: {path: FILES/private, line: more}
         stdin  | {command: echo CANARY, no_log: true}
+        stdin  | command: {cmd: tee FILES/new, stdin: "-----BEGIN PRIVATE KEY-----\\nMIIEvQIBADANBgkqhkiG9w0 CANARY"}
         stdout | lineinfile: {path: FILES/private, line: more}
         stdout | fetch: {src: FILES/private, dest: FILES/new, flat: true}
         stdout | shell: cat FILES/private
@@ -117,6 +118,7 @@ class SudoLogTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
         stdin  | fetch: {src: FILES/private, dest: FILES/fetched, flat: true}
+        stdin  | command: grep -e client-key-data -e 'BEGIN PRIVATE KEY-----' FILES/key
         stdout | copy: {dest: FILES/key, content: CANARY, mode: "0600"}
         """)
     void allowsPublicDataAndStreamThatIsNotLogged(String stream, String task) throws IOException {
@@ -144,6 +146,57 @@ class SudoLogTest {
                 + "/stdin, content: ''}, copy: {dest: FILES/new, src: FILES/large}");
         assertThat(result.expect(ExitCode.ROLLED_BACK).stdout()).contains("I/O log", "allow=sudo-io-log");
         assertThat(files.resolve("first")).doesNotExist();
+    }
+
+    @Test
+    void warnsAboutLogAfterAutomaticRollback() throws IOException {
+        startLogging("stdin");
+
+        var result = apply("""
+            hosts: a
+            steps:
+              - file: {path: FILES/first, state: touch}
+              - command: {argv: [test, -e, FILES/ready], read_only: true}
+            """).expect(ExitCode.ROLLED_BACK);
+
+        assertThat(result.stdout() + result.stderr()).contains("log_input", "The log may have received secrets");
+    }
+
+    @Test
+    void explainsRefusalOfHistoryOnlyWithLog() throws IOException {
+        startLogging("stdout");
+
+        var result = program.run("history", "-i", directory + "/hosts.ini").expect(ExitCode.PREFLIGHT);
+
+        assertThat(result.stderr())
+                .contains("error[sudo-io-log]", "no host could be examined")
+                .doesNotContain("write-ahead log", "ansible_become");
+    }
+
+    @Test
+    void namesKeysThatDoctorHasWrittenToLog() throws IOException {
+        var log = startLogging("stdout");
+        Files.createDirectories(directory.resolve("disk/kubelet"));
+        Files.createDirectory(directory.resolve("manifests"));
+        write("disk/kubelet/config.yaml", "staticPodPath: " + directory + "/manifests", "rw-------");
+        write("manifests/kube-controller-manager.yaml", """
+            apiVersion: v1
+            kind: Pod
+            metadata: {name: kube-controller-manager, namespace: kube-system}
+            spec:
+              containers:
+                - name: kube-controller-manager
+                  command: [kube-controller-manager, --cluster-signing-key-file=FILES/key, --root-ca-file=FILES/public]
+                  volumeMounts: [{name: files, mountPath: FILES}]
+              volumes: [{name: files, hostPath: {path: FILES}}]
+            """.replace("FILES", files.toString()), "rw-------");
+
+        var result = program.run("doctor", "--duration", "0s", "-i", directory + "/hosts.ini");
+
+        assertThat(Files.readString(log, StandardCharsets.ISO_8859_1)).contains(CANARY);
+        assertThat(result.stdout().replaceAll("\\s+", " "))
+                .contains("Rotate them", "the credentials in " + files + "/key")
+                .doesNotContain(CANARY, "the credentials in " + files + "/public");
     }
 
     @Test

@@ -165,6 +165,10 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
         var events = new ArrayList<RunEvent>();
         var result = executePlan(prepared, events, listener);
         new AbandonedRunTracker(store).markRunsOverwrittenBy(result, events, prepared.fleet(), listener::onNotice);
+        // The plan was checked against sudo's log, but the actions of a rollback were not.
+        if (!(result.outcome() instanceof RunOutcome.SuccessOutcome)) {
+            new SessionCheck(prepared.fleet()).describeUnacceptedLogs().forEach(listener::onNotice);
+        }
         runFinallySection(result, prepared.call(), prepared.secrets(), listener);
         new RunRetention(catalog, store, clock).removeExpiredRuns(result, events, prepared.fleet(), listener::onNotice);
         return result;

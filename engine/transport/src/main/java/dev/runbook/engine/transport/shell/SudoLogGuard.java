@@ -28,6 +28,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.regex.Pattern;
 
 /**
@@ -41,6 +43,10 @@ final class SudoLogGuard {
     /** {@code session.sh} looks for the same text in the files of a host. */
     private static final Pattern PRIVATE_KEY = Pattern.compile("PRIVATE KEY-----|client-key-data");
 
+    /** Requires the start of the key itself, because commands often search for the header of a key. */
+    private static final Pattern KEY_IN_COMMAND =
+            Pattern.compile("BEGIN [A-Z ]*PRIVATE KEY-----(?:\\s|\\\\n)+[\\w+/]{20}|client-key-data: *[\\w+/]{40}");
+
     /** The words of commands that print the files which their arguments name. The script of a module has its name. */
     private static final List<String> FILE_PRINTERS = List.of("cat", "slurp");
 
@@ -48,6 +54,7 @@ final class SudoLogGuard {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
+    private final Set<String> loggedFiles = new ConcurrentSkipListSet<>();
     private volatile SudoLogPolicy policy = SudoLogPolicy.REFUSE;
 
     SudoLogPolicy policy() {
@@ -60,6 +67,17 @@ final class SudoLogGuard {
 
     boolean appliesTo(RemoteShellSession shell) {
         return policy == SudoLogPolicy.REFUSE && shell.limits().hasSudoLog();
+    }
+
+    /** Remembers the files that the queries print to a log that the operator has not accepted. */
+    void recordQueries(RemoteShellSession shell, List<HostQuery> queries) {
+        if (policy == SudoLogPolicy.REPORT && shell.limits().logsOutput()) {
+            queries.forEach(query -> loggedFiles.addAll(listPrintedFiles(query)));
+        }
+    }
+
+    List<String> listLoggedFiles() {
+        return List.copyOf(loggedFiles);
     }
 
     /** Throws if the output of the shell must not carry the given data. */
@@ -178,6 +196,10 @@ final class SudoLogGuard {
             }
             case RunCommandAction command
             when command.options().isPresent() && !secrets.listMaskedStrings().isEmpty() -> Optional.of("a secret");
+            case RunCommandAction command
+            when KEY_IN_COMMAND
+                    .matcher(command.argv() + " " + command.options())
+                    .find() -> Optional.of("a private key in a command");
             case Action _ ->
                 isConfidential(action) || action.hasEffect(Effect.SendsSecret.class)
                         ? Optional.of("a secret")

@@ -65,6 +65,26 @@ class ArchiverPlanTest {
     }
 
     @Test
+    void namesMissingToolsAndLetsNewMemberJoinWithoutArchiver() throws IOException {
+        var lacking = "missing=flock\nmissing=GNU find\n";
+        assertThat(withArchives(cluster, "", "", lacking).planBundled(RUNBOOK))
+                .isInstanceOfSatisfying(
+                        Planner.PlanningResult.RejectedPlan.class,
+                        rejected -> assertThat(rejected.problems())
+                                .singleElement()
+                                .extracting(Problem::summary)
+                                .asString()
+                                .endsWith("flock, GNU find"));
+
+        var joining = MemberJoinScenario.NEW.applyToClusterFacts("etcd3", cluster);
+        var plan = SamplePlans.requirePlan(
+                withArchives(joining, "", INSTALLED, lacking).planBundled("add-member.yml", "member=etcd3"));
+
+        assertThat(plan.warnings()).extracting(Problem::code).contains("no-tool");
+        assertThat(describeActions(plan, "etcd3")).doesNotContain("etcd-archive");
+    }
+
+    @Test
     void refusesSizeLimitThatCannotHoldTwoSnapshots() throws IOException {
         var large = FactEdits.editAllHosts(
                 cluster, FactEdits.editData(data -> FactEdits.copy(data, Map.of("databaseBytes", 90_000_000L))));

@@ -33,6 +33,11 @@ public record ConfigurationQuery(Subject subject, List<String> arguments) implem
         return SCRIPT.call(function, arguments);
     }
 
+    @Override
+    public List<String> listPrintedFiles() {
+        return subject == Subject.FILES ? arguments : List.of();
+    }
+
     /** Leaves the subject unknown, because a simulated host has only a few of the files and sockets of a real host. */
     @Override
     public HostQueryResult simulate(SimulatedHost host) {

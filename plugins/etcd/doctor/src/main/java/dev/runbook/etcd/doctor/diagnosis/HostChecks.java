@@ -2,6 +2,7 @@ package dev.runbook.etcd.doctor.diagnosis;
 
 import dev.runbook.api.model.HostQueryResult.FileSystemInfo;
 import dev.runbook.api.model.MissingMount;
+import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.Severity;
 import dev.runbook.engine.formats.text.ByteSizeFormatter;
 import dev.runbook.engine.formats.text.CountFormatter;
@@ -53,8 +54,15 @@ record HostChecks(ClusterView cluster, ShellCommandBuilder commands, HostFacts h
         host.problems().stream()
                 .filter(problem ->
                         problem.code().equals(SudoLogException.CODE) && problem.severity() == Severity.WARNING)
-                .forEach(problem -> causes.add(Cause.fromProblem(CauseKind.SUDO_IO_LOG, problem)));
+                .forEach(problem -> causes.add(describeSudoLog(problem)));
         return causes;
+    }
+
+    private Cause describeSudoLog(Problem problem) {
+        var lines = problem.summary().lines().toList();
+        var evidence = lines.subList(1, lines.size());
+        return Cause.onHost(CauseKind.SUDO_IO_LOG, host, lines.getFirst(), evidence, NextStep.fromHint(problem.next()))
+                .asWarning();
     }
 
     List<String> listNotes() {

@@ -7,7 +7,6 @@ import dev.runbook.engine.runtime.facts.FactCollector;
 import dev.runbook.engine.transport.Node;
 import dev.runbook.engine.transport.NodeSet;
 import dev.runbook.engine.transport.SudoLogException;
-import dev.runbook.engine.transport.SudoLogPolicy;
 import dev.runbook.etcd.cluster.client.EtcdMemberClient;
 import dev.runbook.etcd.cluster.client.MemberComparison;
 import dev.runbook.etcd.cluster.client.MemberUnreachableException;
@@ -134,7 +133,7 @@ public record EvidenceCollector(
         return new Evidence(
                 clock.instant(),
                 addresses,
-                complete,
+                addSudoLogs(complete, storage),
                 hosts,
                 storage,
                 failures,
@@ -280,31 +279,22 @@ public record EvidenceCollector(
         remaining.keySet().removeAll(failures.keySet());
         var result = ClusterFactCollector.collectFacts(new NodeSet(remaining), groups, clock, onHostFinished);
         failures.putAll(findConnectionFailures(result.unreachable()));
-        var facts = result.facts();
-        for (var host : result.facts().hosts().values()) {
+        return result.facts();
+    }
+
+    private ClusterFacts addSudoLogs(ClusterFacts facts, Map<String, MemberStorage> storage) {
+        var result = facts;
+        for (var host : facts.hosts().values()) {
             var node = nodes.node(host.host());
             if (node.sessionLimits().hasSudoLog()) {
                 var problems = new ArrayList<>(host.problems());
-                problems.add(describeSudoLog(node));
-                facts = facts.withHost(host.withProblems(problems));
+                problems.add(new SudoLogReport(node, facts)
+                        .describe(storage.getOrDefault(host.host(), MemberStorage.EMPTY)
+                                .search()));
+                result = result.withHost(host.withProblems(problems));
             }
         }
-        return facts;
-    }
-
-    /** Returns a warning, or a note if the inventory accepts the log. */
-    private static Problem describeSudoLog(Node node) {
-        var limits = node.sessionLimits();
-        if (node.sudoLogPolicy() == SudoLogPolicy.ACCEPT) {
-            return Problem.onHost(node.name(), SudoLogException.CODE, limits.describeSudoLog(), "")
-                    .asNote();
-        }
-        var effect = limits.logsOutput()
-                ? ", so backups, restores and all other commands that examine etcd are refused. This diagnosis has written private keys, and possibly parts of the database, to that log"
-                : ", so restores are refused";
-        return Problem.onHost(
-                        node.name(), SudoLogException.CODE, limits.describeSudoLog() + effect, SudoLogException.ADVICE)
-                .asWarning();
+        return result;
     }
 
     /** Returns the problems that say why a host cannot be examined, by host. */

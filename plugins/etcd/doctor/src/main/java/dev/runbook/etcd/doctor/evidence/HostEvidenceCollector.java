@@ -83,7 +83,7 @@ record HostEvidenceCollector(NodeSet nodes, HostFacts host, Clock clock) {
                 findStrayManifests(),
                 findMovedManifests(),
                 host.identity().uid() == 0 ? readLock(localRuns) : Optional.empty(),
-                host.member().isPresent() && !nodes.isSimulated()
+                host.member().isPresent() && !nodes.isSimulated() && !new SudoLogReport(node(), cluster).skipsWal()
                         ? new RemoteWal(node(), host.member().get().walPath()).readReach()
                         : Optional.empty(),
                 findCaKeys(configuration),

@@ -62,7 +62,10 @@ record MemberStorageCollector(NodeSet nodes, ClusterFacts cluster, HostFacts hos
             var collector = new MislaidDataCollector(nodes, cluster, host, member);
             boolean hasLeader = cluster.memberStatuses()
                     .anyMatch(status -> status.leaderId().isPresent());
-            for (var found : collector.readCopies(search.get()).entrySet()) {
+            Map<String, DataCopy> copies = new SudoLogReport(nodes.node(host.host()), cluster).skipsCopies(search.get())
+                    ? Map.of()
+                    : collector.readCopies(search.get());
+            for (var found : copies.entrySet()) {
                 var copy = found.getValue();
                 // Without a leader, any copy may be the best source for a restore.
                 var relevant = hasLeader ? collector.compareWithCluster(copy, search.get()) : Optional.of(copy);

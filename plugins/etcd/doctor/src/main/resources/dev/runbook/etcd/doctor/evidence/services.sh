@@ -177,3 +177,11 @@ doctor_send_request() { # body seconds argument...
     { doctor_error=$(printf '%s' "$doctor_body" | doctor_run_kubectl "$@" 2>&1 >&5) || doctor_status=$?; } 5>&1
     printf '\000%s\000%s' "$doctor_status" "$doctor_error"
 }
+
+# Prints the names of the files that have a private key, an encryption key, a token or a password.
+doctor_list_files_with_keys() { # path...
+    for doctor_item; do
+        [ ! -f "$doctor_item" ] ||
+            grep -lsE 'PRIVATE KEY-----|client-key-data|(^|[ "{])(secret|token|password)"? *[:=]' -- "$doctor_item" || :
+    done
+}
