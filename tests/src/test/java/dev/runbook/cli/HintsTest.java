@@ -29,7 +29,8 @@ import picocli.CommandLine;
 class HintsTest {
     /** Matches the documentation pages that contain commands for users to run. The CI examples have their own test. */
     private static final Pattern OPERATOR_GUIDE = Pattern.compile("docs/(tutorial|how-to/(?!use-in-ci|install).*"
-            + "|reference/(problem-codes|availability|metrics|kubeadm-config|progress-output|exit-codes))\\.md");
+            + "|reference/(problem-codes|availability|metrics|kubeadm-config|progress-output|exit-codes"
+            + "|doctor|restore|interrupted-runs))\\.md");
 
     private static final CommandLine CLI = Main.buildCommandLine(CliRunner.createEnvironment());
 
