@@ -291,6 +291,6 @@ class CommandsWithoutUndoTest extends LocalShellsTestBase {
     }
 
     private static String play(String... tasks) {
-        return "- {hosts: a, gather_facts: false, tasks: [" + String.join(", ", tasks) + "]}";
+        return "- {hosts: a, gather_facts: false, tasks: [" + String.join(",\n  ", tasks) + "]}";
     }
 }
