@@ -174,11 +174,26 @@ class SudoLogTest {
     }
 
     @Test
-    void namesKeysThatDoctorHasWrittenToLog() throws IOException {
+    void keepsKeyOfCaOutOfLogAndNamesKeysThatDoctorHasWritten() throws IOException {
         var log = startLogging("stdout");
         Files.createDirectories(directory.resolve("disk/kubelet"));
         Files.createDirectory(directory.resolve("manifests"));
         write("disk/kubelet/config.yaml", "staticPodPath: " + directory + "/manifests", "rw-------");
+        write(
+                "encryption.yaml",
+                "kind: EncryptionConfiguration\nresources: [{providers: [{aesgcm: {keys: [{secret: x}]}}]}]",
+                "rw-------");
+        write("manifests/kube-apiserver.yaml", """
+            apiVersion: v1
+            kind: Pod
+            metadata: {name: kube-apiserver, namespace: kube-system}
+            spec:
+              containers:
+                - name: kube-apiserver
+                  command: [kube-apiserver, --encryption-provider-config=DIR/encryption.yaml]
+                  volumeMounts: [{name: files, mountPath: DIR}]
+              volumes: [{name: files, hostPath: {path: DIR}}]
+            """.replace("DIR", directory.toString()), "rw-------");
         write("manifests/kube-controller-manager.yaml", """
             apiVersion: v1
             kind: Pod
@@ -193,10 +208,10 @@ class SudoLogTest {
 
         var result = program.run("doctor", "--duration", "0s", "-i", directory + "/hosts.ini");
 
-        assertThat(Files.readString(log, StandardCharsets.ISO_8859_1)).contains(CANARY);
+        assertThat(Files.readString(log, StandardCharsets.ISO_8859_1)).doesNotContain(CANARY);
         assertThat(result.stdout().replaceAll("\\s+", " "))
-                .contains("Rotate them", "the credentials in " + files + "/key")
-                .doesNotContain(CANARY, "the credentials in " + files + "/public");
+                .contains("Rotate them", "the credentials in " + directory + "/encryption.yaml", "keys of the CAs")
+                .doesNotContain(CANARY, "the credentials in " + files + "/");
     }
 
     @Test

@@ -243,6 +243,11 @@ public interface Node extends HostConnection, AutoCloseable {
         return SudoLogPolicy.REFUSE;
     }
 
+    /** Returns whether output goes to a log of sudo that nobody has accepted, so that optional reads of secrets are omitted. */
+    default boolean hasUnacceptedOutputLog() {
+        return sessionLimits().logsOutput() && sudoLogPolicy() != SudoLogPolicy.ACCEPT;
+    }
+
     /** Returns the sorted paths that queries have printed to sudo's log under {@link SudoLogPolicy#REPORT}. */
     default List<String> listLoggedFiles() {
         return List.of();

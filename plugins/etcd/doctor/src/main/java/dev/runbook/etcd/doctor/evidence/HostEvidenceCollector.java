@@ -69,7 +69,7 @@ record HostEvidenceCollector(NodeSet nodes, HostFacts host, Clock clock) {
         boolean lacksLeader = ServiceCollector.lacksLeader(cluster);
         var apiServerFailure = lacksLeader ? Optional.<String>empty() : probeApiServer();
         boolean apiServerMayFail = lacksLeader ? ApiServerAddress.of(host).isPresent() : apiServerFailure.isPresent();
-        var configuration = host.identity().uid() == 0
+        var configuration = host.identity().uid() == 0 && !node().hasUnacceptedOutputLog()
                 ? HostConfiguration.collect(host, queries -> node().query(queries, QUERY_TIMEOUT))
                 : HostConfiguration.UNKNOWN;
         return new HostEvidence(

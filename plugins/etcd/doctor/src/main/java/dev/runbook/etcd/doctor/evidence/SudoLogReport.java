@@ -19,8 +19,7 @@ record SudoLogReport(Node node, ClusterFacts cluster) {
 
     /** Returns whether the write-ahead log stays unread. If any member fails, the right recovery depends on that log. */
     boolean skipsWal() {
-        return node.sessionLimits().logsOutput()
-                && node.sudoLogPolicy() != SudoLogPolicy.ACCEPT
+        return node.hasUnacceptedOutputLog()
                 && cluster.of(node.name()).member().isPresent()
                 && cluster.listServingHosts().size() == cluster.members().size()
                 && cluster.findCurrent().sides().size() == 1;
@@ -46,8 +45,10 @@ record SudoLogReport(Node node, ClusterFacts cluster) {
         if (limits.logsOutput()) {
             lines.add(limits.describeSudoLog()
                     + ", so backups, restores and all other commands that examine etcd are refused");
-            lines.add("This diagnosis has written the configuration of the control plane to that log, with its keys"
-                    + " and passwords. Rotate them, unless all readers of the log may have them.");
+            lines.add("Not examined, to keep the keys of the CAs out of the log: the certificates and the other files"
+                    + " that the components refer to.");
+            lines.add("The log has received the keys with which this diagnosis reads etcd and the API server, and any"
+                    + " encryption configuration. Rotate them, unless all readers of the log may have them.");
             lines.addAll(describeLoggedFiles());
         } else {
             lines.add(limits.describeSudoLog() + ", so restores are refused");

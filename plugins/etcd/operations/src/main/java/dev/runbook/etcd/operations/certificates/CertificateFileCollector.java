@@ -22,7 +22,10 @@ public final class CertificateFileCollector {
         var scanners = NodeSet.runInParallel(facts.hosts().keySet(), name -> {
             var scanner = new HostCertificateScanner(fleet.node(name), facts.of(name), isWorker(facts, name));
             try {
-                scanner.scanCertificates();
+                // The scan also reads private keys. Only a diagnosis gets this far on such a host.
+                if (!fleet.node(name).hasUnacceptedOutputLog()) {
+                    scanner.scanCertificates();
+                }
             } catch (NodeUnreachableException e) {
                 scanner.problems().add(Problem.onHost(name, "unreadable", String.valueOf(e.getMessage()), "try again"));
             }

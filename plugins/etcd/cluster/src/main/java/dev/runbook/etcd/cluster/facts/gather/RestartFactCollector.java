@@ -55,6 +55,7 @@ final class RestartFactCollector {
         // A simulated host has neither private keys nor a complete configuration.
         if (!(node instanceof RemoteShellNode remote)
                 || host.identity().uid() != 0
+                || remote.hasUnacceptedOutputLog()
                 || !ControlPlaneService.isAnyConfiguredOn(host)) {
             return host;
         }

@@ -77,6 +77,7 @@ public record FakeHost(
                 (_, method, arguments) -> switch (method.getName()) {
                     case "name" -> "h1";
                     case "checkSudoLogBeforeReading" -> null;
+                    case "hasUnacceptedOutputLog" -> false;
                     case "query" ->
                         ((List<?>) arguments[0])
                                 .stream()
