@@ -271,8 +271,10 @@ record RunRecoveryWorkflow(
             try (var view = new RunProgressPrinter(terminal, engine.clock(), assumeYes, 0, Optional.empty())) {
                 view.loadEarlierEvents(run.events());
                 result = operation.execute(fleet, view);
-                new DecryptedFileCleaner(engine.store(), engine.clock())
-                        .removeUnusedRunFiles(run.runId(), terminal::printNote);
+                var decrypted = new DecryptedFileCleaner(engine.store(), engine.clock());
+                decrypted.removeUnusedRunFiles(run.runId(), terminal::printNote);
+                // The files may be in the directory of the run that has created an input of this run.
+                decrypted.removeLeftoverFiles(terminal::printNote);
                 var replacing = engine.store().findOverwritingRun(run.runId());
                 if (replacing.isPresent() && run.isCommitted()) {
                     return view.printClosedRun(result, replacing.get());

@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -89,6 +90,40 @@ class DecryptedFilesTest {
 
         assertThat(run("runs").stderr()).contains("`runbook resume " + run + "`");
         assertThat(decryptedFiles()).isNotEmpty();
+    }
+
+    @Test
+    void keepsFilesThatSecondRunOfCommandStillNeeds() throws Exception {
+        var runbooks = CliRunner.copyShippedRunbooks(directory);
+        Files.writeString(runbooks.resolve("first.yml"), """
+            name: First
+            hosts: cp1
+            inputs: {to: {type: string}}
+            steps:
+              - {name: Begin, copy: {dest: /etc/begun, content: text}}
+            """);
+        var second = runbooks.resolve("restore.yml");
+        Files.writeString(
+                second,
+                Files.readString(second)
+                        .replace("\ninputs:\n", "\ninputs:\n  created: {type: path, from: first.yml}\n"));
+        var arguments = new ArrayList<>(restoreArguments("apply", "--yes", "--json"));
+        arguments.set(1, second.toString());
+        // The first run has six records.
+        new CliRunner(state).runAndKillAfter(10, arguments);
+        var store = RunStore.forDirectory(state);
+        for (var run : store.listRuns()) {
+            Files.move(store.runDirectory(run), store.runDirectory(run.replace("-sim", "")));
+        }
+        assertThat(store.listRuns()).hasSize(2);
+
+        var notes = run("runs").stderr();
+
+        assertThat(notes).contains("still needs to upload them");
+        assertThat(decryptedFiles()).isNotEmpty();
+        store.markAbandoned(notes.replaceFirst("(?s).*because `runbook resume (\\S+)`.*", "$1"), "later");
+        run("runs");
+        assertThat(decryptedFiles()).isEmpty();
     }
 
     @Test

@@ -133,7 +133,7 @@ public record DecryptedFileCleaner(RunStore store, Clock clock) {
         // Skip empty directories, because another process may have just created them.
         if (listDirectory(path).isEmpty()
                 || TemporaryDirectory.isInUse(path)
-                || RunLock.findLockHolder(store, run.get()).isPresent()) {
+                || RunLock.findLockHolder(store, findRunThatUses(run.get())).isPresent()) {
             return Optional.empty();
         }
         removeUnneededFiles(run.get());
@@ -161,9 +161,9 @@ public record DecryptedFileCleaner(RunStore store, Clock clock) {
         }
         var kept = "Decrypted files are retained in " + resolveRunDirectory(run);
         if (Files.exists(store.journalPath(run))) {
-            return Optional.of(
-                    kept + " because " + SuggestedCommand.of("resume", run).inBackticks()
-                            + " still needs to upload them. They are removed when the run ends.");
+            return Optional.of(kept + " because "
+                    + SuggestedCommand.of("resume", findRunThatUses(run)).inBackticks()
+                    + " still needs to upload them. They are removed when the run ends.");
         }
         return findSavedPlanExpiry(run)
                 .map(expiry -> kept + " for the saved plan of run " + run + ". To remove them, apply the plan or run "
@@ -172,8 +172,28 @@ public record DecryptedFileCleaner(RunStore store, Clock clock) {
                         + ", the next runbook command removes them automatically.");
     }
 
-    private void removeUnneededFiles(String run) throws IOException {
-        var directory = resolveRunDirectory(run);
+    /** A command has one directory for all its runs, which has the name of the first run. */
+    private String findRunThatUses(String firstRun) throws IOException {
+        var directory = resolveRunDirectory(firstRun);
+        var startTime = firstRun.replaceFirst("-\\w+$", "");
+        for (var run : store.listRuns()) {
+            if (run.compareTo(startTime) >= 0
+                    && !store.isAbandoned(run)
+                    && !RunIdentityGenerator.isSimulatedRunId(run)) {
+                var state = JournalFile.replayEvents(store.readEventsBeforeCorruption(run));
+                if (LocalPathRewriter.findPendingTransfers(state).stream()
+                                .anyMatch(transfer -> transfer.source().startsWith(directory))
+                        && RunDecision.isUnfinished(state)) {
+                    return run;
+                }
+            }
+        }
+        return firstRun;
+    }
+
+    private void removeUnneededFiles(String firstRun) throws IOException {
+        var directory = resolveRunDirectory(firstRun);
+        var run = findRunThatUses(firstRun);
         if (!Files.exists(store.journalPath(run))) {
             if (findSavedPlanExpiry(run).filter(clock.instant()::isBefore).isEmpty()) {
                 TemporaryDirectory.delete(directory);
