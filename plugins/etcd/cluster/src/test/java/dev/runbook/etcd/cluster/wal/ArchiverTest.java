@@ -144,6 +144,23 @@ class ArchiverTest {
     }
 
     @Test
+    void findsLastWriteAfterLossOfDataDirectory() throws Exception {
+        write();
+        archiveNextDay();
+        long last = write();
+        host.kill();
+        host.runShell("rm -r data");
+
+        var point = new ArchiveReader(list(), List.of(), 1)
+                .findPoint(
+                        new RecoveryTarget.Latest(),
+                        new CachingSnapshotReader(),
+                        () -> Files.createTempFile(directory, "archived", ".db"));
+
+        assertThat(point.window().getRevisionAt(point.index())).isEqualTo(last);
+    }
+
+    @Test
     void keepsLostHistoryThatEmptyMemberHasPassedBeforeNextRun() throws Exception {
         long lost = write();
         archiveNextDay();
