@@ -141,15 +141,31 @@ final class ReplayFactCollector {
                 .isPresent();
     }
 
-    /** Replays onto the first of some backups. The host files come from the first backup that has any. */
+    /** Returns the first backup. If that one is unusable, returns an older backup whose shipped log leads past it. */
+    private Path selectSnapshot(List<BackupResolver.StoredSnapshot> candidates)
+            throws UnreachablePointException, IOException {
+        var newest = candidates.getFirst();
+        if (!(snapshots.read(newest.local())
+                instanceof SnapshotReader.SnapshotReadResult.UnusableSnapshot(var problem))) {
+            return newest.local();
+        }
+        for (var older : candidates.subList(1, candidates.size())) {
+            if (older.clusterId().equals(newest.clusterId())
+                    && isShipped(older.local(), new RecoveryTarget.Time(newest.taken()))
+                    && snapshots.read(older.local()) instanceof SnapshotReader.SnapshotReadResult.ValidSnapshot) {
+                notes.add(problem.summary() + ". The shipped log after an older backup is used instead");
+                return older.local();
+            }
+        }
+        throw new UnreachablePointException(
+                UnreachablePointException.Reason.NO_MATCHING_LOG, problem.summary(), problem.next());
+    }
+
+    /** Replays onto the first usable backup. The host files come from the first backup that has any. */
     private ReplayFacts.Replay replayOnto(
             List<BackupResolver.StoredSnapshot> candidates, ReplayRequest request, ClusterLogs logs)
             throws UnreachablePointException, IOException, InvalidSnapshotException {
-        var snapshot = candidates.getFirst().local();
-        if (snapshots.read(snapshot) instanceof SnapshotReader.SnapshotReadResult.UnusableSnapshot(var problem)) {
-            throw new UnreachablePointException(
-                    UnreachablePointException.Reason.NO_MATCHING_LOG, problem.summary(), problem.next());
-        }
+        var snapshot = selectSnapshot(candidates);
         var shipped = backups.findShippedLog(snapshot, request.until());
         // After a later history has begun, the hosts may have other writes under the same IDs and revisions.
         isEndedHistory = shipped.isPresent()
@@ -192,7 +208,10 @@ final class ReplayFactCollector {
             }
         } catch (IOException e) {
             if (cluster.members().isEmpty()) {
-                throw e;
+                throw new IOException(
+                        e.getMessage() + ". If the host files of that backup are damaged, name an older backup."
+                                + " The shipped log continues that backup too",
+                        e);
             }
             notes.add("the host files of the backup cannot be read: " + e.getMessage());
         }

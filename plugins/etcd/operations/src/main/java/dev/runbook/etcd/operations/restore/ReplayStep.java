@@ -152,7 +152,7 @@ public final class ReplayStep extends ControlPlaneStep<ReplayStep.Parameters> {
                             ? Problem.onCommandLine(
                                     "no-restore-tool",
                                     "no host can replay the log, because none has etcd's binaries, or containerd and the etcd image in the host files of the backup",
-                                    "use a backup that has the host files of a kubeadm cluster, or install etcd and its client binaries on a host")
+                                    "pass the store instead of one backup, so that the newest host files of a kubeadm cluster are used, or install etcd and its client binaries on a host")
                             : RestorePreflightErrors.createMissingToolProblem(context));
         }
         if (!host.get().equals(context.host())) {
