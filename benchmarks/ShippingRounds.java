@@ -35,10 +35,11 @@ void main(String[] arguments) throws Exception {
     var now = new AtomicReference<>(Instant.now());
     var clock = ((InstantSource) now::get).withZone(ZoneOffset.UTC);
     var background = Executors.newSingleThreadExecutor();
+    var target = new ShippingTarget(store, List.of(arguments[2]), Optional.of(SshSigner.read(Path.of(arguments[3]), Optional.empty())));
     try (var nodes = new CliHostConnector(connections).open(hosts.hosts());
             var shipper = new LogShipper(
-                    new InventoryCluster(nodes, hosts.groups(), () -> { throw new IOException("no backup is expected"); }, Clock.systemUTC()),
-                    new ShippingTarget(store, List.of(arguments[2]), Optional.of(SshSigner.read(Path.of(arguments[3]), Optional.empty()))),
+                    new InventoryCluster(nodes, hosts.groups(), () -> { throw new IOException("no backup is expected"); }, target, Clock.systemUTC()),
+                    target,
                     clock,
                     background,
                     System.out::println)) {

@@ -105,7 +105,11 @@ final class ShipCommand implements Callable<Integer> {
                 var fleet = connector.open(selected.get().hosts());
                 var shipper = new LogShipper(
                         new InventoryCluster(
-                                fleet, selected.get().groups(), () -> planBackup(engine, request), environment.clock()),
+                                fleet,
+                                selected.get().groups(),
+                                () -> planBackup(engine, request),
+                                new ShippingTarget(store, recipients, signer),
+                                environment.clock()),
                         new ShippingTarget(store, recipients, signer),
                         environment.clock(),
                         background,

@@ -131,6 +131,22 @@ class SudoLogTest {
     }
 
     @Test
+    void refusesToShipLogOfEtcd() throws IOException {
+        startLogging("stdout");
+        var group = Files.writeString(directory.resolve("group.ini"), "[etcd]\na\n");
+        var refused = program.run(
+                "backups",
+                "ship",
+                directory + "/prod",
+                "--allow-unencrypted",
+                "-i",
+                directory + "/hosts.ini",
+                "-i",
+                group.toString());
+        assertThat(refused.expect(ExitCode.BAD_INPUT).stderr()).contains("would receive etcd's log", "runbook_allow");
+    }
+
+    @Test
     void acceptsLogOnCommandLineOrInInventory() throws IOException {
         var log = startLogging("stdin");
         applyTasks("copy: {dest: FILES/one, content: CANARY, mode: '0600'}", "-e", "allow=sudo-io-log")

@@ -16,6 +16,8 @@ import dev.runbook.cli.testing.SigningKey;
 import dev.runbook.engine.crypto.SshSigner;
 import dev.runbook.etcd.backup.BackupName;
 import dev.runbook.etcd.backup.BackupSide;
+import dev.runbook.etcd.backup.StreamDigest;
+import dev.runbook.etcd.backup.actions.BackUpFiles;
 import dev.runbook.etcd.backup.actions.BackupTarget;
 import dev.runbook.etcd.backup.actions.BackupWriter;
 import dev.runbook.etcd.backup.shipping.LogShipper;
@@ -50,6 +52,7 @@ import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -60,6 +63,8 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
+import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -104,6 +109,11 @@ class ShippedWeekTest {
     private LogShipper shipper;
     private int replays;
 
+    /** The content of a key file that the backups must have, if the hosts have such a file. */
+    private Optional<String> hostKey = Optional.empty();
+
+    private boolean canSaveHostFiles;
+
     @AfterEach
     void stop() {
         shippers.forEach(LogShipper::close);
@@ -115,6 +125,47 @@ class ShippedWeekTest {
     @Test
     void replaysReportedPeriodsAfterWeekOfFaults() throws Exception {
         runWeek(LocalS3.Product.MINIO, Long.getLong("seed", 1), /* checksEveryDay= */ false);
+    }
+
+    @Test
+    void recoversDespiteIncompleteAndDamagedBackups() throws Exception {
+        begin(LocalS3.Product.MINIO, 1);
+        hostKey = Optional.of("key");
+        for (int round = 0; round < 4; round++) {
+            writeAndShip();
+        }
+        assertThat(readMetric())
+                .as("while the keys are missing")
+                .isLessThan(now.minusSeconds(10).getEpochSecond());
+        canSaveHostFiles = true;
+        now = now.plus(Duration.ofHours(1));
+        writeAndShip();
+        assertThat(readMetric()).isEqualTo(now.getEpochSecond());
+
+        damageNewestSnapshot();
+        assertLatestHasEveryWrite();
+
+        // The shipper has died, so only the newest backup has the last writes.
+        now = now.plus(Duration.ofHours(1));
+        site.write();
+        new View(() -> List.of(site)).backUp();
+        assertLatestHasEveryWrite();
+        damageNewestSnapshot();
+        assertThat(replay(server.url("prod"), "latest")
+                        .expect(ExitCode.PREFLIGHT)
+                        .stderr())
+                .contains("cannot use backup");
+    }
+
+    private void damageNewestSnapshot() throws IOException {
+        var snapshot = store.list("prod-").stream()
+                .filter(object -> object.name().endsWith(".db.zst.age"))
+                .max(Comparator.comparing(StoredObject::name))
+                .orElseThrow();
+        var bytes = read(snapshot);
+        bytes[bytes.length - 1] ^= 1;
+        store.delete(snapshot.name());
+        store.put(snapshot.name(), bytes);
     }
 
     @ParameterizedTest
@@ -512,7 +563,10 @@ class ShippedWeekTest {
                     members.put(name, each.connect(name));
                 }
             }
-            return new Examination(CurrentCluster.decide(observed, List.of(), Optional.empty()), members, Set.of());
+            var keys = hostKey.map(
+                    key -> Set.of(StreamDigest.of(key.getBytes(UTF_8)).sha256()));
+            return new Examination(
+                    CurrentCluster.decide(observed, List.of(), Optional.empty()), members, keys.orElse(Set.of()));
         }
 
         @Override
@@ -541,6 +595,16 @@ class ShippedWeekTest {
             try {
                 var manifest = writer.writeSnapshot(target, new Source(member, BackupSide.of(found.answer(), side)));
                 histories.put(manifest.backup(), site.states);
+                if (hostKey.isPresent()) {
+                    if (!canSaveHostFiles) {
+                        throw new IOException("a required file is missing");
+                    }
+                    var part = new BackupTarget(
+                            target.store(), target.stem(), "a", target.recipients(), target.signingKey());
+                    writer.write(
+                            new BackUpFiles("external", List.of(), List.of(), part, Duration.ofMinutes(1)),
+                            new KeyFile("a", "", hostKey.get()));
+                }
             } catch (NodeUnreachableException | MemberUnreachableException e) {
                 throw new IOException(e);
             }
@@ -549,6 +613,19 @@ class ShippedWeekTest {
         @Override
         public List<WriteAheadLog> readArchive(long clusterId, long index) {
             return List.of();
+        }
+    }
+
+    private record KeyFile(String host, String run, String key) implements BackupWriter.HostFileSource {
+        @Override
+        public void stream(OutputStream target) throws IOException {
+            try (var tar = new TarArchiveOutputStream(target)) {
+                var entry = new TarArchiveEntry("etc/etcd/key");
+                entry.setSize(key.length());
+                tar.putArchiveEntry(entry);
+                tar.write(key.getBytes(UTF_8));
+                tar.closeArchiveEntry();
+            }
         }
     }
 

@@ -34,6 +34,10 @@ public final class AllowedSigners {
         this.signers = List.copyOf(signers);
     }
 
+    static AllowedSigners of(SshPublicKey key) throws BackupCryptoException {
+        return new AllowedSigners("the signing key", List.of(parseSigner(key.toString(), "the signing key")));
+    }
+
     /** Reads an allowed signers file, or a {@code .pub} key that is trusted for all principals and namespaces. */
     public static AllowedSigners read(Path file) throws BackupCryptoException {
         List<String> lines;

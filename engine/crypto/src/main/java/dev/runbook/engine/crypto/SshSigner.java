@@ -70,6 +70,11 @@ public final class SshSigner {
         }
     }
 
+    /** Returns signers that consist of this key. */
+    public AllowedSigners toAllowedSigners() throws BackupCryptoException {
+        return AllowedSigners.of(SshSignature.sign(new byte[0], "file", pair).key());
+    }
+
     /** Returns the ASCII-armored signature of a message, to be stored next to it in a {@code .sig} file. */
     public String sign(byte[] message, String namespace) throws BackupCryptoException {
         return SshSignature.sign(message, namespace, pair).toArmoredText();

@@ -8,12 +8,15 @@ import dev.runbook.engine.transport.shell.script.BatchScriptRenderer;
 import dev.runbook.engine.transport.shell.wire.Deadline;
 import dev.runbook.engine.transport.shell.wire.ProgressOutputStream;
 import dev.runbook.engine.transport.shell.wire.ShellDisconnectedException;
+import dev.runbook.etcd.backup.BackupManifest;
 import dev.runbook.etcd.core.client.SnapshotProgressListener;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Streams files from the host to a backup store as one archive, preserving modes, owners and links.
@@ -39,6 +42,38 @@ public record BackUpFiles(
     @Override
     public BackUpFiles withTarget(BackupTarget other) {
         return new BackUpFiles(profile, paths, optional, other, deadline);
+    }
+
+    /**
+     * Returns this action with the selection of an earlier backup of the host, or else of a similar host. The files of
+     * that backup are saved if they still exist, and the files that it lacks are not required.
+     *
+     * @param earlier the host files in the store, newest first
+     */
+    public BackUpFiles withFilesOf(List<BackupManifest.Files> earlier) {
+        var saved = earlier.stream()
+                .filter(files -> files.profile().equals(profile))
+                .min(Comparator.comparing(files -> !files.host().equals(target.part())))
+                .map(files -> files.files().keySet())
+                .orElse(null);
+        if (saved == null) {
+            return this;
+        }
+        var required = new ArrayList<String>();
+        var others = new ArrayList<>(optional);
+        for (var path : paths) {
+            (saved.stream().anyMatch(file -> isWithin(file, path)) ? required : others).add(path);
+        }
+        for (var file : saved) {
+            if (Stream.concat(paths.stream(), optional.stream()).noneMatch(path -> isWithin(file, path))) {
+                others.add(file);
+            }
+        }
+        return new BackUpFiles(profile, required, others, target, deadline);
+    }
+
+    private static boolean isWithin(String file, String path) {
+        return (file + "/").startsWith(path + "/");
     }
 
     @Override

@@ -29,9 +29,11 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * The shipped log of one cluster, as one listing of the store shows it. The periods that are reported, the restores and
@@ -51,6 +53,9 @@ public final class StoredLog {
     private static final long MIN_CHECKED_BYTES = 64 << 10;
 
     private static final int CONCURRENT_READS = 16;
+
+    /** Begins the name of an empty object. The rest is the second in which a shipper found keys that no backup had. */
+    private static final String MISSING_KEYS = LogPiece.DIRECTORY + "missing-keys-";
 
     /**
      * The points that one backup and the log after it can restore.
@@ -74,6 +79,8 @@ public final class StoredLog {
 
     /** The original versions of the pieces that were deleted or overwritten in a versioned bucket. */
     private final Map<LogPiece, StoredObject> earlierVersions = new HashMap<>();
+
+    private final NavigableSet<Instant> missingKeys = new TreeSet<>();
 
     private int unchecked;
 
@@ -110,8 +117,11 @@ public final class StoredLog {
         var gone = new HashSet<LogPiece>();
         histories.values().forEach(gone::addAll);
         for (var object : store.list(directory + LogPiece.DIRECTORY)) {
-            var piece =
-                    LogPiece.parse(object.name().substring(directory.length())).orElse(null);
+            var name = object.name().substring(directory.length());
+            if (name.startsWith(MISSING_KEYS) && name.matches(MISSING_KEYS + "\\d{1,12}")) {
+                missingKeys.add(Instant.ofEpochSecond(Long.parseLong(name.substring(MISSING_KEYS.length()))));
+            }
+            var piece = LogPiece.parse(name).orElse(null);
             if (piece != null && !gone.remove(piece)) {
                 histories
                         .computeIfAbsent(piece.history(), _ -> new ArrayList<>())
@@ -346,13 +356,32 @@ public final class StoredLog {
         return periods;
     }
 
-    /** Returns a time before which the newest backup and its log have every acknowledged write, or the epoch. */
+    /** Returns a time before which the store has every acknowledged write and the keys to read it, or the epoch. */
     public Instant findNewestPoint() {
-        return findNewestBase()
+        var point = findNewestBase()
                 .map(base -> findPeriod(base)
                         .map(period -> period.window().end())
                         .orElse(base.name().taken()))
                 .orElse(Instant.EPOCH);
+        return findMissingKeys().filter(point::isAfter).orElse(point);
+    }
+
+    /** Returns since when the hosts have a key that the backups lack. Only reports use this time, and no restore does. */
+    public Optional<Instant> findMissingKeys() {
+        var saved = backups.stream()
+                .filter(backup -> backup.findProblem().isEmpty()
+                        && !backup.hostFileParts().isEmpty())
+                .findFirst()
+                .map(backup -> backup.name().taken());
+        return Optional.ofNullable(missingKeys.higher(saved.orElse(Instant.EPOCH)))
+                .filter(latestTime::isAfter);
+    }
+
+    /** Makes {@link #findMissingKeys} report a time until the next complete backup with host files. */
+    public void recordMissingKeys(BackupStore store, Instant now) throws IOException {
+        if (findMissingKeys().isEmpty() && !missingKeys.contains(now.truncatedTo(ChronoUnit.SECONDS))) {
+            store.put(directory + MISSING_KEYS + now.getEpochSecond(), new byte[0]);
+        }
     }
 
     /** Returns why the store cannot restore the last entry that it shows, or empty if it can. */
@@ -468,6 +497,11 @@ public final class StoredLog {
         if (!isEmpty() && histories.lastKey().start().isAfter(latestTime)) {
             warnings.add("a log that begins at " + histories.lastKey().start() + " is ignored: " + Backup.FUTURE_DATED);
         }
+        findMissingKeys()
+                .ifPresent(
+                        time -> warnings.add(
+                                "since " + time
+                                        + ", the hosts have a CA or an encryption key that no backup has. Check the output of the shipper"));
         if (unchecked > 0) {
             warnings.add(CountFormatter.format(unchecked, "piece") + " of the log " + (unchecked == 1 ? "was" : "were")
                     + " checked only by name and size");

@@ -8,6 +8,9 @@ import dev.runbook.engine.controller.planning.PlanResult;
 import dev.runbook.engine.runtime.plan.PlannedStep;
 import dev.runbook.engine.transport.Node;
 import dev.runbook.engine.transport.NodeSet;
+import dev.runbook.engine.transport.SudoLogException;
+import dev.runbook.etcd.backup.actions.BackUpFiles;
+import dev.runbook.etcd.backup.catalog.BackupException;
 import dev.runbook.etcd.cluster.archive.ClusterArchive;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.gather.ClusterFactCollector;
@@ -42,24 +45,32 @@ public final class InventoryCluster implements ShippedCluster {
     private final NodeSet fleet;
     private final Map<String, List<String>> groups;
     private final BackupPlanner planner;
+    private final ShippingTarget target;
     private final Clock clock;
     private volatile ClusterFacts facts;
     private volatile Map<String, Optional<List<String>>> watched = Map.of();
 
-    public InventoryCluster(NodeSet fleet, Map<String, List<String>> groups, BackupPlanner planner, Clock clock) {
+    public InventoryCluster(
+            NodeSet fleet,
+            Map<String, List<String>> groups,
+            BackupPlanner planner,
+            ShippingTarget target,
+            Clock clock) {
         this.fleet = fleet;
         this.groups = groups;
         this.planner = planner;
+        this.target = target;
         this.clock = clock;
         facts = new ClusterFacts(new LinkedHashMap<>(), groups);
     }
 
     @Override
-    public synchronized Examination examine() {
+    public synchronized Examination examine() throws BackupException {
         // The files are read first, so that a change during the examination causes another one.
         watched = readWatchedFiles();
         var reachable = fleet.select(
                 host -> watched.getOrDefault(host, Optional.empty()).isPresent());
+        requireNoSudoLog(reachable);
         facts = ClusterFactCollector.collectFacts(reachable, groups, clock).facts();
         var members = new HashMap<String, Member>();
         var keys = new HashSet<String>();
@@ -70,6 +81,23 @@ public final class InventoryCluster implements ShippedCluster {
             readChecksums(host.host(), listKeyFiles(host.host())).ifPresent(keys::addAll);
         }
         return new Examination(facts.findCurrent(), members, keys);
+    }
+
+    /** Throws if sudo would record the log on every member's host. Those members would only seem to be down. */
+    private void requireNoSudoLog(NodeSet reachable) throws BackupException {
+        var hosts = groups.getOrDefault("etcd", List.copyOf(fleet.nodes().keySet()));
+        int refusals = 0;
+        for (var host : hosts) {
+            try {
+                if (reachable.nodes().containsKey(host)) {
+                    reachable.node(host).checkSudoLogBeforeReading("etcd's log");
+                }
+            } catch (NodeUnreachableException e) {
+                if (e instanceof SudoLogException && ++refusals == hosts.size()) {
+                    throw new BackupException(e.formatMessageWithHost(host), e.advice());
+                }
+            }
+        }
     }
 
     @Override
@@ -141,12 +169,14 @@ public final class InventoryCluster implements ShippedCluster {
             if (steps.stream().flatMap(PlannedStep::streamForwardActions).anyMatch(Action::changesHostState)) {
                 throw new IOException("the runbook of the backup would change a host, which needs a lock");
             }
+            var earlier = target.listHostFiles(clock.instant());
             for (var step : steps) {
                 for (var host : step.actionsByHost().entrySet()) {
                     for (var action : host.getValue()) {
                         var failure = prepared.fleet()
                                 .node(host.getKey())
-                                .executeReadOnlyActionWithoutLock(action)
+                                .executeReadOnlyActionWithoutLock(
+                                        action instanceof BackUpFiles files ? files.withFilesOf(earlier) : action)
                                 .findFailure();
                         if (failure.isPresent()) {
                             throw new IOException(host.getKey() + ": " + failure.get());

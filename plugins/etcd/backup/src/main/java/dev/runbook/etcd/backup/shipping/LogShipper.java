@@ -158,22 +158,7 @@ public final class LogShipper implements AutoCloseable {
             throw new IOException(answer.describe() + (answer.isUnknown() ? "" : ", but it has no reachable leader")
                     + ". Run " + SuggestedCommand.of("doctor").withInventory().inBackticks());
         }
-        var earlier = log.backups().stream().map(Backup::name).toList();
-        try {
-            backUp(reason, found, log, side.clusterId());
-        } catch (IOException e) {
-            // Until the store has a log, it has no metric either, so nobody would notice the retries.
-            if (log.isEmpty() && !lastBackup.equals(Instant.EPOCH)) {
-                throw new BackupException(
-                        "cannot take the first backup: " + e.getMessage(),
-                        "fix the cause, and start this command again");
-            }
-            throw e;
-        }
-        var base = readStore().backups().stream()
-                .filter(backup -> !earlier.contains(backup.name()) && isBackupOf(backup, side))
-                .findFirst()
-                .orElseThrow(() -> new IOException("the store has no new backup of " + side.describe()));
+        var base = takeBase(reason, found, log, side);
         var taken = base.name().taken();
         return openSession(
                 found,
@@ -183,6 +168,37 @@ public final class LogShipper implements AutoCloseable {
                         new LogPiece.Position(StoredLog.findIndex(base).orElseThrow(), 0),
                         base.revision(),
                         taken));
+    }
+
+    /** Takes the backup that begins a history. Its snapshot is enough, because the check of the store retries the host files. */
+    private Backup takeBase(String reason, Examination found, StoredLog log, ClusterSide side) throws IOException {
+        var earlier = log.backups().stream().map(Backup::name).toList();
+        var previousAttempt = lastBackup;
+        IOException failure = null;
+        try {
+            backUp(reason, found, log, side.clusterId());
+        } catch (IOException e) {
+            if (lastBackup.equals(previousAttempt)) {
+                throw e;
+            }
+            failure = e;
+        }
+        var base = readStore().backups().stream()
+                .filter(backup -> !earlier.contains(backup.name()) && isBackupOf(backup, side))
+                .findFirst();
+        if (failure == null) {
+            return base.orElseThrow(() -> new IOException("the store has no new backup of " + side.describe()));
+        }
+        if (base.isPresent()) {
+            note("warning: the backup is incomplete: " + describe(failure) + ".");
+            return base.get();
+        }
+        // Until the store has a log, it has no metric either, so nobody would notice the retries.
+        throw log.isEmpty()
+                ? new BackupException(
+                        "cannot take the first backup: " + failure.getMessage(),
+                        "fix the cause, and start this command again")
+                : failure;
     }
 
     /** Two sides can have one cluster ID, and a backup saves both. */
@@ -392,15 +408,28 @@ public final class LogShipper implements AutoCloseable {
         }
         log.checkNewestPieces(target.store(), StoredLog.CHECKED_BYTES);
         log.describeFailures().forEach(failure -> note("warning: " + failure + "."));
-        var reason = findReasonForBackup(log, end, found.keyChecksums());
-        if (reason.isPresent()) {
-            backUp(reason.get(), found, log, end.history().clusterId());
-        } else {
+        var reason = findReasonForBackup(log, end);
+        boolean lacksKey = lacksKey(log, found.keyChecksums());
+        if (reason.isEmpty() && !lacksKey) {
             backupPause = Duration.ZERO;
+            return;
+        }
+        try {
+            backUp(
+                    reason.orElse("the newest backup lacks a CA or an encryption key of the hosts"),
+                    found,
+                    log,
+                    end.history().clusterId());
+        } catch (IOException e) {
+            // Shipping continues, so the pieces alone would keep the alert quiet.
+            if (lacksKey) {
+                log.recordMissingKeys(target.store(), clock.instant());
+            }
+            throw e;
         }
     }
 
-    private Optional<String> findReasonForBackup(StoredLog log, LogAppender.End end, Set<String> keys) {
+    private Optional<String> findReasonForBackup(StoredLog log, LogAppender.End end) {
         var base = log.findNewestBase().orElse(null);
         if (base == null
                 || !base.findSnapshotContent()
@@ -416,6 +445,10 @@ public final class LogShipper implements AutoCloseable {
         if (log.findGap().isPresent() || reach < end.position().index()) {
             return log.findGap().or(() -> Optional.of("the newest pieces of the log are missing"));
         }
+        return Optional.empty();
+    }
+
+    private boolean lacksKey(StoredLog log, Set<String> keys) {
         var stored = new HashSet<String>();
         for (var backup : log.backups()) {
             if (stored.isEmpty() && backup.findProblem().isEmpty()) {
@@ -427,11 +460,9 @@ public final class LogShipper implements AutoCloseable {
             }
         }
         // A backup without encryption has no host files, and a backup lacks the file behind a link.
-        boolean lacksKey = !target.recipients().isEmpty()
-                && !stored.containsAll(keys)
-                && (stored.isEmpty() || !backedUpKeys.containsAll(keys));
-        return Optional.of("the newest backup lacks a CA or an encryption key of the hosts")
-                .filter(_ -> lacksKey);
+        return !target.recipients().isEmpty()
+                && (log.findMissingKeys().isPresent()
+                        || (!stored.containsAll(keys) && (stored.isEmpty() || !backedUpKeys.containsAll(keys))));
     }
 
     private void endSession() {

@@ -23,7 +23,8 @@ public interface ShippedCluster {
      */
     record Examination(CurrentCluster answer, Map<String, Member> members, Set<String> keyChecksums) {}
 
-    Examination examine();
+    /** Throws a {@code BackupException} if no later attempt can read the log either. */
+    Examination examine() throws IOException;
 
     /** Returns whether a key, a cluster record or the set of reachable hosts has changed since the last examination. */
     boolean hasChanged();

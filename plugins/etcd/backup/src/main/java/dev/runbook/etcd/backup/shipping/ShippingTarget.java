@@ -1,10 +1,15 @@
 package dev.runbook.etcd.backup.shipping;
 
+import dev.runbook.engine.crypto.AllowedSigners;
 import dev.runbook.engine.crypto.SshSigner;
+import dev.runbook.etcd.backup.BackupManifest;
 import dev.runbook.etcd.backup.catalog.Backup;
 import dev.runbook.etcd.backup.catalog.BackupException;
 import dev.runbook.etcd.backup.catalog.BackupPart;
+import dev.runbook.etcd.backup.catalog.BackupSides;
 import dev.runbook.etcd.backup.store.BackupStore;
+import java.io.IOException;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -16,6 +21,20 @@ import java.util.Optional;
  * @param recipients the age public keys, or an empty list for no encryption
  */
 public record ShippingTarget(BackupStore store, List<String> recipients, Optional<SshSigner> signer) {
+    /** Returns the lists of host files in the backups, newest first. If the log is signed, they must have the same signer. */
+    List<BackupManifest.Files> listHostFiles(Instant now) throws IOException {
+        var signers =
+                signer.isPresent() ? Optional.of(signer.get().toAllowedSigners()) : Optional.<AllowedSigners>empty();
+        return BackupSides.readBackups(store, signers, now).stream()
+                .filter(backup -> !backup.futureDated())
+                .flatMap(backup -> backup.hostFileParts().stream())
+                .flatMap(part -> part.parsedManifest().stream())
+                .map(BackupManifest::content)
+                .filter(BackupManifest.Files.class::isInstance)
+                .map(BackupManifest.Files.class::cast)
+                .toList();
+    }
+
     /** Throws if the log would be protected less than the backups next to it, which are given newest first. */
     void requireSameProtection(List<Backup> backups) throws BackupException {
         if (recipients.isEmpty() && backups.stream().anyMatch(Backup::isEncrypted)) {

@@ -136,11 +136,12 @@ public final class RemoteWalFollower {
 
     private byte[] readBlocks(long first) throws IOException, NodeUnreachableException {
         var path = directory + "/" + segment;
-        if (query(new HostQuery.FileBlocksQuery(path, first, blocks))
-                instanceof HostQueryResult.BinaryContent content) {
+        var result = query(new HostQuery.FileBlocksQuery(path, first, blocks));
+        if (result instanceof HostQueryResult.BinaryContent content) {
             return content.toByteArray();
         }
-        throw new IOException(path + " is unreadable or was just purged");
+        throw new IOException(path + " is unreadable or was just purged"
+                + (result instanceof HostQueryResult.QueryFailure(var reason) ? ": " + reason : ""));
     }
 
     private HostQueryResult query(HostQuery query) throws NodeUnreachableException {
