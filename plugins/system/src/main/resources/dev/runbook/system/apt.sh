@@ -140,6 +140,11 @@ system_apt_require_minimum_versions() {
 system_apt_resolve() {
     system_output=$(system_apt_request command --simulate -o Dir::Log::Planner= 2>&1) || system_apt_refuse
     system_apt_require_minimum_versions
+    # If the packages of a task need no installation, Ansible does not call apt-get, so `autoremove` removes nothing.
+    case ${system_opt_task-}/${system_opt_global_command-$system_opt_state} in yes/present | yes/latest)
+        printf '%s\n' "$system_output" | grep -q '^Inst ' || system_output=$(printf '%s\n' "$system_output" | sed -E '/^(Remv|Purg) /d')
+        ;;
+    esac
     # After a failed installation, apt would only configure the package. That must not look like "nothing to do".
     if ! printf '%s\n' "$system_output" | grep -qE '^(Inst|Remv|Purg) '; then
         for system_name in $system_pending; do

@@ -200,6 +200,9 @@ class SystemStepsTest {
         try {
             var result = applyTasks("""
             - {apt: {update_cache: true, autoremove: true}, register: update, failed_when: not update.changed}
+            - {apt: {autoclean: true, autoremove: true}, register: removal, failed_when: removal.changed}
+            - {apt: {name: [], cache_valid_time: 3600, autoremove: true}, register: removal, failed_when: removal.changed}
+            - {apt: {name: bash, state: latest, autoremove: true}, register: removal, failed_when: removal.changed}
             - {shell: apt-cache madison demo-provided | grep /srv/provided, changed_when: false}
             - apt_repository: {repo: "deb [trusted=yes] copy:/srv/provided ./", state: absent}
             - {shell: "! apt-cache madison demo-provided | grep /srv/provided", changed_when: false}

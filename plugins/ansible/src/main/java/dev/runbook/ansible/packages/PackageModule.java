@@ -107,10 +107,12 @@ public class PackageModule extends StepModule<PackageStep.Parameters> {
         var upgrade = arguments.take("upgrade").map(Object::toString);
         upgrade.ifPresent(mode -> arguments.put(
                 "upgrade", Map.of("true", "safe", "yes", "safe", "full", "dist").getOrDefault(mode, mode)));
-        boolean hasPackages = upgrade.isPresent() || arguments.values().containsKey("name");
-        // Without packages, Ansible ends the task after the update of the lists.
-        boolean autoremoves = arguments.takeFlag("autoremove", false)
-                && (hasPackages || findMaxListAge(context).isEmpty());
+        boolean hasPackages = upgrade.isPresent()
+                || !String.valueOf(arguments.values().getOrDefault("name", "")).matches("|\\[]");
+        // Without packages, Ansible ends the task after it has updated the lists or cleaned the cache.
+        boolean endsEarly = findMaxListAge(context).isPresent()
+                || Tasks.enables("autoclean", "clean").test(context);
+        boolean autoremoves = arguments.takeFlag("autoremove", false) && (hasPackages || !endsEarly);
         boolean onlyAutoremoves = autoremoves && !hasPackages;
         boolean purges = arguments.takeFlag("purge", false) && (onlyAutoremoves || state.matches("absent|removed"));
         // Repositories drop superseded versions, so most hosts cannot obtain what the undo of such a task needs.
