@@ -92,7 +92,9 @@ class CommandsWithoutUndoTest extends LocalShellsTestBase {
     void rollsBackAfterCommandInAlwaysSectionThatFollowsFailure() throws Exception {
         var result = apply(play("{block: [" + WRITE + ", " + FAIL + "], always: [{shell: cp DIR/conf DIR/seen}]}"));
 
-        assertThat(listRemainingChanges(result)).anyMatch(line -> line.endsWith("has run, and stays in place"));
+        assertThat(listRemainingChanges(result))
+                .anyMatch(line -> line.endsWith("has run, and stays in place"))
+                .noneMatch(line -> line.contains("assumed") && line.contains("seen"));
         assertThat(directory.resolve("seen")).hasContent("new");
         assertThat(directory.resolve("conf")).hasContent("old");
     }

@@ -40,7 +40,10 @@ public final class RemainingChanges {
                         continue;
                     }
                     if (actions.get(index).hasEffect(Effect.HasNoUndo.class)) {
-                        trustedHosts.add(host);
+                        // A command of `always` does not prevent a rollback, and has a note of its own.
+                        if (!step.isCleanup()) {
+                            trustedHosts.add(host);
+                        }
                     } else if (status.hasBegun()) {
                         describeAction(step, actions.get(index), status).ifPresent(lines::add);
                     }
