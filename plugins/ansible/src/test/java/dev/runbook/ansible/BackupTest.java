@@ -86,6 +86,19 @@ class BackupTest extends LocalShellsTestBase {
         assertThat(directory.resolve("files/copy")).hasContent("old");
     }
 
+    @Test
+    void keepsOneBackupForEachHostThatDelegatesAnEdit() throws Exception {
+        apply("""
+        - hosts: all
+          gather_facts: false
+          tasks:
+            - lineinfile: {path: DIR/files/copy, line: "{{ inventory_hostname }}", backup: true}
+              delegate_to: a
+        """);
+
+        assertThat(listBackups()).map(Files::readString).containsExactlyInAnyOrder("old\n", "old\na\n");
+    }
+
     private List<Path> listBackups() throws IOException {
         try (var files = Files.list(directory.resolve("files"))) {
             return files.filter(path -> path.toString().endsWith("~")).sorted().toList();

@@ -150,6 +150,17 @@ class ControllerTasksTest extends LocalShellsTestBase {
     }
 
     @Test
+    void skipsDebugWithVerbosityWithoutJudgingIt() throws Exception {
+        var result = apply(PLAY + """
+        - {debug: {msg: details, verbosity: 1}, register: shown, failed_when: true}
+        - assert: {that: [shown is skipped, shown is not changed]}
+    """);
+
+        assertThat(result.outcome()).isInstanceOf(RunOutcome.SuccessOutcome.class);
+        assertThat(listRecapRows(result).getFirst()).contains(" skipped=1 ");
+    }
+
+    @Test
     void sendsCredentialsAndKeepsThemOutOfTheJournal() throws Exception {
         var requests = new CopyOnWriteArrayList<String>();
         var server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);

@@ -182,7 +182,7 @@ public sealed interface ModuleCall {
         }
     }
 
-    /** A task that check mode keeps from running. No keyword judges its result. */
+    /** A task that check mode or its own arguments keep from running. No keyword judges its result. */
     record Skipped(Map<String, Object> fields) implements ModuleCall {
         public static final Skipped NO_CHECK_MODE =
                 new Skipped(Map.of("skipped", true, "msg", "check mode not (yet) supported for this module"));

@@ -12,8 +12,8 @@ import java.util.Set;
 
 /** The module {@code debug}. */
 public final class DebugModule implements AnsibleModule<DebugModule.Arguments> {
-    /** The value to print, or empty if the task prints nothing. */
-    public record Arguments(Optional<Object> message) {}
+    /** The value to print, or empty if the task prints nothing, and whether {@code verbosity} skips the task. */
+    public record Arguments(Optional<Object> message, boolean isSkipped) {}
 
     @Override
     public List<String> names() {
@@ -34,24 +34,28 @@ public final class DebugModule implements AnsibleModule<DebugModule.Arguments> {
     @Override
     public Arguments read(ModuleContext context) {
         var written = context.writtenArguments();
-        if (context.keywords().hasNoLog()
-                || !written.evaluate("verbosity").orElse(0L).toString().equals("0")) {
-            return new Arguments(Optional.empty());
+        boolean isSkipped = !written.evaluate("verbosity").orElse(0L).toString().equals("0");
+        if (isSkipped || context.keywords().hasNoLog()) {
+            return new Arguments(Optional.empty(), isSkipped);
         }
         var variable = written.evaluate("var").orElse(null);
         if (variable == null) {
-            return new Arguments(Optional.of(written.evaluate("msg").orElse("Hello world!")));
+            return new Arguments(Optional.of(written.evaluate("msg").orElse("Hello world!")), false);
         }
         // A computed name may come from a host, and must not become an expression.
         if (!written.isLiteral("var") && !variable.toString().matches("\\w+(\\.\\w+|\\[\\d+])*")) {
             throw context.unsupported("a computed expression in `var`", "use `msg`");
         }
         return new Arguments(
-                Optional.of(context.evaluate("(" + variable + ") | default('VARIABLE IS NOT DEFINED!')", Map.of())));
+                Optional.of(context.evaluate("(" + variable + ") | default('VARIABLE IS NOT DEFINED!')", Map.of())),
+                false);
     }
 
     @Override
     public ModuleCall call(Arguments arguments, ModuleContext context) {
+        if (arguments.isSkipped()) {
+            return new ModuleCall.Skipped(Map.of("skipped", true, "skipped_reason", "Verbosity threshold not met."));
+        }
         var message = arguments.message().orElse(null);
         return message == null ? new ModuleCall.Passed() : new ModuleCall.Message(Messages.format(message), message);
     }
