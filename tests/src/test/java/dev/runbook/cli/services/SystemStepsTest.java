@@ -179,8 +179,9 @@ class SystemStepsTest {
     void withholdsAndNamesRestartThatWouldInterruptEtcd() throws Exception {
         var dropIn = "/run/systemd/system/etcd.service.d";
         try {
-            run("reset; deb demo=1:1 etcd-server; mkdir " + dropIn + "; printf '[Unit]\\nRequires=demo.service' >"
-                    + dropIn + "/demo.conf; systemctl daemon-reload; systemctl start etcd");
+            run("reset; rm -rf /etc/default/etcd /var/lib/etcd; deb demo=1:1 etcd-server; mkdir " + dropIn
+                    + "; printf '[Unit]\\nRequires=demo.service' >" + dropIn
+                    + "/demo.conf; systemctl daemon-reload; systemctl start etcd");
             var processes = run("pgrep -u demo,etcd");
 
             var result = applyTasks("- apt: {name: demo, state: latest}", Ending.SUCCEEDED);
