@@ -104,11 +104,8 @@ class CreateCommandTest {
         var created = create(endpoint + "," + closed, "--encrypt-to", store.recipient(), "--json")
                 .expect(ExitCode.DONE);
         assertThat(created.stdout())
-                .contains(
-                        "\"type\":\"backup-part\"",
-                        "\"host\":\"cp1\"",
-                        "{\"resource\":\"pods\",\"objects\":2}",
-                        "-r3\"");
+                .contains("\"type\":\"backup-part\"", "\"host\":\"cp1\"", "{\"resource\":\"pods\",\"objects\":2}")
+                .containsPattern("-r3-[0-9a-f]{8}\"");
         assertThat(created.stderr()).contains("etcd at 127.0.0.1:1 is unreachable: Connection refused");
         assertThat(run("verify", store.directory().toString())
                         .expect(ExitCode.DONE)
