@@ -193,7 +193,7 @@ class ShippedWeekTest {
         for (var event : events) {
             System.out.println("seed " + seed + ": " + event.getKey());
             now = now.plus(Duration.ofHours(15));
-            // Pruning keeps 1,000 entries before a backup.
+            // Pruning keeps the 1,000 entries before a backup, so the log must grow for any piece to expire.
             site.getAnyMember().fillLog(Collections.nCopies(400, new byte[0]));
             writeAndShip();
             if (random.nextBoolean()) {

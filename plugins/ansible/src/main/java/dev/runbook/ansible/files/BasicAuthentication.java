@@ -11,7 +11,7 @@ import java.util.Map;
 
 /** Turns the credentials of {@code uri} and {@code get_url} into a header, which curl does not pass on to another server. */
 final class BasicAuthentication {
-    /** The declarations that both modules share. */
+    /** The authentication parameters of {@code uri} and {@code get_url}, with their differences from Ansible. */
     static final ModuleReference REFERENCE = ModuleReference.EMPTY
             .refuses("use_netrc use_gssapi", SharedNotes.REFUSED_USE_NETRC)
             .warnsIf(

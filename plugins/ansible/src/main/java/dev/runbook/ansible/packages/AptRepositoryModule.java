@@ -58,7 +58,7 @@ public final class AptRepositoryModule extends StepModule<LineInFileStep.Paramet
     }
 
     /** Returns the output of sources.sh, or empty if the search would put a secret into the arguments of a command. */
-    private static Optional<String> findMatches(ModuleContext context) {
+    private static Optional<String> searchExistingSources(ModuleContext context) {
         if (!(context.givenArguments().get("repo") instanceof String source)
                 || context.isPrivate()
                 || context.keywords().hasNoLog()) {
@@ -72,7 +72,7 @@ public final class AptRepositoryModule extends StepModule<LineInFileStep.Paramet
 
     @Override
     public ModuleCall call(LineInFileStep.Parameters parameters, ModuleContext context) {
-        var matches = findMatches(context).orElse("");
+        var matches = searchExistingSources(context).orElse("");
         boolean isPresent = parameters.state() == LineInFileStep.State.PRESENT;
         var step = (ModuleCall.Step) super.call(parameters, context);
         boolean changes = isPresent;
@@ -118,13 +118,15 @@ public final class AptRepositoryModule extends StepModule<LineInFileStep.Paramet
                         SharedNotes.FAILS_INSTEAD)
                 .warnsIf(
                         Tasks.has("state", "absent")
-                                .and(context -> !findMatches(context).orElse("").isBlank()
+                                .and(context -> !searchExistingSources(context)
+                                                .orElse("")
+                                                .isBlank()
                                         || !context.host().isUpToDate()),
                         "state",
                         "a list stays as an empty file after its last source is removed",
                         "remove the file with `file`")
                 .warnsIf(
-                        context -> findMatches(context).isEmpty(),
+                        context -> searchExistingSources(context).isEmpty(),
                         "repo",
                         "with a secret or `no_log`, only the file that `filename` or the address names is searched",
                         "check that no other list has the source")

@@ -135,7 +135,7 @@ final class SudoLogGuard {
         var limits = shell.limits();
         var files = new ArrayList<String>();
         for (var action : actions) {
-            var data = findDataInBothStreams(action)
+            var data = findSecretInInputAndOutput(action)
                     .or(() -> limits.logsInput() ? findInput(action, actions, secrets) : Optional.empty())
                     .or(() -> limits.logsOutput() ? findOutput(action) : Optional.empty());
             if (data.isPresent()) {
@@ -165,7 +165,7 @@ final class SudoLogGuard {
         }
     }
 
-    private static Optional<String> findDataInBothStreams(Action action) {
+    private static Optional<String> findSecretInInputAndOutput(Action action) {
         if (action instanceof PathAction change) {
             return isEditedOnController(change) && isConfidential(change)
                     ? Optional.of(describeFile(change.path()))

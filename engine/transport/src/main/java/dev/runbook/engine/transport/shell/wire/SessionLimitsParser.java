@@ -65,7 +65,7 @@ final class SessionLimitsParser {
         return Optional.of(parseTime(timeout)).filter(Duration::isPositive);
     }
 
-    /** Parses a time of sudoers, such as {@code 90} or {@code 1h30m}. */
+    /** Parses a timeout in the format of sudoers, such as {@code 90} or {@code 1h30m}. */
     private static Duration parseTime(String text) {
         var total = Duration.ZERO;
         for (var part = TIME_PART.matcher(text.toLowerCase(Locale.ROOT)); part.find(); ) {

@@ -33,7 +33,8 @@ public record HiddenBackups(BackupStore store, Optional<AllowedSigners> signers,
                     .noneMatch(backup -> filter.test(backup.name()))) {
                 return List.of();
             }
-            // A check result may describe the objects that have replaced the originals.
+            // The result of an integrity check is ignored, because it may be about the objects that overwrote the
+            // backup.
             var listed = BackupCatalog.groupByBackup(selectOriginals(earlier, store.list(prefix)).stream()
                     .filter(object -> !BackupStoreObject.isCheckResult(object))
                     .toList());

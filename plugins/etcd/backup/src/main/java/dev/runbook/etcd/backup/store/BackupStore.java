@@ -73,7 +73,7 @@ public interface BackupStore extends AutoCloseable {
         return List.of();
     }
 
-    /** Deletes the earlier versions of objects for good, in order. Deletes none if one of them is seen to be locked. */
+    /** Permanently deletes the earlier versions of the objects, in order. Deletes none if the store reports a lock on any. */
     default void deleteEarlierVersions(List<String> names) throws BackupStoreException {}
 
     /** Returns the uploads of all writers that have been neither published nor closed. */

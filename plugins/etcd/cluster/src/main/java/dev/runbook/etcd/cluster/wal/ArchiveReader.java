@@ -303,7 +303,7 @@ public final class ArchiveReader {
         return memberCount > 0 && liveLogs.isEmpty() && timeline.isInUse() && timeline.standing() == Standing.CURRENT;
     }
 
-    /** Returns the archived logs that stand in for those which the members have lost. */
+    /** Returns the archived logs of the members that have lost their own write-ahead log. */
     List<MemberLog> listLostLogs() {
         var logs = new ArrayList<MemberLog>();
         for (var timeline : archive.timelines()) {

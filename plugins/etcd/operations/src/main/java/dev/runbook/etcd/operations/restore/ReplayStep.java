@@ -151,7 +151,8 @@ public final class ReplayStep extends ControlPlaneStep<ReplayStep.Parameters> {
                     context.cluster().members().isEmpty()
                             ? Problem.onCommandLine(
                                     "no-restore-tool",
-                                    "no host can replay the log, because none has etcd's binaries, or containerd and the etcd image in the host files of the backup",
+                                    "no host can replay the log. That needs etcd's binaries, or containerd with the etcd image"
+                                            + " that the backup's manifests name",
                                     "pass the store instead of one backup, so that the newest host files of a kubeadm cluster are used, or install etcd and its client binaries on a host")
                             : RestorePreflightErrors.createMissingToolProblem(context));
         }
