@@ -1,7 +1,6 @@
 #!/bin/sh
 # Usage: host.sh FUNCTION [ARGUMENT...]
 # Acts on a test host without the program under test. etcd runs under systemd, or in a static pod of kubeadm.
-# shellcheck disable=SC3043 # dash has local
 set -eu
 home=${0%/*}
 PATH=$PATH:$home/bin
