@@ -59,11 +59,12 @@ system_list_taken_ids() { # snapshot
 # Brings removed accounts back before their package, whose scripts would otherwise create them with other IDs. A snapshot
 # that has also added an account must wait, because the installed packages may still need that account.
 system_restore_removed_accounts() {
+    local snapshot
     for system_number in $(system_list_snapshots); do
-        set -- "$system_record/$system_number"
-        if [ -e "$1/reverted" ] || [ "$(system_compare_account_names "$1")" != removed ]; then continue; fi
-        system_require_free_old_ids "$1"
-        system_restore_account_files "$1"
+        snapshot=$system_record/$system_number
+        if [ -e "$snapshot/reverted" ] || [ "$(system_compare_account_names "$snapshot")" != removed ]; then continue; fi
+        system_require_free_old_ids "$snapshot"
+        system_restore_account_files "$snapshot"
     done
 }
 
@@ -295,10 +296,11 @@ system_print_expiry_differences() {
 }
 
 system_update_shadow_entry() {
+    local lock
     if system_password_differs; then
         # A password that must be locked is never valid in between.
-        case ${system_opt_lock-}:$system_opt_password in true:[!!]*) set -- '!' ;; *) set -- '' ;; esac
-        printf '%s\n' "$system_opt_name:$1$system_opt_password" | chpasswd -e
+        case ${system_opt_lock-}:$system_opt_password in true:[!!]*) lock='!' ;; *) lock='' ;; esac
+        printf '%s\n' "$system_opt_name:$lock$system_opt_password" | chpasswd -e
     fi
     case $(system_print_lock_difference) in
         lock*) system_run usermod -L -- "$system_opt_name" ;;

@@ -72,11 +72,12 @@ system_key_list_changes() {
 }
 
 system_key_plan() {
+    local replacement
     system_scratch=$(mktemp -d)
     trap 'rm -rf -- "$system_scratch"' EXIT
     system_key_list_changes >"$system_scratch/changes"
-    if [ "$system_opt_state" = present ]; then set -- 'add \1 to'; else set -- 'remove \1 from'; fi
-    sed -n "s/^\([^ ]*\) /$1 /p" "$system_scratch/changes"
+    if [ "$system_opt_state" = present ]; then replacement='add \1 to'; else replacement='remove \1 from'; fi
+    sed -n "s/^\([^ ]*\) /$replacement /p" "$system_scratch/changes"
 }
 
 # Reads a keyring, and prints it as the step leaves it.

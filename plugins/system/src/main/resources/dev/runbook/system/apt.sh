@@ -33,37 +33,39 @@ system_apt_list() {
 }
 
 system_apt_is_installed() { # package[=version] or package>=version
-    case $system_opt_state/$1 in
+    local package="$1" version='*'
+    case $system_opt_state/$package in
         */*'>='*)
-            system_entry=$(dpkg-query -W -f '${db:Status-Status}=${Version}\n' -- "${1%%>=*}" 2>/dev/null | sed -n 's/^installed=//p;q')
-            dpkg --compare-versions "$system_entry" ge "${1#*>=}"
+            system_entry=$(dpkg-query -W -f '${db:Status-Status}=${Version}\n' -- "${package%%>=*}" 2>/dev/null | sed -n 's/^installed=//p;q')
+            dpkg --compare-versions "$system_entry" ge "${package#*>=}"
             return
             ;;
         # A pattern asks for the newest version that matches, which only apt knows.
         present/*=*'*'*) return 1 ;;
     esac
-    case $1 in /*) return 1 ;; *=*) set -- "${1%%=*}" "${1#*=}" ;; *) set -- "$1" '*' ;; esac
-    for system_entry in $(dpkg-query -W -f '${db:Status-Status}=${Version}\n' -- "$1" 2>/dev/null); do
+    case $package in /*) return 1 ;; *=*) version=${package#*=} package=${package%%=*} ;; esac
+    for system_entry in $(dpkg-query -W -f '${db:Status-Status}=${Version}\n' -- "$package" 2>/dev/null); do
         # shellcheck disable=SC2254 # the version may have wildcards
         case $system_opt_state${system_opt_purge+-purge}/$system_entry in
             */not-installed=* | absent/config-files=*) ;;
-            */installed=$2 | absent*=$2) return 0 ;;
+            */installed=$version | absent*=$version) return 0 ;;
         esac
     done
     # A virtual package is present if any package provides it.
-    [ "$system_opt_state/$2" = 'present/*' ] &&
-        dpkg-query -W -f '${db:Status-Status} ${Provides} \n' | grep '^installed ' | tr , ' ' | grep -qF " $1 " &&
-        [ -z "$(apt-cache ${system_lists:+-o "Dir::State::lists=$system_lists/lists" -o "Dir::Cache::pkgcache=$system_lists/cache" -o Dir::Cache::srcpkgcache=} madison "$1")" ]
+    [ "$system_opt_state/$version" = 'present/*' ] &&
+        dpkg-query -W -f '${db:Status-Status} ${Provides} \n' | grep '^installed ' | tr , ' ' | grep -qF " $package " &&
+        [ -z "$(apt-cache ${system_lists:+-o "Dir::State::lists=$system_lists/lists" -o "Dir::Cache::pkgcache=$system_lists/cache" -o Dir::Cache::srcpkgcache=} madison "$package")" ]
 }
 
 # A plan downloads the package lists to a temporary directory. A new host often has no lists at all.
 system_apt_refresh() {
+    local error_mode
     eval "$(apt-config shell system_directory Dir::State::lists/d)"
     system_needs_new_lists || [ -z "$(find "$system_directory" -maxdepth 1 -name '*_Packages*' 2>/dev/null)" ] || return 0
     # A package file may need no repository, so a host that reaches no mirror can still install it.
-    case ${system_opt_update_cache-}:$system_opt_name in :/*) set -- persistent ;; *) set -- any ;; esac
+    case ${system_opt_update_cache-}:$system_opt_name in :/*) error_mode=persistent ;; *) error_mode=any ;; esac
     if [ -n "$system_record" ]; then
-        system_apt_get system_run -o "APT::Update::Error-Mode=$1" update
+        system_apt_get system_run -o "APT::Update::Error-Mode=$error_mode" update
         return
     fi
     system_lists=$(mktemp -d)
@@ -72,7 +74,7 @@ system_apt_refresh() {
     mkdir -m 755 "$system_lists/lists"
     [ ! -d "$system_directory" ] || find "$system_directory" -maxdepth 1 -type f ! -name lock -exec cp -p -t "$system_lists/lists" {} +
     printf '#clear APT::Update::%s;\n' Pre-Invoke Post-Invoke Post-Invoke-Success >"$system_lists/no-hooks"
-    system_output=$(umask 022 && system_apt_get command -c "$system_lists/no-hooks" -o "APT::Update::Error-Mode=$1" update 2>&1) ||
+    system_output=$(umask 022 && system_apt_get command -c "$system_lists/no-hooks" -o "APT::Update::Error-Mode=$error_mode" update 2>&1) ||
         system_apt_refuse
 }
 
@@ -112,15 +114,16 @@ system_apt_print_scripts() { # package...
 }
 
 system_apt_refuse() {
+    local advice
     case $system_output in
-        *--allow-downgrades*) set -- 'Set `allow_downgrade: true`' ;;
-        *--allow-change-held-packages*) set -- 'Set `allow_change_held_packages: true`, which keeps the hold' ;;
+        *--allow-downgrades*) advice='Set `allow_downgrade: true`' ;;
+        *--allow-change-held-packages*) advice='Set `allow_change_held_packages: true`, which keeps the hold' ;;
         *'Unable to locate'* | *'was not found'* | *'no installation candidate'*)
-            set -- 'Check the name and the version, or set `update_cache: true`'
+            advice='Check the name and the version, or set `update_cache: true`'
             ;;
-        *) set -- 'Check the packages and repositories of the host' ;;
+        *) advice='Check the packages and repositories of the host' ;;
     esac
-    rb_refuse "apt: $(printf '%s\n' "$system_output" | sed -nE 's/\.$//; s/^E: (.*)/\1./p; s/^ +(.* : .*)/\1./p' | head -n 5 | paste -s -d ' ') $1"
+    rb_refuse "apt: $(printf '%s\n' "$system_output" | sed -nE 's/\.$//; s/^E: (.*)/\1./p; s/^ +(.* : .*)/\1./p' | head -n 5 | paste -s -d ' ') $advice"
 }
 
 # apt-get gets only the name of such a package, so check the version that its simulation has selected.

@@ -127,23 +127,26 @@ system_restore_command_entry() { # entry
 # The file may be the only copy of what the command has produced. If the original is written in place, it would also
 # overwrite a hard link.
 system_retain_command_version() { # entry
+    local version
     rb_is_file_or_link "$rb_leaf" || return 0
     if [ -f "$1/identity" ] && [ ! -L "$rb_leaf" ]; then
         system_copy_file "$system_record/edited"
-        set -- "$system_record/edited"
+        version=$system_record/edited
     else
-        set -- "$rb_leaf"
+        version=$rb_leaf
     fi
-    if rb_retain_version "$1" "$rb_path"; then rb_note_retained_versions; else system_move_away; fi
+    if rb_retain_version "$version" "$rb_path"; then rb_note_retained_versions; else system_move_away; fi
 }
 
 # Writing in place also restores the file's other hard links, and works for a mounted file. Whoever got access from the
 # command may still have the file open, and could then read or change the original content.
 system_write_in_place() { # entry
+    local entry="$1" old_mode old_gid mode gid
     # shellcheck disable=SC2046 # split into fields on purpose
-    set -- "$1" $(stat -c '%a %g' -- "$1/original") $(rb_stat_entry '%a %g' "$rb_pinned")
-    [ $((0$4 & ~0$2 & 066)) = 0 ] && { [ "$3" = "$5" ] || [ $((0$4 & 060)) = 0 ]; } || return 1
-    [ "$(system_print_file_identity "$rb_pinned")" = "$(cat "$1/identity")" ] &&
-        cp --preserve=all --no-preserve=links ${rb_no_label:+"$rb_no_label"} -T -- "$1/original" "$rb_pinned" 2>/dev/null &&
-        rb_copy_label "$1/original" "$rb_pinned" && rb_repair_relabeled_copy "$rb_pinned" && sync "$rb_pinned"
+    set -- $(stat -c '%a %g' -- "$entry/original") $(rb_stat_entry '%a %g' "$rb_pinned")
+    old_mode=$1 old_gid=$2 mode=$3 gid=$4
+    [ $((0$mode & ~0$old_mode & 066)) = 0 ] && { [ "$old_gid" = "$gid" ] || [ $((0$mode & 060)) = 0 ]; } || return 1
+    [ "$(system_print_file_identity "$rb_pinned")" = "$(cat "$entry/identity")" ] &&
+        cp --preserve=all --no-preserve=links ${rb_no_label:+"$rb_no_label"} -T -- "$entry/original" "$rb_pinned" 2>/dev/null &&
+        rb_copy_label "$entry/original" "$rb_pinned" && rb_repair_relabeled_copy "$rb_pinned" && sync "$rb_pinned"
 }

@@ -20,15 +20,16 @@ system_dnf_request() { # runner option...
 }
 
 system_dnf_is_installed() { # package[=version]
-    case $1 in /*) return 1 ;; *=*) set -- "${1%%=*}-${1#*=}" ;; esac
-    case $1 in *'*'*)
+    local package="$1"
+    case $package in /*) return 1 ;; *=*) package=${package%%=*}-${package#*=} ;; esac
+    case $package in *'*'*)
         for system_entry in $(rpm -qa); do
             # shellcheck disable=SC2254 # the version has wildcards
-            case $system_entry in $1) return 0 ;; esac
+            case $system_entry in $package) return 0 ;; esac
         done
         ;;
     esac
-    rpm -q --quiet -- "$1" || rpm -q --quiet --whatprovides -- "$1"
+    rpm -q --quiet -- "$package" || rpm -q --quiet --whatprovides -- "$package"
 }
 
 system_dnf_refresh() {

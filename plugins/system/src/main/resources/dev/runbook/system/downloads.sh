@@ -2,11 +2,12 @@
 
 # Prints the digest and the SHA-256 of a file, or nothing if there is no such file.
 system_print_digests() { # path name-in-directory algorithm
-    [ ! -d "$1" ] || set -- "$1/$2" "$2" "$3"
-    [ -f "$1" ] || return 0
-    system_sha256=$(sha256sum <"$1")
+    local path="$1" name="$2" algorithm="$3"
+    [ ! -d "$path" ] || path=$path/$name
+    [ -f "$path" ] || return 0
+    system_sha256=$(sha256sum <"$path")
     system_digest=$system_sha256
-    [ "$3" = sha256 ] || system_digest=$("$3sum" <"$1")
+    [ "$algorithm" = sha256 ] || system_digest=$("${algorithm}sum" <"$path")
     printf '%s %s' "${system_digest%% *}" "${system_sha256%% *}"
 }
 

@@ -66,6 +66,7 @@ system_prepare_opposite_transaction() {
 }
 
 system_undo_check() { # run kind record option...
+    local snapshot
     system_kind=$2 system_record=$rb_root/runs/$1/$3
     shift 3
     system_read_options "$@"
@@ -80,26 +81,26 @@ system_undo_check() { # run kind record option...
     system_check_moved_paths
     system_check_setting
     for system_number in $(system_list_snapshots); do
-        set -- "$system_record/$system_number"
-        system_list_taken_ids "$1" | while read -r system_file system_name system_id system_other_name _; do
+        snapshot=$system_record/$system_number
+        system_list_taken_ids "$snapshot" | while read -r system_file system_name system_id system_other_name _; do
             # system_check_accounts reports an entry with the same name.
             [ "$system_other_name" = "$system_name" ] || rb_report_revert changed "$system_file:$system_other_name" \
                 "the ID $system_id of $system_name in $system_file was given to $system_other_name"
         done
         while IFS=$system_tab read -r system_path system_class system_owner system_old system_new _; do
             case $system_path in /etc/passwd | /etc/shadow | /etc/group | /etc/gshadow | /etc/sub[ug]id)
-                system_check_accounts "$1"
+                system_check_accounts "$snapshot"
                 continue
                 ;;
             esac
             case $system_class/$system_owner/$system_old/$system_new in
                 content/own/*/-) ! rb_exists "$system_path" ;;
-                content/own/*/[fl]\ *) rb_enter_recorded_parent "$system_path" && system_matches_copy "$1/new$system_path" ;;
+                content/own/*/[fl]\ *) rb_enter_recorded_parent "$system_path" && system_matches_copy "$snapshot/new$system_path" ;;
                 names/*/-/*) rb_report_revert note "$system_path is moved to the directory of the revert, unless it is empty" ;;
             esac || rb_report_revert changed "$system_path" "$system_path was changed"
-            [ "$system_kind" != sysctl ] || rb_report_revert_diff "$system_path" "$1/old$system_path"
+            [ "$system_kind" != sysctl ] || rb_report_revert_diff "$system_path" "$snapshot/old$system_path"
             rb_report_revert covers "$system_path"
-        done <"$1/changes"
+        done <"$snapshot/changes"
     done
 }
 

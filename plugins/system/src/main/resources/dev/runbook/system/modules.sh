@@ -52,8 +52,9 @@ system_module_print_presence() {
 }
 
 system_module_print_pattern() { # directory
-    set -- "$1" "$(echo "$system_opt_name" | sed 's/[-_]/[-_]/g')"
-    if [ "$1" = modprobe.d ]; then echo "^options[[:blank:]]+$2[[:blank:]]"; else echo "^ *$2 *([#;].*)?\$"; fi
+    local directory="$1" name
+    name=$(echo "$system_opt_name" | sed 's/[-_]/[-_]/g')
+    if [ "$directory" = modprobe.d ]; then echo "^options[[:blank:]]+${name}[[:blank:]]"; else echo "^ *$name *([#;].*)?\$"; fi
 }
 
 # Debian links modules-load.d/modules.conf to /etc/modules. A missing directory has no matches.
@@ -63,18 +64,19 @@ system_module_search() { # directory grep-option
 
 # shellcheck disable=SC2046,SC2086 # split into parameters on purpose
 system_module_compare_files() { # directory
-    case $system_opt_persistent/$1 in
+    local directory="$1" state
+    case $system_opt_persistent/$directory in
         disabled/*) ;;
         */modprobe.d)
             system_text=
             [ "$system_opt_persistent" = absent ] || system_text=$system_opt_params
             system_print_difference "parameters at boot" \
-                "$(system_print_sorted_list $(system_module_search "$1" -h | awk '{ sub(/[ \t][#;].*/, ""); $1 = $2 = ""; print }'))" \
+                "$(system_print_sorted_list $(system_module_search "$directory" -h | awk '{ sub(/[ \t][#;].*/, ""); $1 = $2 = ""; print }'))" \
                 "$(system_print_sorted_list $system_text)"
             ;;
         *)
-            if [ -n "$(system_module_search "$1" -l)" ]; then set -- present; else set -- absent; fi
-            system_print_difference "at boot" "$1" "$system_opt_persistent"
+            if [ -n "$(system_module_search "$directory" -l)" ]; then state=present; else state=absent; fi
+            system_print_difference "at boot" "$state" "$system_opt_persistent"
             ;;
     esac
 }

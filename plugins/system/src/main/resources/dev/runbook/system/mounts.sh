@@ -103,16 +103,17 @@ system_mount_is_in_fstab() {
 
 # A remount succeeds whatever the source is, and the host would then mount something else at its next boot.
 system_mount_require_same_source() {
-    case $system_opt_src in *=*) set -- "$(findfs "$system_opt_src" || :)" ;; *) set -- "$system_opt_src" ;; esac
+    local source
+    case $system_opt_src in *=*) source=$(findfs "$system_opt_src" || :) ;; *) source=$system_opt_src ;; esac
     case ,$system_opt_opts, in
-        *,bind,* | *,rbind,*) [ "$(stat -L -c %d:%i -- "$1")" = "$(stat -c %d:%i -- "$system_target")" ] ;;
-        *) if [ -b "$1" ]; then
-            [ "$(mountpoint -x -- "$1")" = "$(mountpoint -d -- "$system_target")" ] ||
-                [ "$(readlink -f -- "$1")" = "$(readlink -f -- "$system_source")" ]
+        *,bind,* | *,rbind,*) [ "$(stat -L -c %d:%i -- "$source")" = "$(stat -c %d:%i -- "$system_target")" ] ;;
+        *) if [ -b "$source" ]; then
+            [ "$(mountpoint -x -- "$source")" = "$(mountpoint -d -- "$system_target")" ] ||
+                [ "$(readlink -f -- "$source")" = "$(readlink -f -- "$system_source")" ]
         else
             case $system_source in
-                /dev/loop*) [ -f "$1" ] ;;
-                *:/* | //*) [ "${1%/}" = "${system_source%/}" ] ;;
+                /dev/loop*) [ -f "$source" ] ;;
+                *:/* | //*) [ "${source%/}" = "${system_source%/}" ] ;;
                 *) findmnt -n -o FSTYPE -M "$system_target" | grep -qF -e "$system_opt_fstype" && [ ! -b "$system_source" ] ;;
             esac
         fi ;;
@@ -163,12 +164,13 @@ system_mount_plan() {
 }
 
 system_mount_apply() {
+    local options
     system_begin_change ''
     system_mount_find_target
     case $system_opt_state/$system_differences in
         remounted/*)
-            if [ "$system_opt_opts" = defaults ]; then set -- remount; else set -- "remount,$system_opt_opts"; fi
-            system_change_setting system_call mount -T "$system_opt_fstab" -o "$1" --target "$system_target"
+            if [ "$system_opt_opts" = defaults ]; then options=remount; else options=remount,$system_opt_opts; fi
+            system_change_setting system_call mount -T "$system_opt_fstab" -o "$options" --target "$system_target"
             ;;
         absent/?* | unmounted/?*) system_change_setting system_call umount -- "$system_target" ;;
         "$system_opt_state"/remount*) system_change_setting system_mount_as_requested remount, ;;

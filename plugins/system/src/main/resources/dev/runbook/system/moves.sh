@@ -60,14 +60,15 @@ system_record_move() ( # record
 
 # A rollback has moved data away that the failed revert had brought back. The next revert must find the new location.
 system_update_source() {
+    local moves
     grep -qsxF -e "$rb_path" "$system_record/earlier/returned" || return 0
-    set -- "$(cat "$system_record/source")/moves"
-    [ -f "$1" ] || return 0
+    moves=$(cat "$system_record/source" || :)/moves
+    [ -f "$moves" ] || return 0
     while IFS=$system_tab read -r system_moved_path system_moved system_moved_parent; do
         [ "$system_moved_path" != "$rb_path" ] || rb_exists "$system_moved" || system_moved=$system_location
         printf '%s\t%s\t%s\n' "$system_moved_path" "$system_moved" "$system_moved_parent"
-    done <"$1" >"$1.part"
-    system_commit_file "$1"
+    done <"$moves" >"$moves.part"
+    system_commit_file "$moves"
 }
 
 system_check_moved_paths() {
@@ -123,9 +124,10 @@ system_return_moved_path() {
 
 # Succeeds unless another user can have put the working directory in its place to obtain the data in rb_other.
 system_can_receive_data() {
+    local owner
     if ! rb_is_replaceable "$PWD" || rb_has_identity . "$system_parent" || rb_is_copy_by_revert .; then return 0; fi
-    set -- "$(stat -c %u .)"
-    [ "$1" != 0 ] && [ "$1" = "$(stat -c %u -- "$rb_other")" ]
+    owner=$(stat -c %u .) || :
+    [ "$owner" != 0 ] && [ "$owner" = "$(stat -c %u -- "$rb_other")" ]
 }
 
 # The package manager removed its own files before the directory was moved, and has now installed them at system_path.

@@ -108,8 +108,9 @@ system_restart_again() { # kind record option...
 }
 
 system_restart_again_earlier() { # run earlier-number kind record option...
-    system_earlier=${2:-${4#system-}}
-    system_earlier=$rb_root/runs/$1/system-${system_earlier%.*}
+    local run="$1" earlier_number="$2" record="$4"
+    system_earlier=${earlier_number:-${record#system-}}
+    system_earlier=$rb_root/runs/$run/system-${system_earlier%.*}
     shift 4
     system_read_options "$@"
     set +f

@@ -26,7 +26,7 @@ system_choose_manager() {
     export SYSTEMD_OFFLINE=1 NEEDRESTART_SUSPEND=1 DEBIAN_FRONTEND=noninteractive UCF_FORCE_CONFFOLD=1 APT_LISTCHANGES_FRONTEND=none
 }
 
-system_systemctl() {
+system_systemctl() { # argument...
     [ ! -d /run/systemd/system ] || SYSTEMD_OFFLINE=0 timeout "$system_opt_timeout" systemctl "$@" 3<&- 4>&- 9>&-
 }
 

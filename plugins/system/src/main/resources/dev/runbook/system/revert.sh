@@ -17,32 +17,35 @@ system_is_protected() {
 # Enters the parent of a recorded path, and returns 1 if that directory is missing. Programs also create a directory
 # anew, so another directory is accepted if no user can have put it there to gain anything.
 system_enter_parent() { # physical-path "type mode user group inode"|new|-
+    local path="$1" state="$2"
     system_code=0
-    rb_enter_recorded_parent "$1" || system_code=$?
+    rb_enter_recorded_parent "$path" || system_code=$?
     # Whatever has replaced a new directory is moved away in one piece.
-    case $system_code/$2 in 1/* | 2/new) return 1 ;; 0/new | 0/-) return 0 ;; esac
+    case $system_code/$state in 1/* | 2/new) return 1 ;; 0/new | 0/-) return 0 ;; esac
     if [ "$system_code" = 0 ]; then
+        # The fields are "old mode user group" or "type mode user group inode", and then the current user and inode.
         # shellcheck disable=SC2046,SC2086 # split into fields on purpose
-        set -- "$1" $2 $(stat -c '%u %i' .)
+        set -- $state $(stat -c '%u %i' .)
         if ! rb_is_replaceable "$PWD"; then return 0; fi
-        if [ "$2" = old ]; then
+        if [ "$1" = old ]; then
             # A saved file must not return to a directory that is more open than the one that it came from.
-            if [ "$4" = "$6" ] && { [ "$4" != 0 ] || [ "$3 $5" = "$(stat -c '%a %g' .)" ]; }; then return 0; fi
-        elif [ "$6" = "$8" ] || { [ "$4" = "$7" ] && { [ "$7" != 0 ] || rb_is_copy_by_revert .; }; }; then
+            if [ "$3" = "$5" ] && { [ "$3" != 0 ] || [ "$2 $4" = "$(stat -c '%a %g' .)" ]; }; then return 0; fi
+        elif [ "$5" = "$7" ] || { [ "$3" = "$6" ] && { [ "$6" != 0 ] || rb_is_copy_by_revert .; }; }; then
             return 0
         fi
     fi
-    rb_fail "cannot restore $1, because its directory has been replaced with a link or another directory since the step." \
+    rb_fail "cannot restore $path, because its directory has been replaced with a link or another directory since the step." \
         "Move the original directory back, and then continue the rollback"
 }
 
 # Creates a directory with mode 0, and makes it the working directory.
 system_enter_new_directory() { # relative-name
-    rb_make_directory "$1" -m 0
-    set -- "$1" "${PWD%/}/${1#./}"
-    cd -P -- "$1" || exit 1
-    if [ "$PWD" != "$2" ] || [ -z "$(find . -maxdepth 0 -empty -uid 0 ! -perm /777)" ]; then
-        rb_fail "another process has just replaced the new directory $2"
+    local name="$1" expected
+    rb_make_directory "$name" -m 0
+    expected=${PWD%/}/${name#./}
+    cd -P -- "$name" || exit 1
+    if [ "$PWD" != "$expected" ] || [ -z "$(find . -maxdepth 0 -empty -uid 0 ! -perm /777)" ]; then
+        rb_fail "another process has just replaced the new directory $expected"
     fi
 }
 
@@ -106,12 +109,13 @@ system_retain_copy() {
 
 # Retains the files as the step left them. This precedes the undo, whose own snapshots must not be retained.
 system_retain_step_versions() {
+    local copies
     [ -n "${system_opt_retain-}" ] || return 0
     if [ ! -e "$system_record/retained" ]; then
         for system_number in $(system_list_snapshots); do
-            set -- "$system_record/$system_number/new"
-            find "$1" \( -type f -o -type l \) -printf '/%P\n' | while IFS= read -r system_path; do
-                rb_retain_version "$1$system_path" "$system_path" ||
+            copies=$system_record/$system_number/new
+            find "$copies" \( -type f -o -type l \) -printf '/%P\n' | while IFS= read -r system_path; do
+                rb_retain_version "$copies$system_path" "$system_path" ||
                     rb_fail "cannot retain $system_path in $rb_run. Free some space there, and then continue the rollback"
                 printf '%s\n' "$system_path"
             done
@@ -122,28 +126,30 @@ system_retain_step_versions() {
 }
 
 system_note_later_change() {
-    if rb_exists "$rb_leaf"; then set -- changed; else set -- removed; fi
-    system_note "$rb_path was $1 after the step, and the rollback left it that way."
+    local change
+    if rb_exists "$rb_leaf"; then change=changed; else change=removed; fi
+    system_note "$rb_path was $change after the step, and the rollback left it that way."
 }
 
 system_revert_snapshots() {
+    local snapshot
     for system_number in $(system_list_snapshots); do
-        set -- "$system_record/$system_number"
-        [ ! -e "$1/reverted" ] || continue
-        if [ ! -e "$1/emptied" ]; then
-            system_require_free_old_ids "$1"
-            system_list_new_users "$1" >"$1/users"
-            while read -r system_name system_uid; do system_require_no_process "$system_name" "$system_uid"; done <"$1/users"
+        snapshot=$system_record/$system_number
+        [ ! -e "$snapshot/reverted" ] || continue
+        if [ ! -e "$snapshot/emptied" ]; then
+            system_require_free_old_ids "$snapshot"
+            system_list_new_users "$snapshot" >"$snapshot/users"
+            while read -r system_name system_uid; do system_require_no_process "$system_name" "$system_uid"; done <"$snapshot/users"
             # A new directory goes first, so that it takes its data along in one piece.
-            system_remove_created_paths "$1"
-            system_settle_later_data "$1"
-            : >"$1/emptied"
+            system_remove_created_paths "$snapshot"
+            system_settle_later_data "$snapshot"
+            : >"$snapshot/emptied"
         fi
-        system_restore_account_files "$1"
-        system_restore_changed_paths "$1"
+        system_restore_account_files "$snapshot"
+        system_restore_changed_paths "$snapshot"
         cd /
-        system_sync_changes "$1" "$1/changes"
-        : >"$1/reverted"
+        system_sync_changes "$snapshot" "$snapshot/changes"
+        : >"$snapshot/reverted"
     done
     system_return_moved_paths
 }
@@ -151,7 +157,8 @@ system_revert_snapshots() {
 # Deals with the files that accounts have written since the step. In a directory that returns to its previous owner, they
 # go to that owner. The other files of a new user are moved away, because the next account gets the same UID.
 system_settle_later_data() { # snapshot
-    system_write_listing "$1" now
+    local snapshot="$1" type mode uid gid
+    system_write_listing "$snapshot" now
     awk -F '\t' -v OFS='\t' '
         FILENAME == ARGV[1] { split($0, a, " "); removed[a[2]]; next }
         FILENAME == ARGV[2] { split($3, a, " "); owner[$1] = a[3]; delete removed[a[3]]; next }
@@ -174,7 +181,7 @@ system_settle_later_data() { # snapshot
             } else if ((a[3] in removed) && $2 != "content" && !($1 in owner)) {
                 print $1, "-", $3
             }
-        }' "$1/users" "$1/before" "$1/changes" "$1/now" | sort >"$1/later"
+        }' "$snapshot/users" "$snapshot/before" "$snapshot/changes" "$snapshot/now" | sort >"$snapshot/later"
     while IFS=$system_tab read -r system_path system_old system_new; do
         rb_enter_recorded_parent "$system_path" || continue
         if [ "$system_old" = - ]; then
@@ -182,13 +189,14 @@ system_settle_later_data() { # snapshot
             continue
         fi
         # shellcheck disable=SC2086 # split into fields on purpose
-        set -- "$1" $system_old
-        if [ "$4" = 0 ]; then
-            system_old="$2 $(printf %o $((0$3 & ~022))) $4 $5"
+        set -- $system_old
+        type=$1 mode=$2 uid=$3 gid=$4
+        if [ "$uid" = 0 ]; then
+            system_old="$type $(printf %o $((0$mode & ~022))) $uid $gid"
             system_note "$rb_path was written by another account after the step, and now belongs to root."
         fi
         system_restore_attributes
-    done <"$1/later"
+    done <"$snapshot/later"
 }
 
 # A package that the undo installs again brings back paths that existed before the step.
@@ -249,10 +257,12 @@ system_restore_directory() { # snapshot
 }
 
 system_apply_old_attributes() { # directory
+    local directory="$1" mode uid gid
     # shellcheck disable=SC2086 # split into fields on purpose
-    set -- "$1" $system_old
-    chown -- "+$4:+$5" "$1"
-    chmod -- "00$3" "$1"
+    set -- $system_old
+    mode=$2 uid=$3 gid=$4
+    chown -- "+$uid:+$gid" "$directory"
+    chmod -- "00$mode" "$directory"
 }
 
 system_restore_file() { # snapshot
@@ -303,24 +313,26 @@ system_is_configuration_file() {
 # Succeeds if rb_leaf was last written before the end of the last command of the run or of its revert. The change time
 # cannot decide, because the undo of a later step may have renamed the file.
 system_is_work_of_command() {
-    set -- "$(find "${system_earlier:-$system_record}/.." ${rb_run:+"$rb_run"} -maxdepth 1 -name 'program-*.status' -printf '%T@ %p\n' |
-        sort -n | tail -n 1 | cut -d ' ' -f 2-)"
-    [ -n "$1" ] && [ -z "$(find "$rb_leaf" -maxdepth 0 -newer "$1")" ]
+    local newest
+    newest=$(find "${system_earlier:-$system_record}/.." ${rb_run:+"$rb_run"} -maxdepth 1 -name 'program-*.status' -printf '%T@ %p\n' |
+        sort -n | tail -n 1 | cut -d ' ' -f 2-)
+    [ -n "$newest" ] && [ -z "$(find "$rb_leaf" -maxdepth 0 -newer "$newest")" ]
 }
 
 # Prints the shared configuration files that must stay because others have changed them, and that still have a word that
 # the step added, such as the name of a PAM module. The saved original follows each path after a tab.
 system_list_files_that_use_step() {
+    local old_copy new_copy
     for system_number in $(system_list_snapshots); do
         sed "s/^/$system_number$system_tab/" "$system_record/$system_number/changes"
     done | awk -F '\t' '!seen[$2]++ && $3 == "content" && $4 == "shared" && $5 ~ /^f/ && $6 ~ /^f/' |
         while IFS=$system_tab read -r system_number system_path _; do
             # The undo merges these files.
             case ${system_path%-} in /etc/passwd | /etc/shadow | /etc/group | /etc/gshadow | /etc/sub[ug]id | /etc/shells) continue ;; esac
-            set -- "$system_record/$system_number/old$system_path" "$system_record/$system_number/new$system_path"
-            if [ -f "$2" ] && rb_enter_recorded_parent "$system_path" && system_is_configuration_file &&
-                ! system_matches_copy "$2" && ! system_is_work_of_command && rb_print_entry | system_has_added_word "$1" "$2"; then
-                printf '%s\t%s\n' "$system_path" "$1"
+            old_copy=$system_record/$system_number/old$system_path new_copy=$system_record/$system_number/new$system_path
+            if [ -f "$new_copy" ] && rb_enter_recorded_parent "$system_path" && system_is_configuration_file &&
+                ! system_matches_copy "$new_copy" && ! system_is_work_of_command && rb_print_entry | system_has_added_word "$old_copy" "$new_copy"; then
+                printf '%s\t%s\n' "$system_path" "$old_copy"
             fi
         done
 }
@@ -358,15 +370,16 @@ system_is_for_same_account() {
 }
 
 system_restore_pinned_attributes() {
+    local link_option
     read -r _ system_mode system_uid system_gid _ <<END
 $system_old
 END
     read -r system_type system_new_mode system_new_uid system_new_gid system_inode system_target <<END
 $system_new
 END
-    if rb_is_link "$rb_pinned"; then set -- -P; else set -- -H; fi
+    if rb_is_link "$rb_pinned"; then link_option=-P; else link_option=-H; fi
     read -r system_now_type system_now_mode system_now_uid system_now_gid system_now_inode system_now_target <<END
-$(find "$1" "$rb_pinned" -maxdepth 0 -printf '%y %m %U %G %i %l')
+$(find "$link_option" "$rb_pinned" -maxdepth 0 -printf '%y %m %U %G %i %l')
 END
     [ "$system_now_mode $system_now_uid $system_now_gid" != "$system_mode $system_uid $system_gid" ] || return 0
     if [ "$system_now_type $system_now_target" != "$system_type $system_target" ] ||

@@ -44,37 +44,39 @@ system_name_setting() {
 }
 
 system_restore_setting() {
+    local snapshot
     system_revert_snapshots
     for system_number in $(system_list_snapshots); do
-        set -- "$system_record/$system_number"
-        [ -e "$1/setting-before" ] || continue
-        system_wanted=$(cat "$1/setting-before")
+        snapshot=$system_record/$system_number
+        [ -e "$snapshot/setting-before" ] || continue
+        system_wanted=$(cat "$snapshot/setting-before")
         system_current=$("system_${system_kind}_read")
         if [ "$system_current" = "$system_wanted" ]; then
             :
-        elif [ -e "$1/setting-after" ] && [ "$system_current" != "$(cat "$1/setting-after")" ]; then
+        elif [ -e "$snapshot/setting-after" ] && [ "$system_current" != "$(cat "$snapshot/setting-after")" ]; then
             system_note "The state of $(system_name_setting) was changed after the step, and the rollback left it that way."
         else
             # The next attempt must not take the partial work of this attempt for somebody else's change.
-            rm -f -- "$1/setting-after"
+            rm -f -- "$snapshot/setting-after"
             "system_${system_kind}_write" "$system_wanted" >&2 ||
                 rb_fail "cannot restore $(system_name_setting). Remove the cause, and then continue the rollback"
             system_current=$("system_${system_kind}_read")
             [ "$system_current" = "$system_wanted" ] ||
                 system_note "The state of $(system_name_setting) is now \"$system_current\", and was \"$system_wanted\" before the step."
         fi
-        rm -- "$1/setting-before"
+        rm -- "$snapshot/setting-before"
     done
 }
 
 system_check_setting() {
-    set -- "$system_record/$(system_list_snapshots | cut -d ' ' -f 1)/setting-after"
-    [ -e "$1" ] || return 0
-    set -- "$1" "$(system_name_setting)"
-    [ "$("system_${system_kind}_read")" = "$(cat "$1")" ] || rb_report_revert changed "$2" "$2 was changed"
-    rb_report_revert covers "$2"
+    local after name
+    after=$system_record/$(system_list_snapshots | cut -d ' ' -f 1)/setting-after
+    [ -e "$after" ] || return 0
+    name=$(system_name_setting)
+    [ "$("system_${system_kind}_read")" = "$(cat "$after")" ] || rb_report_revert changed "$name" "$name was changed"
+    rb_report_revert covers "$name"
     # What a mount point shows now says nothing about the paths that the earlier actions have changed there.
-    if [ "$system_kind" = mount ] && { [ ! -s "$1" ] || [ ! -s "$system_record/1/setting-before" ]; }; then
+    if [ "$system_kind" = mount ] && { [ ! -s "$after" ] || [ ! -s "$system_record/1/setting-before" ]; }; then
         system_mount_find_target
         rb_report_revert covers-tree "$system_target"
     fi

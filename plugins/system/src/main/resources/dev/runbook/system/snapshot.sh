@@ -74,22 +74,23 @@ system_copy_paths() { # directory
 
 # Sets system_snapshot, which stays set until system_end_snapshot.
 system_begin_snapshot() { # scope
-    set -- "$1" "$system_record/$(($(system_list_snapshots | wc -w) + 1))"
-    rm -rf -- "$2"
-    mkdir -- "$2" "$2/accounts"
-    system_print_lister >"$2/list"
-    printf '%s\n' "$1" | while read -r system_class system_depth system_root; do
+    local scope="$1" snapshot
+    snapshot=$system_record/$(($(system_list_snapshots | wc -w) + 1))
+    rm -rf -- "$snapshot"
+    mkdir -- "$snapshot" "$snapshot/accounts"
+    system_print_lister >"$snapshot/list"
+    printf '%s\n' "$scope" | while read -r system_class system_depth system_root; do
         if rb_enter_parent "$system_root"; then system_root=$rb_path; fi
         printf '%s\n' "$system_class $system_depth $system_root"
-    done >"$2/scope"
-    cut -d ' ' -f 3- "$2/scope" | sed 's,/[^/]*$,,; s,^$,/,' | sort -u >"$2/parents"
-    system_list_process_owners >"$2/processes"
-    system_write_listing "$2" first
-    awk -F '\t' '!seen[$1]++ && $2 == "content" && $3 !~ /^d/ { print $1 }' "$2/first" | system_copy_paths "$2/all"
-    command sync -f "$2"
-    mv -T -- "$2/first" "$2/before"
-    sync "$2"
-    system_snapshot=$2
+    done >"$snapshot/scope"
+    cut -d ' ' -f 3- "$snapshot/scope" | sed 's,/[^/]*$,,; s,^$,/,' | sort -u >"$snapshot/parents"
+    system_list_process_owners >"$snapshot/processes"
+    system_write_listing "$snapshot" first
+    awk -F '\t' '!seen[$1]++ && $2 == "content" && $3 !~ /^d/ { print $1 }' "$snapshot/first" | system_copy_paths "$snapshot/all"
+    command sync -f "$snapshot"
+    mv -T -- "$snapshot/first" "$snapshot/before"
+    sync "$snapshot"
+    system_snapshot=$snapshot
     rb_mark_changed
     # A program that is still running takes the listing itself.
     trap 'flock -n -E 0 "$system_record/lock" sh "$system_snapshot/list" after' EXIT
@@ -104,11 +105,12 @@ system_end_snapshot() {
 
 # Completes the snapshot of an attempt that failed or was interrupted.
 system_close_last_snapshot() {
+    local snapshot
     system_has_begun || return 0
-    set -- "$system_record/$(system_list_snapshots | cut -d ' ' -f 1)"
-    [ ! -e "$1/changes" ] || return 0
-    system_write_listing "$1" now
-    system_compare_listings "$1" now
+    snapshot=$system_record/$(system_list_snapshots | cut -d ' ' -f 1)
+    [ ! -e "$snapshot/changes" ] || return 0
+    system_write_listing "$snapshot" now
+    system_compare_listings "$snapshot" now
 }
 
 # Writes the file "changes", and keeps the old and new versions of the changed files. A line has these fields:
@@ -118,10 +120,11 @@ system_close_last_snapshot() {
 # - the attributes of the parent directory, "new" if the program created it, or "-" if the program removed it.
 #   For a saved file whose directory has changed, this field is "old mode user group"
 system_compare_listings() { # snapshot current-listing
-    if [ -e "$1/after" ]; then set -- "$1" "$2" after; else set -- "$1" "$2" now; fi
-    if [ "$3" = after ]; then touch -r "$1/after" "$1/ended"; else touch -r "$1/before" "$1/ended"; fi
+    local snapshot="$1" current="$2" second
+    if [ -e "$snapshot/after" ]; then second=after; else second=now; fi
+    if [ "$second" = after ]; then touch -r "$snapshot/after" "$snapshot/ended"; else touch -r "$snapshot/before" "$snapshot/ended"; fi
     : >>"$system_record/own"
-    awk -F '\t' -v OFS='\t' -v second="$3" '
+    awk -F '\t' -v OFS='\t' -v second="$second" '
         function owner(path,    name) {
             sub(/\.(dpkg-[a-z]+|ucf-[a-z]+|rpmnew|rpmsave|rpmorig)$/, "", path)
             name = path
@@ -162,50 +165,51 @@ system_compare_listings() { # snapshot current-listing
                     if (a[1] != b[1] || a[2] != b[2] || a[3] != b[3] || a[4] != b[4]) report(path, old[path], new[path])
                 }
             }
-        }' "$system_record/own" "$1/before" "$1/$3" >"$1/differences"
-    sort -o "$1/differences" "$1/differences"
-    awk -F '\t' '$3 == "unknown" { print $1 }' "$1/differences" >"$1/unknown"
-    awk -F '\t' '$3 != "unknown"' "$1/differences" >"$1/changes.part"
-    rm -rf -- "$1/old" "$1/new"
-    mkdir -- "$1/old"
+        }' "$system_record/own" "$snapshot/before" "$snapshot/$second" >"$snapshot/differences"
+    sort -o "$snapshot/differences" "$snapshot/differences"
+    awk -F '\t' '$3 == "unknown" { print $1 }' "$snapshot/differences" >"$snapshot/unknown"
+    awk -F '\t' '$3 != "unknown"' "$snapshot/differences" >"$snapshot/changes.part"
+    rm -rf -- "$snapshot/old" "$snapshot/new"
+    mkdir -- "$snapshot/old"
     {
-        awk -F '\t' '$2 == "content" && $4 !~ /^[d-]/ { print "." $1 }' "$1/differences"
-        [ ! -f "$1/all/etc/passwd" ] || echo ./etc/passwd
-    } | sort -u | (cd -- "$1/all" && xargs -r -d '\n' cp -al --parents -t "$1/old" --)
+        awk -F '\t' '$2 == "content" && $4 !~ /^[d-]/ { print "." $1 }' "$snapshot/differences"
+        [ ! -f "$snapshot/all/etc/passwd" ] || echo ./etc/passwd
+    } | sort -u | (cd -- "$snapshot/all" && xargs -r -d '\n' cp -al --parents -t "$snapshot/old" --)
     # A file that has changed again since the second listing gets no copy, and therefore counts as somebody's later work.
-    awk -F '\t' 'FILENAME == ARGV[1] { if ($2 == "content" && $5 !~ /^[d-]/) wanted[$1]; next } $1 in wanted' "$1/changes.part" "$1/$3" |
-        grep -xF -f - "$1/$2" | cut -f 1 | sort -u | system_copy_paths "$1/new"
+    awk -F '\t' 'FILENAME == ARGV[1] { if ($2 == "content" && $5 !~ /^[d-]/) wanted[$1]; next } $1 in wanted' "$snapshot/changes.part" "$snapshot/$second" |
+        grep -xF -f - "$snapshot/$current" | cut -f 1 | sort -u | system_copy_paths "$snapshot/new"
     for system_item in passwd shadow group gshadow subuid subgid; do
-        if [ -f "$1/accounts/$system_item" ] && grep -q "^/etc/$system_item$system_tab" "$1/changes.part"; then
-            mkdir -p -- "$1/new/etc"
-            ln -f -- "$1/accounts/$system_item" "$1/new/etc/"
+        if [ -f "$snapshot/accounts/$system_item" ] && grep -q "^/etc/$system_item$system_tab" "$snapshot/changes.part"; then
+            mkdir -p -- "$snapshot/new/etc"
+            ln -f -- "$snapshot/accounts/$system_item" "$snapshot/new/etc/"
         fi
     done
-    system_sync_changes "$1" "$1/differences"
-    system_commit_file "$1/changes"
-    rm -rf -- "$1/all" "$1/accounts" "$1/after" "$1/differences"
+    system_sync_changes "$snapshot" "$snapshot/differences"
+    system_commit_file "$snapshot/changes"
+    rm -rf -- "$snapshot/all" "$snapshot/accounts" "$snapshot/after" "$snapshot/differences"
 }
 
 # Writes the file "remaining" of the record, with the unknown paths that are not back in their earlier state. Inodes and
 # times do not count, because a repair by hand changes them.
 system_find_remaining_paths() {
+    local snapshot
     : >"$system_record/remaining"
     for system_number in $(system_list_snapshots); do
-        set -- "$system_record/$system_number"
-        [ -s "$1/unknown" ] || continue
-        system_write_listing "$1" now
+        snapshot=$system_record/$system_number
+        [ -s "$snapshot/unknown" ] || continue
+        system_write_listing "$snapshot" now
         awk -F '\t' -v OFS='\t' 'FILENAME == ARGV[3] { print old[$1] == new[$1] ? "same" : "changed", $1; next }
             seen[FILENAME, $1]++ { next }
             { split($3, a, " "); sub(/^[^ ]+ [^ ]+ [^ ]+ [^ ]+ [^ ]+/, a[1] " " a[2] " " a[3] " " a[4], $3) }
             FILENAME == ARGV[1] { old[$1] = $3; next }
-            { new[$1] = $3 }' "$1/before" "$1/now" "$1/unknown" >"$1/compared"
+            { new[$1] = $3 }' "$snapshot/before" "$snapshot/now" "$snapshot/unknown" >"$snapshot/compared"
         # The oldest snapshot that names a path has its original state.
-        awk 'FILENAME == ARGV[1] { named[$0]; next } !($0 in named)' "$1/unknown" "$system_record/remaining" >"$1/remaining"
+        awk 'FILENAME == ARGV[1] { named[$0]; next } !($0 in named)' "$snapshot/unknown" "$system_record/remaining" >"$snapshot/remaining"
         while IFS=$system_tab read -r system_state system_path; do
-            if [ "$system_state" = changed ] || ! system_has_earlier_content "$1"; then printf '%s\n' "$system_path"; fi
-        done <"$1/compared" >>"$1/remaining"
+            if [ "$system_state" = changed ] || ! system_has_earlier_content "$snapshot"; then printf '%s\n' "$system_path"; fi
+        done <"$snapshot/compared" >>"$snapshot/remaining"
         cd /
-        sort -u -o "$system_record/remaining" "$1/remaining"
+        sort -u -o "$system_record/remaining" "$snapshot/remaining"
     done
 }
 

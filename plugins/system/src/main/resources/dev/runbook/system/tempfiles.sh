@@ -9,11 +9,12 @@ system_tempfile_plan() {
 }
 
 system_tempfile_apply() {
+    local path
     rb_require_parent "$system_opt_name"
-    set -- "$rb_path"
-    printf '%s\n' "$1" >"$system_record/own"
-    system_begin_change "content 0 $1"
-    rb_enter_recorded_parent "$1" || rb_fail_because_replaced "$1"
+    path=$rb_path
+    printf '%s\n' "$path" >"$system_record/own"
+    system_begin_change "content 0 $path"
+    rb_enter_recorded_parent "$path" || rb_fail_because_replaced "$path"
     # An interrupted attempt may have created the path.
     if [ -e "$system_record/2" ] && rb_exists "$rb_leaf" && rb_is_private "$rb_leaf"; then return 0; fi
     if [ "$system_opt_state" = directory ]; then

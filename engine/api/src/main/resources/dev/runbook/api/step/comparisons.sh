@@ -6,8 +6,9 @@ compare_print_encoded_file() { # path maximum-bytes
 
 # A write replaces a symbolic link, so a link is never up to date.
 compare_print_destination_hash() { # path name-in-directory
-    [ ! -d "$1" ] || set -- "$1/$2"
-    [ -f "$1" ] && [ ! -L "$1" ] && timeout 30 sha256sum <"$1"
+    local path="$1" name="$2"
+    [ ! -d "$path" ] || path=$path/$name
+    [ -f "$path" ] && [ ! -L "$path" ] && timeout 30 sha256sum <"$path"
 }
 
 # Prints the distinct lines that a command prints for the paths in a directory. Like rb_walk_tree, it skips retained

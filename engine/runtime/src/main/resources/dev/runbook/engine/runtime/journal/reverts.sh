@@ -52,13 +52,14 @@ revert_print_newest() { # test...
 }
 
 revert_check_path() { # run record
+    local run="$1" record="$2"
     rb_require_own_root
-    revert_read_record "$1" "$2" || return 0
+    revert_read_record "$run" "$record" || return 0
     if [ "$rb_details" = group ]; then
         rb_count_members "$revert_record"
         rb_report_revert note "paths to revert in $rb_path: $rb_members"
         while [ "$rb_members" -gt 0 ]; do
-            (revert_read_record "$1" "$2-$rb_members" || exit 0; revert_check_change $rb_details)
+            (revert_read_record "$run" "$record-$rb_members" || exit 0; revert_check_change $rb_details)
             rb_members=$((rb_members - 1))
         done
         return 0
@@ -126,16 +127,17 @@ revert_check_contents() { # directories|tree [version]
 }
 
 revert_path() { # record run earlier-record retain|''
-    revert_retains=$4
-    rb_begin_path_change "$1"
-    revert_read_record "$2" "$3" || rb_exit_already_done
-    rb_record=$rb_run/path-$1
+    local record="$1" run="$2" earlier_record="$3" retains="$4"
+    revert_retains=$retains
+    rb_begin_path_change "$record"
+    revert_read_record "$run" "$earlier_record" || rb_exit_already_done
+    rb_record=$rb_run/path-$record
     if [ "$rb_details" = group ]; then
         rb_count_members "$revert_record"
         revert_member=$rb_members
-        rb_begin_group "$1" "$rb_path"
+        rb_begin_group "$record" "$rb_path"
         while [ "$revert_member" -gt 0 ]; do
-            rb_change_member revert_path "$2" "$3-$revert_member" "$4"
+            rb_change_member revert_path "$run" "$earlier_record-$revert_member" "$retains"
             revert_member=$((revert_member - 1))
         done
         rb_finish_group
@@ -239,12 +241,13 @@ revert_install_original() {
 
 # Records the attributes as any change does, and then runs the undo of the earlier change on a copy of its record.
 revert_attributes() { # mode uid gid touch|keep accessed modified identity [old-label new-label]
+    local uid="$2" gid="$3" times="$4" old_label="${8-}"
     rb_read_attributes "$rb_pinned"
     if rb_is_copy_by_revert "$rb_pinned"; then set -- "$1" "$2" "$3" "$4" "$5" "$6" "$rb_old_identity" ${8:+"$8" "$9"}; fi
-    rb_compare_attributes "$rb_pinned" '' "$2" "$3"
+    rb_compare_attributes "$rb_pinned" '' "$uid" "$gid"
     rb_label=
     [ $# != 9 ] || rb_read_label "$rb_pinned"
-    rb_record_attributes "$4" ${rb_label:+"$rb_label $8"}
+    rb_record_attributes "$times" ${rb_label:+"$rb_label $old_label"}
     (
         rb_record=$rb_record.earlier rb_staging_prefix=''
         rm -f -- "$rb_record.attributes"

@@ -200,10 +200,11 @@ rb_update_existing_directory() { # extracted destination
 
 # As in Ansible, a file with the same time is kept for a tar archive, and replaced for a zip archive.
 rb_is_kept_as_newer() { # extracted destination
+    local lead
     [ "$rb_tree_policy" = keep-newer ] || return 1
     rb_text=$(stat --printf ' %Y' -- "$1" "$2") || rb_fail_because_replaced "$2"
-    set -- "$((${rb_text##* } - ${rb_text% *}))"
-    [ "$1" -gt 0 ] || { [ "$1" = 0 ] && [ "$rb_unpacker" = tar ]; }
+    lead=$((${rb_text##* } - ${rb_text% *}))
+    [ "$lead" -gt 0 ] || { [ "$lead" = 0 ] && [ "$rb_unpacker" = tar ]; }
 }
 
 # Succeeds if two files or links have the same content, owner and mode.
@@ -283,11 +284,11 @@ rb_store_receipt() { # name
 
 # Prints the SHA-256 of the archive in a receipt, if all its paths are still as the extraction left them.
 rb_print_extracted_archive() { # destination receipt-name
-    set -- "$1" "$rb_root/archives/$2"
-    [ -d "$1" ] && [ -f "$2/state" ] || return 0
-    { read -r rb_sum && read -r rb_paths_state && read -r rb_files_state; } <"$2/state" || return 0
+    local destination="$1" receipt="$rb_root/archives/$2"
+    [ -d "$destination" ] && [ -f "$receipt/state" ] || return 0
+    { read -r rb_sum && read -r rb_paths_state && read -r rb_files_state; } <"$receipt/state" || return 0
     # The types are compared first, so that only regular files are read.
-    [ "$(rb_print_fingerprint "$1" "$2" paths)" = "$rb_paths_state" ] || return 0
-    [ "$(rb_print_fingerprint "$1" "$2" files)" = "$rb_files_state" ] || return 0
+    [ "$(rb_print_fingerprint "$destination" "$receipt" paths)" = "$rb_paths_state" ] || return 0
+    [ "$(rb_print_fingerprint "$destination" "$receipt" files)" = "$rb_files_state" ] || return 0
     printf '%s' "$rb_sum"
 }

@@ -177,9 +177,10 @@ rb_remove_unnamed_run() { # run directory...
 
 # What a rollback or a revert has moved away (see rb_retain_foreign_data and rb_retain_version) is an only copy too.
 rb_holds_moved_data() { # run
+    local run="$1"
     set +f
-    set -- "$rb_root/runs/$1/retained" "$rb_root/runs/$1"/path-*.displaced-*
-    [ -d "$1" ] || rb_exists "$2"
+    set -- "$rb_root/runs/$run"/path-*.displaced-*
+    [ -d "$rb_root/runs/$run/retained" ] || rb_exists "$1"
 }
 
 rb_remove_unless_marked() { # run directory...
@@ -277,11 +278,12 @@ rb_add_to_series() { # run entry expired-runs directory...
 }
 
 rb_remove_expired_run() { # run
+    local run="$1"
     # Another run of the series may have ended at the same time.
-    [ -e "$rb_root/runs/$1/series" ] || return 0
+    [ -e "$rb_root/runs/$run/series" ] || return 0
     {
         read -r _
         while IFS= read -r rb_item; do set -- "$@" "$rb_item"; done
-    } <"$rb_root/runs/$1/series"
+    } <"$rb_root/runs/$run/series"
     rb_remove_unless_marked "$@"
 }

@@ -128,10 +128,10 @@ rb_install_work_file() { # record path
 }
 
 # Deletes a path in a working directory if it is only a second name of rb_path.
-rb_remove_second_name() { # path
+rb_remove_second_name() { # second-name
+    local second_name="$1" path="$rb_path"
     (
-        set -- "$1" "$rb_path"
-        if rb_enter_recorded_parent "$1" && rb_exists "$rb_leaf" && rb_exists "$2" && rb_is_same_inode "$rb_leaf" "$2"; then
+        if rb_enter_recorded_parent "$second_name" && rb_exists "$rb_leaf" && rb_exists "$path" && rb_is_same_inode "$rb_leaf" "$path"; then
             rm -- "$rb_leaf"
         fi
     )

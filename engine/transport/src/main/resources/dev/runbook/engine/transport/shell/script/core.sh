@@ -3,25 +3,26 @@
 
 # Reads a short script into rb_script without starting a process. Fails if the input ends early.
 rb_read_script_lines() { # count
+    local count="$1"
     rb_script=
-    while [ "$1" != 0 ]; do
+    while [ "$count" != 0 ]; do
         IFS= read -r rb_line || return 1
         rb_script="$rb_script$rb_line
 "
-        set -- "$(($1 - 1))"
+        count=$((count - 1))
     done
 }
 
 # Prints a mark, which is a protocol line that starts with the nonce. Only this shell can print a mark, because the
 # nonce arrived on standard input and is not in the environment of any process. The write fails if the controller is
 # gone, which must not turn an action that has succeeded into a failed one.
-rb_print_mark() {
+rb_print_mark() { # word...
     printf '\n%s %s\n' "$rb_nonce" "$*" >&4 || :
 }
 
 # Prints a message for the user, followed by a mark that gives the type of the message. The message may contain any
 # bytes.
-rb_send_message() {
+rb_send_message() { # type text...
     rb_print_mark text
     rb_message_type=$1
     shift
@@ -37,7 +38,7 @@ rb_record_status() { # begun | already | refused | done | failed
 }
 
 # Refuses the action because the request does not match the state of the node. The node is unchanged.
-rb_refuse() {
+rb_refuse() { # message...
     [ -z "$rb_has_changed" ] || rb_fail "$@"
     rb_record_status refused
     rb_send_message refused "$*"
@@ -51,19 +52,19 @@ rb_mark_changed() {
 
 # Rejects the action because this shell is not allowed to act on the node now, regardless of the node's state. Nothing
 # was changed.
-rb_reject() {
+rb_reject() { # message...
     rb_send_message barred "$*"
     exit 1
 }
 
 # Reports that this controller no longer holds the lock on this node. The controller then stops completely.
-rb_exit_fenced() {
+rb_exit_fenced() { # message...
     rb_send_message fenced "$*"
     exit 1
 }
 
 # Reports that the action was attempted and failed. The action may have had a partial effect.
-rb_fail() {
+rb_fail() { # message...
     rb_send_message failed "$*"
     exit 1
 }
@@ -75,11 +76,11 @@ rb_exit_already_done() {
 }
 
 # Succeeds if the path exists, even as a dangling symbolic link.
-rb_exists() {
+rb_exists() { # path
     [ -e "$1" ] || [ -L "$1" ]
 }
 
-rb_find_parent() {
+rb_find_parent() { # path
     rb_directory=${1%/*}
     rb_directory=${rb_directory:-/}
 }
@@ -91,7 +92,7 @@ rb_read_uptime() {
     rb_uptime=${rb_uptime%%.*}
 }
 
-rb_has_command() {
+rb_has_command() { # name
     command -v "$1" >/dev/null 2>&1
 }
 
@@ -120,9 +121,10 @@ sync() { # path...
 
 # Sets rb_start_time to the start time of a process, so that a later process with the same PID is not mistaken for that
 # process.
-rb_read_start_time() {
+rb_read_start_time() { # pid
+    local pid="$1"
     rb_start_time=
-    { read -r rb_fields <"/proc/$1/stat"; } 2>/dev/null || return 1
+    { read -r rb_fields <"/proc/$pid/stat"; } 2>/dev/null || return 1
     rb_fields=${rb_fields##*) }
     # shellcheck disable=SC2086 # split into fields on purpose
     set -- $rb_fields
@@ -131,7 +133,7 @@ rb_read_start_time() {
 
 # Records the running process. The file is overwritten in place, without truncation, so the write succeeds on a full
 # disk. Only the first line is read, so the remainder of an earlier, longer line does no harm.
-rb_record_process() {
+rb_record_process() { # pid
     [ -n "$rb_run" ] || return 0
     rb_read_start_time "$1" || return 0
     printf '%s\n' "$rb_number $1 $rb_start_time" 1<>"$rb_run/running"
@@ -146,7 +148,7 @@ rb_clear_process_record() {
 
 # Succeeds if a process that an action started is still running. Sets rb_leftover_pid to the PID and rb_leftover_number
 # to the action number.
-rb_find_leftover() {
+rb_find_leftover() { # run-directory
     rb_leftover_pid=
     rb_leftover_number=
     { read -r rb_leftover_number rb_pid rb_recorded_start _ <"$1/running"; } 2>/dev/null || return 1
@@ -161,7 +163,7 @@ rb_signal_leftover() {
 }
 
 # Terminates the process that an earlier shell left running, if there is one.
-rb_terminate_leftover() {
+rb_terminate_leftover() { # run-directory
     rb_find_leftover "$1" || return 0
     rb_signal_leftover
     rb_read_uptime

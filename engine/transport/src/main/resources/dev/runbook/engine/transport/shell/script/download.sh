@@ -82,30 +82,31 @@ CA
 # Downloads a file from another host into the .part file. The controller handles a failed download, so this function
 # gives up early: after 5 s without a connection, or after 30 s without data.
 rb_download_from_peer() { # path seconds address compression name size key
-    if [ "$4" != none ] && ! rb_has_command "$4"; then rb_fail "$4 is not installed on this host"; fi
-    rb_require_private_parent "$1"
+    local path="$1" address="$3" compression="$4" size="$6" file
+    if [ "$compression" != none ] && ! rb_has_command "$compression"; then rb_fail "$compression is not installed on this host"; fi
+    rb_require_private_parent "$path"
     shift
-    set -- "$rb_leaf" "$@"
-    rb_fetch_from_peer "$@" 2>"$1.part.stderr" 3<&- 4>&- | rb_decompress_limited "$4" "$6" >"$1.part" 3<&- 4>&- &
-    rb_await_download "$1" $! 5 'verify return:1'
-    rb_reject_oversized "$1" "$6"
+    file=$rb_leaf
+    rb_fetch_from_peer "$file" "$@" 2>"$file.part.stderr" 3<&- 4>&- | rb_decompress_limited "$compression" "$size" >"$file.part" 3<&- 4>&- &
+    rb_await_download "$file" $! 5 'verify return:1'
+    rb_reject_oversized "$file" "$size"
     # Check the size, because the server sends an error message instead of the content if it cannot read the file.
-    [ "$(stat -c %s -- "$1.part")" = "$6" ] || rb_fail "the download from $3 is incomplete"
+    [ "$(stat -c %s -- "$file.part")" = "$size" ] || rb_fail "the download from $address is incomplete"
 }
 
 # Downloads a zstd-compressed file from a store into the .part file. Anyone who knows the URL can read the file, so the
 # URL is passed to curl through a pipe and curl's messages are never shown.
 rb_download_from_store() { # path seconds size url ca-certificate
+    local path="$1" seconds="$2" size="$3" url="$4" ca_certificate="$5" file
     for rb_item in curl zstd; do
         rb_has_command "$rb_item" || rb_fail "$rb_item is not installed on this host"
     done
-    rb_require_private_parent "$1"
-    shift
-    set -- "$rb_leaf" "$@"
-    rb_download "$2" "$4" "$5" 2>/dev/null 3<&- 4>&- | rb_decompress_limited zstd "$3" >"$1.part" 2>/dev/null 3<&- 4>&- &
-    rb_await_download "$1" $! 30
-    rb_reject_oversized "$1" "$3"
-    [ "$(stat -c %s -- "$1.part")" = "$3" ] || rb_fail "this host cannot reach the store, or the download was interrupted"
+    rb_require_private_parent "$path"
+    file=$rb_leaf
+    rb_download "$seconds" "$url" "$ca_certificate" 2>/dev/null 3<&- 4>&- | rb_decompress_limited zstd "$size" >"$file.part" 2>/dev/null 3<&- 4>&- &
+    rb_await_download "$file" $! 30
+    rb_reject_oversized "$file" "$size"
+    [ "$(stat -c %s -- "$file.part")" = "$size" ] || rb_fail "this host cannot reach the store, or the download was interrupted"
 }
 
 # Stops just after the expected size, because the file is written to a disk that services use. Unlike a pipe through head,

@@ -59,12 +59,13 @@ rb_fail_without_private_directory() { # result-of-rb_describe_access
 # Succeeds if a directory or regular file is in the mount namespace of this shell. The kernel also reports the expected
 # path for a place in another namespace, whose mounts another user may control.
 rb_is_in_own_namespace() { # path
+    local mount
     rb_find_mount "$1" || return 0
     [ "$rb_mount" != "$rb_own_mount" ] || return 0
-    set -- "$rb_mount"
+    mount=$rb_mount
     # After a chroot, the table lacks the mount that contains the root directory.
-    { rb_find_mount / && [ "$rb_mount" = "$1" ]; } || grep -q "^$1 " /proc/self/mountinfo || return 1
-    rb_own_mount=$1
+    { rb_find_mount / && [ "$rb_mount" = "$mount" ]; } || grep -q "^$mount " /proc/self/mountinfo || return 1
+    rb_own_mount=$mount
 }
 
 # Succeeds if `cd -P`, which asks the kernel where it has arrived, has reached a directory without following a link.
@@ -104,25 +105,26 @@ rb_enter() { # path follow|keep
     [ -n "$rb_entered" ]
 }
 
-# Walks from the working directory to the last name of a path. The function is recursive, so its state is in $1 to $3.
+# Walks from the working directory to the last name of a path.
 rb_walk() { # path follow|keep
-    case $1 in /*) cd / || return 1 ;; esac
-    while [ "$1" != "${1#*/}" ]; do
-        set -- "${1#*/}" "$2" "${1%%/*}"
-        rb_leaf=./${3:-.}
+    local path="$1" last_link="$2" name
+    case $path in /*) cd / || return 1 ;; esac
+    while [ "$path" != "${path#*/}" ]; do
+        name=${path%%/*} path=${path#*/}
+        rb_leaf=./${name:-.}
         if ! rb_follow_leaf || ! rb_descend; then
-            rb_unwalked=$rb_unwalked/$1
+            rb_unwalked=$rb_unwalked/$path
             return 1
         fi
     done
-    rb_leaf=./${1:-.}
-    [ "$2" = keep ] || rb_follow_leaf
+    rb_leaf=./${path:-.}
+    [ "$last_link" = keep ] || rb_follow_leaf
 }
 
 rb_descend() {
-    set -- "${PWD%/}/${rb_leaf#./}"
+    local expected="${PWD%/}/${rb_leaf#./}"
     cd -P -- "$rb_leaf" 2>/dev/null || return 1
-    case $rb_leaf in ./. | ./..) ;; *) rb_has_arrived_at "$1" || rb_fail_because_replaced "$1" ;; esac
+    case $rb_leaf in ./. | ./..) ;; *) rb_has_arrived_at "$expected" || rb_fail_because_replaced "$expected" ;; esac
 }
 
 # A missing entry counts as belonging to the owner of the directory in which it would be created.
@@ -132,20 +134,21 @@ rb_print_leaf_owner() {
 
 # Replaces rb_leaf with its target if it is a link.
 rb_follow_leaf() {
+    local link owner target status=0
     [ -L "$rb_leaf" ] || return 0
-    set -- "${PWD%/}/${rb_leaf#./}"
-    [ -z "$rb_is_tree_member" ] || rb_fail_because_replaced "$1"
+    link=${PWD%/}/${rb_leaf#./}
+    [ -z "$rb_is_tree_member" ] || rb_fail_because_replaced "$link"
     rb_link_count=$((rb_link_count + 1))
-    [ "$rb_link_count" -le 40 ] || rb_refuse "the symbolic link $1 is part of a loop"
-    rb_read_leaf_link || rb_fail_because_replaced "$1"
-    set -- "$1" "${rb_link_state%% *}" "$rb_link_text" 0
-    rb_walk "$3" follow || set -- "$1" "$2" "$3" 1
-    if ! rb_is_trusted_user "$2"; then
-        [ "$(rb_print_leaf_owner)" = "$2" ] ||
-            rb_refuse "the symbolic link $1 is not followed, because it belongs to user ID $2 and its target $3 does" \
+    [ "$rb_link_count" -le 40 ] || rb_refuse "the symbolic link $link is part of a loop"
+    rb_read_leaf_link || rb_fail_because_replaced "$link"
+    owner=${rb_link_state%% *} target=$rb_link_text
+    rb_walk "$target" follow || status=1
+    if ! rb_is_trusted_user "$owner"; then
+        [ "$(rb_print_leaf_owner)" = "$owner" ] ||
+            rb_refuse "the symbolic link $link is not followed, because it belongs to user ID $owner and its target $target does" \
                 "not. Remove the link, or check its target and name that path in the step"
     fi
-    return "$4"
+    return "$status"
 }
 
 # Reads the owner and the text of a link. These are two system calls, and a rename between them could combine the owner
@@ -272,6 +275,7 @@ rb_reject_planted_hard_link() {
 
 # A link, a socket, a pipe or a device cannot be opened safely, so it gets a second name in a private directory.
 rb_with_hard_link() { # function argument...
+    local status
     rb_pin_directory=$(mktemp -d "./.runbook-$rb_run_id.pin.XXXXXX") || rb_fail "cannot create a directory in $rb_parent"
     { command exec 7<"$rb_pin_directory/." && rb_is_open_at 7 "${rb_parent%/}/${rb_pin_directory#./}"; } ||
         rb_fail_because_replaced "$rb_parent/${rb_pin_directory#./}"
@@ -285,10 +289,10 @@ rb_with_hard_link() { # function argument...
     ln -P -T -- "$rb_leaf" "$rb_pinned" ||
         rb_fail "cannot safely change $rb_path: its file system refuses a hard link, or another process moved or replaced it"
     "$@"
-    set -- $?
+    status=$?
     trap - EXIT
     rb_remove_hard_link
-    return "$1"
+    return "$status"
 }
 
 rb_remove_hard_link() {

@@ -1,14 +1,14 @@
 # File and directory operations. Changes are durable, because the file is synced first and then its directory. Every
 # path is reached as entries.sh describes.
 
-rb_compute_sha256() {
+rb_compute_sha256() { # file
     rb_sum=$(sha256sum <"$1")
     rb_sum=${rb_sum%% *}
 }
 
 # Sets rb_sum to the SHA-256 of a file that may be large. openssl uses the CPU's SHA instructions and is three times as
 # fast as sha256sum.
-rb_compute_large_sha256() {
+rb_compute_large_sha256() { # file
     rb_sum=
     if rb_has_command openssl; then rb_sum=$(openssl dgst -sha256 -r <"$1" 2>/dev/null) || rb_sum=; fi
     rb_sum=${rb_sum%% *}
@@ -26,7 +26,7 @@ rb_find_mount() { # path
 
 # Succeeds if both paths are on the same mount. rename(2) fails across mounts, even on the same device, and mv would
 # then copy and delete.
-rb_is_same_mount() {
+rb_is_same_mount() { # path other-path
     if rb_find_mount "$1"; then
         rb_first=$rb_mount
         if rb_find_mount "$2"; then
@@ -51,7 +51,7 @@ rb_is_mount() { # directory
     mountpoint -q -- "$1"
 }
 
-rb_rename() {
+rb_rename() { # source destination
     # shellcheck disable=SC2086 # empty if mv does not support --no-copy
     mv $rb_no_copy -T -- "$1" "$2"
 }
@@ -118,13 +118,13 @@ rb_move() { # from to
 }
 
 # Succeeds if two paths are different regular files with the same content.
-rb_is_copy_of() {
+rb_is_copy_of() { # file other-file
     [ -f "$1" ] && [ -f "$2" ] && [ ! -L "$1" ] && [ ! -L "$2" ] && ! rb_is_same_inode "$1" "$2" &&
         [ "$(sha256sum <"$1")" = "$(sha256sum <"$2")" ]
 }
 
 # Succeeds if two paths refer to the same inode. Symbolic links are not followed.
-rb_is_same_inode() {
+rb_is_same_inode() { # path other-path
     [ "$(stat -c %d:%i -- "$1")" = "$(stat -c %d:%i -- "$2")" ]
 }
 

@@ -47,16 +47,17 @@ rb_find_policy_label() { # physical-path class
 
 # Sets rb_new_label to a label with the parts that the step requests.
 rb_merge_label() { # label label-of-policy
-    rb_new_label=$1
-    [ -n "$rb_label_request" ] && [ -n "$1" ] || return 0
-    set -- "$1:" "$rb_label_request:" "${2:-$1}:"
+    local label="$1" policy="${2:-$1}" request
+    rb_new_label=$label
+    [ -n "$rb_label_request" ] && [ -n "$label" ] || return 0
+    label=$label: request=$rb_label_request: policy=$policy:
     rb_new_label=
     for _ in user role type; do
-        rb_append_label_part "${1%%:*}" "${2%%:*}" "${3%%:*}"
-        set -- "${1#*:}" "${2#*:}" "${3#*:}"
+        rb_append_label_part "${label%%:*}" "${request%%:*}" "${policy%%:*}"
+        label=${label#*:} request=${request#*:} policy=${policy#*:}
     done
     # A level may contain colons, and some policies have no levels.
-    [ -z "$1" ] || rb_append_label_part "${1%:}" "${2%:}" "${3%:}"
+    [ -z "$label" ] || rb_append_label_part "${label%:}" "${request%:}" "${policy%:}"
     rb_new_label=${rb_new_label#:}
 }
 
@@ -87,8 +88,9 @@ rb_plan_new_label() { # physical-path class path-with-inherited-label
 
 # Fails for the file systems on which Ansible sets no labels, and for any mount that has one label for all its files.
 rb_supports_labels() { # path
-    if rb_is_link "$1"; then set -- "${1%/*}/."; fi
-    rb_mount_details=$(findmnt -n -f -d backward -o FSTYPE,OPTIONS -T "$1") || return 0
+    local path="$1"
+    if rb_is_link "$path"; then path=${path%/*}/.; fi
+    rb_mount_details=$(findmnt -n -f -d backward -o FSTYPE,OPTIONS -T "$path") || return 0
     case $rb_mount_details, in fuse* | nfs* | vboxsf* | ramfs* | 9p* | vfat*) return 1 ;; *[\ ,]seclabel,*) ;; *) return 1 ;; esac
 }
 
@@ -139,18 +141,19 @@ rb_make_directory() { # ./name [option-of-mkdir...]
 
 # Labels a private directory that is to become rb_path, and everything in it. Paths with one label share their processes.
 rb_label_staged_tree() { # directory
+    local directory="$1"
     rb_has_selinux || return 0
-    rb_read_label "$1"
+    rb_read_label "$directory"
     rb_inherited_label=$rb_label rb_lists=$rb_run/labels
     rb_name_format=$(printf '%s/' "$rb_path" | sed 's/[%\\]/&&/g')%P
     for rb_label_class in dir file lnk_file; do
-        find "$1" -type "${rb_label_class%"${rb_label_class#?}"}" -fprint0 "$rb_lists.staged" -printf "$rb_name_format\\0" >"$rb_lists.paths"
-        if rb_can_read_policy; then set -- "$1" matchpathcon -n -m "$rb_label_class"; else set -- "$1" printf '<<none>>\n%.0s'; fi
-        (shift && xargs -0 -r "$@") <"$rb_lists.paths" >"$rb_lists.policy" ||
+        find "$directory" -type "${rb_label_class%"${rb_label_class#?}"}" -fprint0 "$rb_lists.staged" -printf "$rb_name_format\\0" >"$rb_lists.paths"
+        if rb_can_read_policy; then set -- matchpathcon -n -m "$rb_label_class"; else set -- printf '<<none>>\n%.0s'; fi
+        xargs -0 -r "$@" <"$rb_lists.paths" >"$rb_lists.policy" ||
             rb_fail "matchpathcon did not report the SELinux labels for $rb_path"
         tr '\n' '\000' <"$rb_lists.policy" | paste -z - "$rb_lists.staged" >"$rb_lists.pairs"
         sort -u -o "$rb_lists.policy" "$rb_lists.policy"
-        while IFS= read -r rb_policy_label; do rb_label_listed_paths "$1"; done <"$rb_lists.policy"
+        while IFS= read -r rb_policy_label; do rb_label_listed_paths "$directory"; done <"$rb_lists.policy"
     done
     rm -- "$rb_lists.staged" "$rb_lists.paths" "$rb_lists.policy" "$rb_lists.pairs"
 }

@@ -5,7 +5,8 @@
 # Sets: rb_old_accessed, rb_old_gid, rb_old_identity, rb_old_links, rb_old_mode, rb_old_modified, rb_old_size,
 #   rb_old_uid
 rb_read_attributes() { # path
-    rb_text=$(rb_stat_entry '%a %u %g %s %.9X %.9Y %h %i:%.9W' "$1")
+    local path="$1"
+    rb_text=$(rb_stat_entry '%a %u %g %s %.9X %.9Y %h %i:%.9W' "$path")
     # shellcheck disable=SC2086 # split into fields on purpose
     set -- $rb_text
     rb_old_mode=$1 rb_old_uid=$2 rb_old_gid=$3 rb_old_size=$4 rb_old_accessed=$5 rb_old_modified=$6 rb_old_links=$7
@@ -149,8 +150,9 @@ rb_copy_attributes_by_link() { # from|to file attributes
 }
 
 rb_copy_attributes_by_name() { # name from|to file attributes
-    if [ "$2" = from ]; then set -- "$1" "$3" "$4"; else set -- "$3" "$1" "$4"; fi
-    cp -L --attributes-only --preserve="$3" ${rb_no_label:+"$rb_no_label"} -T -- "$1" "$2"
+    local name="$1" direction="$2" file="$3" attributes="$4"
+    if [ "$direction" = from ]; then set -- "$name" "$file"; else set -- "$file" "$name"; fi
+    cp -L --attributes-only --preserve="$attributes" ${rb_no_label:+"$rb_no_label"} -T -- "$@"
 }
 
 # Reads: nothing

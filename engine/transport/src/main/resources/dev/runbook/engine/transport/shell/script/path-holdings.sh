@@ -66,8 +66,9 @@ rb_open_holding() {
 # Reads: nothing
 # Sets: nothing
 rb_is_empty() { # readable-directory
+    local directory="$1"
     set +f
-    set -- "$1"/* "$1"/.[!.]* "$1"/..?*
+    set -- "$directory"/* "$directory"/.[!.]* "$directory"/..?*
     [ $# = 3 ] && ! rb_exists "$1" && ! rb_exists "$2" && ! rb_exists "$3"
 }
 

@@ -140,6 +140,7 @@ rb_sync_copies() { # holding-directory...
 
 # Deletes the retained copy of a file with secrets if the change in rb_record replaced or removed that file.
 rb_delete_retained_secrets() { # secret-path...
+    local name
     for rb_item; do
         case $rb_item/ in "$rb_path"/*) ;; *) continue ;; esac
         rb_find_holding
@@ -147,11 +148,11 @@ rb_delete_retained_secrets() { # secret-path...
         # A full disk must not keep the secret. Without this file, a revert refuses.
         printf intermediate >"$rb_record.deleted" || :
         (
-            set -- "original$rb_slot${rb_item#"$rb_path"}"
-            rb_enter_recorded_parent "$PWD/$1" && [ -f "$rb_leaf" ] || exit 0
+            name=original$rb_slot${rb_item#"$rb_path"}
+            rb_enter_recorded_parent "$PWD/$name" && [ -f "$rb_leaf" ] || exit 0
             # Another user may have given the name of the holding directory to another one. Compare upwards, because the
             # way down may lead through a retained link.
-            rb_upward=. rb_below=$1
+            rb_upward=. rb_below=$name
             while [ "$rb_below" != "${rb_below#*/}" ]; do rb_below=${rb_below#*/} rb_upward=$rb_upward/..; done
             # shellcheck disable=SC3013 # -ef is in dash, bash and busybox
             [ "$rb_upward" -ef "$rb_held" ] || rb_fail_because_replaced "$rb_holding"

@@ -59,12 +59,13 @@ rb_undo_pinned_attributes() { # mode uid gid touch|keep accessed modified identi
 
 # Succeeds if the pinned entry has the given identity, or is a copy with which this rollback has replaced that program.
 rb_is_entry_or_its_copy() { # identity
-    if rb_has_identity "$rb_pinned" "$1"; then return 0; fi
+    local identity="$1"
+    if rb_has_identity "$rb_pinned" "$identity"; then return 0; fi
     [ -f "$rb_run/copied-programs" ] || return 1
     while read -r rb_item rb_text; do
-        [ "$rb_item" != "${1%%:*}" ] || set -- "$rb_text"
+        [ "$rb_item" != "${identity%%:*}" ] || identity=$rb_text
     done <"$rb_run/copied-programs"
-    rb_matches_identity "$1"
+    rb_matches_identity "$identity"
 }
 
 # Succeeds if the pinned entry, whose version is in rb_version, is a copy that the undo of a later step has put back.

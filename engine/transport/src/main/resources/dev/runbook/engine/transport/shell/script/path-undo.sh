@@ -149,15 +149,15 @@ rb_keep_holding() {
 }
 
 rb_displace_holding() {
-    set -- "$rb_record"
+    local record="$rb_record"
     rb_choose_displaced_record
-    for rb_item in .files .holding; do [ ! -e "$1$rb_item" ] || mv -T -- "$1$rb_item" "$rb_record$rb_item"; done
+    for rb_item in .files .holding; do [ ! -e "$record$rb_item" ] || mv -T -- "$record$rb_item" "$rb_record$rb_item"; done
     rb_holding=$rb_record.files
     if rb_read_whole_file "$rb_record.holding"; then
-        case $rb_text in "$1.files//"*) rm -- "$rb_record.holding" ;; *) rb_holding=${rb_text%%//*} ;; esac
+        case $rb_text in "$record.files//"*) rm -- "$rb_record.holding" ;; *) rb_holding=${rb_text%%//*} ;; esac
     fi
     # A retried action records its new change under the original name, where a rollback looks for it.
-    rb_record=$1
+    rb_record=$record
 }
 
 rb_was_installed() {
@@ -241,11 +241,12 @@ rb_undo_used_directory() {
 }
 
 rb_remove_empty_directories() { # deepest ancestor-that-stays
-    while [ "$1" != "$2" ]; do
-        if rb_enter_recorded_parent "$1" && [ -d "$rb_leaf" ] && [ ! -L "$rb_leaf" ]; then
+    local directory="$1" ancestor="$2"
+    while [ "$directory" != "$ancestor" ]; do
+        if rb_enter_recorded_parent "$directory" && [ -d "$rb_leaf" ] && [ ! -L "$rb_leaf" ]; then
             rmdir --ignore-fail-on-non-empty -- "$rb_leaf"
         fi
-        set -- "${1%/*}" "$2"
+        directory=${directory%/*}
     done
 }
 

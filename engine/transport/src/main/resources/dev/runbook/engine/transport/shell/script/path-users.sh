@@ -24,18 +24,20 @@ rb_deny_user() { # what
 
 # Succeeds if the mode grants all bits of an octal digit to the user. An ACL can change the access of all but the owner.
 rb_user_has_access() { # pinned-path bits
-    rb_user_access=$(rb_stat_entry '%u %g %a' "$1") || return 1
+    local path="$1" bits="$2" uid gid mode
+    rb_user_access=$(rb_stat_entry '%u %g %a' "$path") || return 1
     # shellcheck disable=SC2086 # split into fields on purpose
-    set -- "$@" $rb_user_access
-    if [ "$3" = "$rb_user_uid" ]; then
-        [ $((0$5 >> 6 & $2)) = "$2" ]
-    elif rb_has_acl "$1"; then
+    set -- $rb_user_access
+    uid=$1 gid=$2 mode=$3
+    if [ "$uid" = "$rb_user_uid" ]; then
+        [ $((0$mode >> 6 & bits)) = "$bits" ]
+    elif rb_has_acl "$path"; then
         rb_refuse "cannot check the access of user $rb_user to $rb_path, because that path or a directory above it has an" \
             "ACL. Run the task as root, and set the owner and group"
-    elif rb_is_group_of_user "$4"; then
-        [ $((0$5 >> 3 & $2)) = "$2" ]
+    elif rb_is_group_of_user "$gid"; then
+        [ $((0$mode >> 3 & bits)) = "$bits" ]
     else
-        [ $((0$5 & $2)) = "$2" ]
+        [ $((0$mode & bits)) = "$bits" ]
     fi
 }
 
@@ -45,11 +47,11 @@ rb_user_owns() { # path
 
 # Checks the working directory and all directories above it.
 rb_require_user_can_enter() {
-    set -- .
-    while rb_user_has_access "$1" 1; do
+    local directory=.
+    while rb_user_has_access "$directory" 1; do
         # shellcheck disable=SC3013 # -ef is in dash, bash and busybox
-        [ ! "$1" -ef "$1/.." ] || return 0
-        set -- "$1/.."
+        [ ! "$directory" -ef "$directory/.." ] || return 0
+        directory=$directory/..
     done
     rb_deny_user "enter directory $rb_parent"
 }
@@ -109,10 +111,11 @@ rb_print_default_group() {
 # Reads: rb_change, rb_held, rb_user, rb_user_gid, rb_user_groups, rb_user_uid, rb_write_group, rb_write_mode
 # Sets: nothing
 rb_give_staged_file_to_user() {
+    local mode gid
     [ -n "$rb_user" ] || return 0
     rb_user_access=$(stat -c '%a %g' -- "$rb_held/new")
-    set -- "${rb_user_access% *}" "${rb_user_access#* }"
-    if [ "$rb_change$rb_write_group" = created ] || ! rb_is_group_of_user "$2"; then set -- "$1" "$(rb_print_default_group)"; fi
-    chown -- "+$rb_user_uid:+$2" "$rb_held/new"
-    if [ -n "$rb_write_mode" ] && rb_is_group_of_user "$2"; then chmod -- "00$1" "$rb_held/new"; fi
+    mode=${rb_user_access% *} gid=${rb_user_access#* }
+    if [ "$rb_change$rb_write_group" = created ] || ! rb_is_group_of_user "$gid"; then gid=$(rb_print_default_group); fi
+    chown -- "+$rb_user_uid:+$gid" "$rb_held/new"
+    if [ -n "$rb_write_mode" ] && rb_is_group_of_user "$gid"; then chmod -- "00$mode" "$rb_held/new"; fi
 }

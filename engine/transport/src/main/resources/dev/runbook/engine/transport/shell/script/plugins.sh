@@ -42,11 +42,12 @@ rb_retain_path() { # path
 # Gives a file that the run has created, and has now written again, the time in its record. Otherwise, the undo would take
 # the file for somebody else's version (see rb_undo_installation).
 rb_restore_recorded_time() ( # path
+    local physical_path
     set +f
     rb_enter_parent "$1" || exit 0
-    set -- "$rb_path"
+    physical_path=$rb_path
     for rb_record in "$rb_run"/path-*[0-9]; do
-        if rb_read_path_record && [ "$rb_path" = "$1" ] && [ "${rb_details%% *}" = created ]; then
+        if rb_read_path_record && [ "$rb_path" = "$physical_path" ] && [ "${rb_details%% *}" = created ]; then
             rb_version=${rb_details#* }
             rb_version=${rb_version%% *}
             touch -h -d "@${rb_version##*:}" -- "$rb_leaf"
@@ -105,11 +106,12 @@ rb_report_revert() { # type key [text [text]]
 
 # Reports how a file will change, unless a version is private, binary or large. A missing file is an empty text.
 rb_report_revert_diff() ( # physical-path retained-copy
+    local path="$1" copy="$2"
     rb_pinned=/dev/null
-    if rb_enter_recorded_parent "$1" && rb_exists "$rb_leaf"; then rb_open_entry && rb_is_public_text "$rb_pinned" || return 0; fi
-    if rb_exists "$2"; then [ ! -L "$2" ] && rb_is_public_text "$2" || return 0; else set -- "$1" /dev/null; fi
-    printf '%s\000' diff "$1"
-    for rb_item in "$rb_pinned" "$2"; do
+    if rb_enter_recorded_parent "$path" && rb_exists "$rb_leaf"; then rb_open_entry && rb_is_public_text "$rb_pinned" || return 0; fi
+    if rb_exists "$copy"; then [ ! -L "$copy" ] && rb_is_public_text "$copy" || return 0; else copy=/dev/null; fi
+    printf '%s\000' diff "$path"
+    for rb_item in "$rb_pinned" "$copy"; do
         head -c 65536 -- "$rb_item" | tr -d '\000'
         printf '\000'
     done

@@ -41,21 +41,21 @@ rb_probe() { # probe argument...
     return "$rb_code"
 }
 
-rb_is_present() {
+rb_is_present() { # path
     rb_exists "$1" || {
         printf '%s' "the path does not exist"
         return 1
     }
 }
 
-rb_is_absent() {
+rb_is_absent() { # path
     if rb_exists "$1"; then
         printf '%s' "the path exists"
         return 1
     fi
 }
 
-rb_is_unlocked() {
+rb_is_unlocked() { # file
     [ -e "$1" ] || return 0
     # The shell opens the file, because flock would recreate a file that has just been deleted.
     { flock -n -s 7; } 7<"$1" || {
@@ -64,7 +64,7 @@ rb_is_unlocked() {
     }
 }
 
-rb_is_unit_active() {
+rb_is_unit_active() { # unit
     rb_read_unit_state "$1" || :
     case $rb_state in
         active) return 0 ;;
@@ -99,7 +99,7 @@ rb_shorten_log_line() { # line
     printf '%s\n' "$1" | sed -e 's/,"stacktrace":.*/}/' -e 's/^\(.\{150\}\).\{50,\} \(.\{250,\}\)$/\1 [...] \2/'
 }
 
-rb_is_unit_inactive() {
+rb_is_unit_inactive() { # unit
     rb_read_unit_state "$1" || :
     case $rb_state in inactive | failed) return 0 ;; esac
     printf '%s' "the unit is ${rb_state:-in an unknown state}"
@@ -155,7 +155,7 @@ rb_has_loaded_file() { # program flag path
     }
 }
 
-rb_is_command_successful() {
+rb_is_command_successful() { # command...
     rb_code=0
     rb_output=$(timeout 20 "$@" </dev/null 3<&- 4>&- 9>&- 2>&1) || rb_code=$?
     [ "$rb_code" != 0 ] || return 0

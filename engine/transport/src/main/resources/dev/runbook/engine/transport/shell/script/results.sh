@@ -227,11 +227,12 @@ rb_read_short_text() { # file bytes
 }
 
 rb_send_stored_result() { # run number whole|end
+    local run="$1" number="$2" extent="$3" stem
     rb_require_own_root
     rb_ending=
-    set -- "$rb_root/runs/$1/program-$2" "$3"
-    [ ! -f "$1.log" ] || rb_read_command_log "$1.log"
-    [ -z "$rb_ending" ] || rb_send_result "$1.out" "$1.err" "$2"
+    stem=$rb_root/runs/$run/program-$number
+    [ ! -f "$stem.log" ] || rb_read_command_log "$stem.log"
+    [ -z "$rb_ending" ] || rb_send_result "$stem.out" "$stem.err" "$extent"
 }
 
 # Sends the result to the controller, and fails unless the status is accepted. The controller gets only the end of a long

@@ -29,10 +29,11 @@ rb_choose_version_path() { # physical-path
 
 # The path must not lead through a link that was retained earlier.
 rb_is_unused_version_path() { # path
-    ! rb_exists "$1" || return 1
-    while [ "$1" != "$rb_run/retained" ]; do
-        ! rb_is_file_or_link "$1" || return 1
-        set -- "${1%/*}"
+    local path="$1"
+    ! rb_exists "$path" || return 1
+    while [ "$path" != "$rb_run/retained" ]; do
+        ! rb_is_file_or_link "$path" || return 1
+        path=${path%/*}
     done
 }
 

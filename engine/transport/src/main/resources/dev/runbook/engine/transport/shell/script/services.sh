@@ -362,19 +362,20 @@ rb_check_unit_impact() { # rb_refuse|rb_fail unit desired-state units-that-must-
 
 # Starts, restarts or reloads the inspected unit, and fails unless the unit keeps running.
 rb_activate_unit() { # unit start|restart|reload seconds
-    case $rb_state/$2 in
-        inactive/* | failed/*) set -- "$1" start "$3" ;;
-        */reload) set -- "$1" reload-or-restart "$3" ;;
+    local unit="$1" verb="$2" seconds="$3"
+    case $rb_state/$verb in
+        inactive/* | failed/*) verb=start ;;
+        */reload) verb=reload-or-restart ;;
     esac
     # Reset the start limit, which also counts successful starts. This fails for a unit that is not loaded.
-    systemctl reset-failed -- "$1" 2>/dev/null || :
-    rb_try_with_timeout "$3" systemctl "$2" -- "$1"
+    systemctl reset-failed -- "$unit" 2>/dev/null || :
+    rb_try_with_timeout "$seconds" systemctl "$verb" -- "$unit"
     if [ "$rb_code" = 1 ]; then
-        rb_inspect_unit "$1"
-        rb_fail_unit "$1" "failed to ${2%%-*}"
+        rb_inspect_unit "$unit"
+        rb_fail_unit "$unit" "failed to ${verb%%-*}"
     fi
-    rb_check_exit_status "$rb_code" "$3" "systemctl $2 $1"
-    rb_watch_unit "$1"
+    rb_check_exit_status "$rb_code" "$seconds" "systemctl $verb $unit"
+    rb_watch_unit "$unit"
 }
 
 rb_watch_unit() { # unit

@@ -59,18 +59,19 @@ rb_begin_upload() { # path sha256
 # Reports the compression format that this node can decompress, the number of MiB that an interrupted transfer left
 # behind, and the SHA-256 of that partial data.
 rb_inspect_partial_file() { # path
+    local file
     rb_enter_upload_directory "$1"
-    set -- "$rb_leaf"
+    file=$rb_leaf
     rb_compression=none
     if rb_has_command zstd; then rb_compression=zstd; elif rb_has_command gzip; then rb_compression=gzip; fi
     rb_received_mib=0
     rb_sum=-
-    if [ -f "$1.part" ] && [ ! -L "$1.part" ]; then
-        rb_received_mib=$(($(stat -c %s -- "$1.part") / 1048576))
+    if [ -f "$file.part" ] && [ ! -L "$file.part" ]; then
+        rb_received_mib=$(($(stat -c %s -- "$file.part") / 1048576))
     fi
     if [ "$rb_received_mib" -gt 0 ]; then
-        dd of="$1.part" bs=1048576 seek="$rb_received_mib" count=0 status=none </dev/null
-        rb_compute_large_sha256 "$1.part"
+        dd of="$file.part" bs=1048576 seek="$rb_received_mib" count=0 status=none </dev/null
+        rb_compute_large_sha256 "$file.part"
     fi
     rb_send_message measured "$rb_compression $rb_received_mib $rb_sum"
 }
@@ -79,16 +80,17 @@ rb_inspect_partial_file() { # path
 # transfer on a busy node. An earlier attempt that is still writing does no harm, because it writes the same bytes at
 # the same offsets. If other hosts fetch the file from this host, a compressed copy is kept during the transfer.
 rb_receive() { # path zstd|gzip|none received-mib shared
-    rb_enter_upload_directory "$1"
-    set -- "$rb_leaf" "$2" "$3" "$4"
-    rm -f -- "$1.part.$2"
+    local path="$1" compression="$2" received_mib="$3" is_shared="$4" file
+    rb_enter_upload_directory "$path"
+    file=$rb_leaf
+    rm -f -- "$file.part.$compression"
     # dd only truncates the file and sets the offset. The decompressor then writes to the file without another pipe.
-    dd of="$1.part" bs=1048576 seek="$3" count=0 status=none </dev/null
-    if [ "$3 $4" = "0 true" ] && [ "$2" != none ]; then tee -- "$1.part.$2" <&3; else cat <&3; fi | {
-        dd bs=1048576 seek="$3" count=0 status=none </dev/null
-        rb_decompress "$2"
-    } 1<>"$1.part"
-    rm -f -- "$1.part.$2"
+    dd of="$file.part" bs=1048576 seek="$received_mib" count=0 status=none </dev/null
+    if [ "$received_mib $is_shared" = "0 true" ] && [ "$compression" != none ]; then tee -- "$file.part.$compression" <&3; else cat <&3; fi | {
+        dd bs=1048576 seek="$received_mib" count=0 status=none </dev/null
+        rb_decompress "$compression"
+    } 1<>"$file.part"
+    rm -f -- "$file.part.$compression"
 }
 
 rb_decompress() { # zstd|gzip|none
@@ -149,16 +151,17 @@ rb_discard_uploads() { # path...
 
 # Undoes a complete or partial file transfer.
 rb_remove_uploaded_file() { # path
-    rb_require_run_path "$1"
-    rb_locate_upload "$1"
+    local path="$1" file
+    rb_require_run_path "$path"
+    rb_locate_upload "$path"
     rb_enter_work_parent "$rb_upload" || rb_exit_already_done
-    set -- "$rb_leaf"
+    file=$rb_leaf
     rb_removed=
-    if [ -f "$1" ] && [ ! -L "$1" ]; then
-        rm -f -- "$1"
+    if [ -f "$file" ] && [ ! -L "$file" ]; then
+        rm -f -- "$file"
         rb_removed=yes
     fi
-    rb_remove_partial_files "$1"
+    rb_remove_partial_files "$file"
     [ -n "$rb_removed" ] || rb_exit_already_done
 }
 

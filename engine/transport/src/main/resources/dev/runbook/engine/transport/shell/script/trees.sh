@@ -93,11 +93,12 @@ rb_set_entry_attributes() { # path
 }
 
 rb_set_link_owner() { # record path [uid]
-    rb_begin_path_change "$1"
-    set -- "$2" "${3:-$rb_tree_uid}"
-    [ -n "$2$rb_tree_gid$rb_label_request" ] || rb_exit_already_done
-    rb_require_parent "$1"
-    rb_with_pinned_entry rb_set_pinned_link_owner "$2"
+    local record="$1" path="$2" uid="${3-}"
+    rb_begin_path_change "$record"
+    uid=${uid:-$rb_tree_uid}
+    [ -n "$uid$rb_tree_gid$rb_label_request" ] || rb_exit_already_done
+    rb_require_parent "$path"
+    rb_with_pinned_entry rb_set_pinned_link_owner "$uid"
 }
 
 # The owner of a link decides whether a later step follows it. Another user's link therefore gets a new owner only if the
@@ -109,11 +110,12 @@ rb_may_give_link_to() { # uid
 }
 
 rb_set_pinned_link_owner() { # uid
-    if ! rb_may_give_link_to "$1"; then
+    local uid="$1"
+    if ! rb_may_give_link_to "$uid"; then
         rb_send_message note "The symbolic link $rb_path still belongs to user ID $rb_link_owner, who may have planted it."
-        set -- ''
+        uid=
     fi
-    rb_change_in_place '' "$1" "$rb_tree_gid" keep
+    rb_change_in_place '' "$uid" "$rb_tree_gid" keep
 }
 
 # Merges the contents of a directory into another, after rb_begin_path_change. Written files and new directories get
@@ -143,27 +145,28 @@ rb_copy_link_targets() { # argument-of-rb_copy_host_path...
 }
 
 rb_copy_entry() { # source
-    set -- "$1" "$rb_tree_target${1#"$rb_tree_source"}"
-    if [ "$rb_if_exists" = keep ] && rb_exists "$2"; then return 0; fi
-    if [ -L "$1" ] && [ -n "$rb_follows_links" ] && [ ! -f "$1" ]; then
-        rb_fail "the symbolic link $1 does not lead to a regular file"
-    elif [ -L "$1" ] && [ -z "$rb_follows_links" ]; then
-        rb_enter_recorded_parent "$1" || rb_fail_because_replaced "$1"
-        rb_read_leaf_link || rb_fail_because_replaced "$1"
+    local source="$1" target members_before
+    target=$rb_tree_target${source#"$rb_tree_source"}
+    if [ "$rb_if_exists" = keep ] && rb_exists "$target"; then return 0; fi
+    if [ -L "$source" ] && [ -n "$rb_follows_links" ] && [ ! -f "$source" ]; then
+        rb_fail "the symbolic link $source does not lead to a regular file"
+    elif [ -L "$source" ] && [ -z "$rb_follows_links" ]; then
+        rb_enter_recorded_parent "$source" || rb_fail_because_replaced "$source"
+        rb_read_leaf_link || rb_fail_because_replaced "$source"
         # The copy of another user's link starts with that owner, who decides whether the link may be followed.
         rb_link_owner=${rb_link_state%% *}
         if [ "$rb_uid" != 0 ] || rb_is_trusted_user "$rb_link_owner"; then rb_link_owner=; fi
-        set -- "$2" "$rb_members"
-        rb_change_member rb_ensure_link "$1" "$rb_link_text" replace "$rb_link_owner"
-        [ "$2" != "$rb_members" ] || rb_link_owner=
-        rb_change_member rb_set_link_owner "$1" "${rb_tree_uid:-${rb_link_owner:+0}}"
-    elif [ -d "$1" ]; then
+        members_before=$rb_members
+        rb_change_member rb_ensure_link "$target" "$rb_link_text" replace "$rb_link_owner"
+        [ "$members_before" != "$rb_members" ] || rb_link_owner=
+        rb_change_member rb_set_link_owner "$target" "${rb_tree_uid:-${rb_link_owner:+0}}"
+    elif [ -d "$source" ]; then
         rb_mode=
-        [ -d "$2" ] || rb_mode=$(stat -c %a -- "$1")
-        rb_change_member rb_ensure_directory "$2" "$rb_mode" "$rb_tree_uid" "$rb_tree_gid" update
+        [ -d "$target" ] || rb_mode=$(stat -c %a -- "$source")
+        rb_change_member rb_ensure_directory "$target" "$rb_mode" "$rb_tree_uid" "$rb_tree_gid" update
     else
         rb_mode=preserve
-        if [ -f "$1" ] && [ -f "$2" ] && [ ! -L "$2" ] && [ "$(sha256sum <"$1")" = "$(sha256sum <"$2")" ]; then rb_mode=; fi
-        rb_change_member rb_copy_host_file "$2" "$rb_mode" "$rb_tree_uid" "$rb_tree_gid" '' "$1"
+        if [ -f "$source" ] && [ -f "$target" ] && [ ! -L "$target" ] && [ "$(sha256sum <"$source")" = "$(sha256sum <"$target")" ]; then rb_mode=; fi
+        rb_change_member rb_copy_host_file "$target" "$rb_mode" "$rb_tree_uid" "$rb_tree_gid" '' "$source"
     fi
 }

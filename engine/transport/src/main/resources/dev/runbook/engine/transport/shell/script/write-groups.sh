@@ -38,11 +38,12 @@ rb_run_writes() { # first last
 
 # Tries a group that starts at rb_next_write. Advances that index, and sets rb_next_group to the index of the next try.
 rb_run_write_group() { # last
+    local last="$1"
     rb_number=-
     rb_text=$(
         set -eu
         exec 2>/dev/null 4>/dev/null
-        rb_commit_write_group "$1"
+        rb_commit_write_group "$last"
     )
     # shellcheck disable=SC2086 # split into fields on purpose
     set -- $rb_text

@@ -20,7 +20,7 @@ rb_list_etcd_archive() { # directory timer-file seconds-for-checks
 # Tests the checksums of the files that have changed since the archiver tested them, newest first. Prints "damaged PATH",
 # or "unchecked PATH" if time runs out or the host lacks the program.
 rb_check_etcd_archive() { # deadline
-    seconds=1
+    local deadline="$1" seconds=1 file tester verdict
     {
         sed 's/^/known /' checked 2>/dev/null || :
         find . -mindepth 2 -maxdepth 2 -type f \( -name '*.zst' -o -name '*.gz' \) ! -name 'damaged-*' \
@@ -29,7 +29,7 @@ rb_check_etcd_archive() { # deadline
         while read -r file; do
             case $file in *.zst) tester=zstd ;; *) tester=gzip ;; esac
             verdict=124
-            [ "$seconds" -le 0 ] || seconds=$(($1 - $(date +%s)))
+            [ "$seconds" -le 0 ] || seconds=$((deadline - $(date +%s)))
             if [ "$seconds" -gt 0 ]; then
                 verdict=0
                 timeout "$seconds" nice "$tester" -q -t 2>/dev/null <"$file" || verdict=$?

@@ -1,7 +1,7 @@
 # Probes of containers.
 # A probe returns 0 if its condition is met, and otherwise prints the actual state.
 
-rb_is_container_running() {
+rb_is_container_running() { # name
     rb_find_containers "$1" || return 1
     [ -n "$rb_ids" ] || {
         printf '%s' "the container is not running"
@@ -30,7 +30,7 @@ rb_print_log_diagnosis() { # name
     rb_print_last_log_line "$1"
 }
 
-rb_is_container_stopped() {
+rb_is_container_stopped() { # name
     rb_find_containers "$1" || return 1
     [ -z "$rb_ids" ] || {
         printf '%s' "container $rb_ids is still running. If the kubelet does not stop it, run $(rb_print_stop_commands "$1"), and then runbook resume"

@@ -21,7 +21,7 @@ rb_detect_runtime() {
 }
 
 # By default, crictl waits 2 s for the runtime to respond, which is too short on a busy node.
-rb_run_crictl() {
+rb_run_crictl() { # argument...
     timeout 15 crictl --timeout 20s "$@"
 }
 

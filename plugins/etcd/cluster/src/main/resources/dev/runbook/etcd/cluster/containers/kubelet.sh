@@ -1,6 +1,5 @@
 # Checks the settings that the running kubelet has not loaded. See KubeletSettingsQuery.java. Changes nothing.
 
-# shellcheck disable=SC3043 # every supported shell has local
 rb_check_kubelet_settings() { # unit files flag...
     local unit="$1" files="$2"
     shift 2
@@ -15,7 +14,6 @@ rb_check_kubelet_settings() { # unit files flag...
 
 # Succeeds if the binary or a file with settings is newer than the process. Uses the time of the last status change,
 # because a copy or a move can keep an old modification time.
-# shellcheck disable=SC3043
 rb_has_kubelet_changed() { # files
     local files="$1" ticks uptime started file changed
     ticks=$(sed 's/.*) //' "/proc/$rb_need_pid/stat" | cut -d ' ' -f 20)
@@ -40,7 +38,6 @@ rb_has_kubelet_changed() { # files
 # it cannot create its lock file. That is before it opens a port or contacts the runtime or an API server (Kubernetes:
 # cmd/kubelet/app/server.go, run). It runs as nobody, with only the right to read every file, so it could not reach the
 # runtime's socket or change a file even if it went on. If setpriv cannot do that, there is no verdict.
-# shellcheck disable=SC3043
 rb_print_kubelet_error() { # binary flag...
     local binary="$1" error='(failed to (load|merge|validate|set feature)|initialize logging:|panic: unrecognized)'
     shift

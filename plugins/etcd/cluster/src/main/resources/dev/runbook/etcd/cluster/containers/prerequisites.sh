@@ -51,7 +51,6 @@ rb_check_missing_path() { # kind path
 
 # Succeeds if a service can read the path. The kernel performs the check, so that groups, ACLs and all parent directories
 # are taken into account. The groups are those that systemd would give the unit (systemd.exec(5)).
-# shellcheck disable=SC3043 # local is in dash, bash and busybox
 rb_can_read() { # user[:unit] path [operator of test]
     local user="${1%%:*}" path="$2" operator="${3:--r}" settings='' line group='' extra='' is_dynamic=no uid gid groups
     [ "$rb_uid" = 0 ] || return 0

@@ -2,7 +2,7 @@
 
 # Prints curl's output and a last line with its exit status, in base64. The status is a word if curl was not started.
 # The response may contain a data key, so it passes only through pipes.
-# shellcheck disable=SC3043,SC2154 # every supported shell has local, and the engine sets rb_uid
+# shellcheck disable=SC2154 # the engine sets rb_uid
 rb_call_kms_plugin() { # socket seconds method request-in-base64
     local socket="$1" seconds="$2" method="$3" request="$4" option=--unix-socket status
     case $socket in

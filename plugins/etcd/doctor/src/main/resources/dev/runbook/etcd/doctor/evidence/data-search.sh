@@ -3,7 +3,6 @@
 # Prints "root PATH" before each directory is searched, "found PATH" for each database, and "done"
 # if the time was sufficient. The places near the data directory come first, and then all local disks.
 # The first line is "created TIME", with the birth time of the member's own data, or 0 if that time is unknown.
-# shellcheck disable=SC3043 # local is in dash, bash and busybox
 doctor_search_data() { # data-directory seconds depth
     local owner
     owner=$(stat -L -c %u -- "$1" 2>/dev/null) || owner=0

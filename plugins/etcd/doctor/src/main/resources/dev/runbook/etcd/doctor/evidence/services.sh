@@ -19,8 +19,7 @@ doctor_sample_processes() { # snap-directory-or-empty wal-directory (component u
 }
 
 # Like doctor_sample_processes, but omits the health checks that only wait for a timeout while etcd has no leader.
-# shellcheck disable=SC3043 # every supported shell has local
-doctor_sample_processes_without_leader() {
+doctor_sample_processes_without_leader() { # argument-of-doctor_sample_processes...
     local doctor_lacks_leader=yes
     doctor_sample_processes "$@"
 }

@@ -15,7 +15,6 @@ rb_owns_temporary_directory() { # directory
     [ "$rb_recorded_directory" = "$1" ] && [ -d "$1" ] && rb_is_private "$1"
 }
 
-# shellcheck disable=SC3043 # local is in dash, bash and busybox
 rb_require_free_resources() { # directory disk-bytes memory-bytes advice
     local directory="$1" disk=$(($2 / 1048576)) memory=$(($3 / 1048576)) advice="$4" free key
     free=$(($(stat -f -c '%a * %S / 1048576' -- "$directory")))
@@ -109,7 +108,6 @@ rb_complete_snapshot() { # path
 }
 
 # Renames the database in PATH.part to PATH for a later run, and writes its SHA-256 and size to PATH.sha256.
-# shellcheck disable=SC3043 # local is in dash, bash and busybox
 rb_keep_database() { # path
     local flush
     command sync "$1.part" &
@@ -123,7 +121,6 @@ rb_keep_database() { # path
 }
 
 # grep also finds the values in old revisions and free pages, so a miss is certain. With -z, no line is longer than a value.
-# shellcheck disable=SC3043 # local is in dash, bash and busybox
 rb_require_unencrypted_data() { # directory name
     local status=0
     LC_ALL=C grep -rqzF k8s:enc: -- "$1/$2/member" || status=$?
@@ -147,7 +144,6 @@ rb_disable_temporary_authentication() { # directory path offset
 }
 
 # Runs a command in a transient unit, which has its own resource limits and disappears when its process exits.
-# shellcheck disable=SC3043 # local is in dash, bash and busybox
 rb_start_temporary_unit() { # directory name memory-bytes seconds command...
     local directory="$1" name="$2" memory="$3" lifetime="$4"
     shift 4

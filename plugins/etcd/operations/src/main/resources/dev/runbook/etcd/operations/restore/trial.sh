@@ -2,7 +2,6 @@
 # include decrypted Secrets. Only statuses and error messages are printed.
 
 # Prints the free disk space and the available memory in MiB, followed by the tools that a trial lacks.
-# shellcheck disable=SC3043 # local is in dash, bash and busybox
 rb_print_trial_resources() { # parent-directory
     local key available tool
     while read -r key available _; do [ "$key" != MemAvailable: ] || break; done </proc/meminfo
@@ -11,7 +10,6 @@ rb_print_trial_resources() { # parent-directory
 }
 
 # Runs the function of another action. A failure is recorded instead of reported, and skips the rest of the trial.
-# shellcheck disable=SC3043 # local is in dash, bash and busybox
 rb_attempt_for_trial() { # directory description function argument...
     local directory="$1" description="$2" output status line previous='' reason=''
     shift 2
@@ -47,7 +45,6 @@ rb_attempt_for_trial() { # directory description function argument...
 }
 
 # Fails if the host lacks the resources for a trial. Given URLs, also fails unless one of those API servers answers a read.
-# shellcheck disable=SC3043 # local is in dash, bash and busybox
 rb_check_trial_host() { # directory disk-bytes memory-bytes certificate key url...
     local directory="$1" certificate="$4" key="$5" url
     rb_require_free_resources "$directory" "$2" "$3" ''
@@ -61,7 +58,6 @@ rb_check_trial_host() { # directory disk-bytes memory-bytes certificate key url.
 }
 
 # Sets rb_trial_pid to a process in the network namespace of the trial API server. Fails if there is none.
-# shellcheck disable=SC3043 # local is in dash, bash and busybox
 rb_find_trial_process() { # directory
     local own other
     own=$(readlink /proc/self/ns/net)
@@ -72,7 +68,6 @@ rb_find_trial_process() { # directory
     return 1
 }
 
-# shellcheck disable=SC3043 # local is in dash, bash and busybox
 rb_start_trial_api_server() { # directory memory-bytes seconds isolation command...
     local directory="$1" memory="$2" lifetime="$3" isolation="$4" token deadline server pid
     shift 4
@@ -118,7 +113,6 @@ rb_print_trial_errors() { # directory
 
 # Runs curl in the namespace of rb_trial_pid. The certificate is self-signed, and nothing else listens there.
 # With curl's own user agent, the API server would indent its responses.
-# shellcheck disable=SC3043 # local is in dash, bash and busybox
 rb_run_trial_curl() { # directory argument...
     local directory="$1"
     shift
@@ -134,7 +128,6 @@ rb_get_from_trial() { # directory url accept
 }
 
 # Lists one page of objects. Prints "error MESSAGE", "next TOKEN" or "end", and then the status.
-# shellcheck disable=SC3043 # local is in dash, bash and busybox
 rb_list_from_trial() { # directory url
     local ends
     rb_find_trial_process "$1" || return 0
@@ -151,7 +144,6 @@ rb_list_from_trial() { # directory url
 }
 
 # Reads objects through one connection, and prints the status of each.
-# shellcheck disable=SC3043 # local is in dash, bash and busybox
 rb_get_each_from_trial() { # directory url...
     local directory="$1"
     shift
