@@ -1,12 +1,14 @@
 # shellcheck shell=sh disable=SC2154 # the engine sets rb_run
+# Globals: haproxy_reply haproxy_state
 
-haproxy_set_state() { # socket server state record
-    haproxy_read_state "$1" "$2" || rb_refuse "cannot read the state of $2: $haproxy_reply"
-    [ "$haproxy_state" != "$3" ] || rb_exit_already_done
+haproxy_set_state() {
+    local socket="$1" server="$2" state="$3" record="$4"
+    haproxy_read_state "$socket" "$server" || rb_refuse "cannot read the state of $server: $haproxy_reply"
+    [ "$haproxy_state" != "$state" ] || rb_exit_already_done
     # A repeated attempt keeps the first record.
-    [ -s "$rb_run/haproxy-$4" ] || printf '%s\n' "$haproxy_state" >"$rb_run/haproxy-$4"
-    sync -- "$rb_run/haproxy-$4" "$rb_run"
-    haproxy_write_state "$1" "$2" "$3"
+    [ -s "$rb_run/haproxy-$record" ] || printf '%s\n' "$haproxy_state" >"$rb_run/haproxy-$record"
+    sync -- "$rb_run/haproxy-$record" "$rb_run"
+    haproxy_write_state "$socket" "$server" "$state"
 }
 
 haproxy_restore_state() { # socket server record
@@ -17,19 +19,21 @@ haproxy_restore_state() { # socket server record
 
 # HAProxy reports errors only in the text of its reply, so the state is read back.
 haproxy_write_state() { # socket server state
-    haproxy_error=$(haproxy_send "$1" "set server $2 state $3") || :
+    local error
+    error=$(haproxy_send "$1" "set server $2 state $3") || :
     if ! haproxy_read_state "$1" "$2" || [ "$haproxy_state" != "$3" ]; then
-        rb_fail "cannot set $2 to $3: $haproxy_error"
+        rb_fail "cannot set $2 to $3: $error"
     fi
 }
 
 # Sets haproxy_state, or fails with the reason in haproxy_reply. In the field srv_admin_state, 0x01 is forced
 # maintenance and 0x08 is forced drain (HAProxy Management Guide, "show servers state").
-haproxy_read_state() { # socket server
-    haproxy_reply=$(haproxy_send "$1" "show servers state ${2%/*}") || return 1
-    while read -r _ haproxy_backend _ haproxy_name _ _ haproxy_flags _; do
-        [ "$haproxy_backend/$haproxy_name" = "$2" ] || continue
-        case $((haproxy_flags & 9)) in
+haproxy_read_state() {
+    local socket="$1" server="$2" backend name flags
+    haproxy_reply=$(haproxy_send "$socket" "show servers state ${server%/*}") || return 1
+    while read -r _ backend _ name _ _ flags _; do
+        [ "$backend/$name" = "$server" ] || continue
+        case $((flags & 9)) in
             0) haproxy_state=ready ;;
             8) haproxy_state=drain ;;
             *) haproxy_state=maint ;;

@@ -1,10 +1,13 @@
 # shellcheck shell=sh disable=SC2154 # variables are shared with the engine and the other files of this script
 # Manages local users and groups. The undo restores the lines of the account files, because the opposite command would
 # lose the password, its age and the subordinate IDs.
+# Globals: rb_path system_differences system_entry system_lock system_tries system_user_comment system_user_gid system_user_home
+#   system_user_shell system_user_uid
 
 system_print_account_scope() {
-    for system_item in passwd shadow group gshadow subuid subgid; do
-        printf 'content 0 %s\n' "/etc/$system_item" "/etc/$system_item-"
+    local item
+    for item in passwd shadow group gshadow subuid subgid; do
+        printf 'content 0 %s\n' "/etc/$item" "/etc/$item-"
     done
 }
 
@@ -15,8 +18,9 @@ system_list_process_owners() {
 }
 
 system_require_no_process() { # user uid
-    system_pid=$(system_list_process_owners | awk -v uid="$2" '$1 == uid && !found++ { print $2 }')
-    [ -z "$system_pid" ] || rb_refuse "cannot remove the user $1, because process $system_pid runs with its UID $2. Stop that process first"
+    local pid
+    pid=$(system_list_process_owners | awk -v uid="$2" '$1 == uid && !found++ { print $2 }')
+    [ -z "$pid" ] || rb_refuse "cannot remove the user $1, because process $pid runs with its UID $2. Stop that process first"
 }
 
 # Prints "name uid" for the users that the program created. A UID that was in use before the account existed, for
@@ -32,17 +36,19 @@ system_list_new_users() { # snapshot
 # An account must not get its ID back if the ID or the name belongs to somebody else by now, because the two accounts
 # would then share their files or groups.
 system_require_free_old_ids() { # snapshot
+    local file name id other_name other_id
     system_list_taken_ids "$1" >"$1/taken"
-    read -r system_file system_name system_id system_other_name system_other_id <"$1/taken" || return 0
-    rb_fail "cannot restore $system_name with the ID $system_id, because $system_file now has $system_other_name with the ID" \
-        "$system_other_id. Change or remove the newer entry, and then continue the rollback"
+    read -r file name id other_name other_id <"$1/taken" || return 0
+    rb_fail "cannot restore $name with the ID $id, because $file now has $other_name with the ID" \
+        "$other_id. Change or remove the newer entry, and then continue the rollback"
 }
 
 # Prints "file name id other-name other-id" for each entry that is in the way of an earlier entry.
-system_list_taken_ids() { # snapshot
-    for system_item in passwd group subuid subgid; do
-        if [ ! -f "$1/old/etc/$system_item" ] || [ ! -f "$1/new/etc/$system_item" ]; then continue; fi
-        awk -F : -v file="$system_item" '
+system_list_taken_ids() {
+    local snapshot="$1" item
+    for item in passwd group subuid subgid; do
+        if [ ! -f "$snapshot/old/etc/$item" ] || [ ! -f "$snapshot/new/etc/$item" ]; then continue; fi
+        awk -F : -v file="$item" '
             { id = file ~ /^sub/ ? $2 : $3 }
             FILENAME == ARGV[1] { old[$1, id]; names[++count] = $1; ids[count] = id; next }
             FILENAME == ARGV[2] { new[$1, id]; remained[$1]; next }
@@ -52,16 +58,16 @@ system_list_taken_ids() { # snapshot
                     if (ids[i] != id && (names[i] != $1 || ($1 in remained) || file ~ /^sub/)) continue
                     print "/etc/" file, names[i], ids[i], $1, id
                 }
-            }' "$1/old/etc/$system_item" "$1/new/etc/$system_item" "/etc/$system_item"
+            }' "$snapshot/old/etc/$item" "$snapshot/new/etc/$item" "/etc/$item"
     done
 }
 
 # Brings removed accounts back before their package, whose scripts would otherwise create them with other IDs. A snapshot
 # that has also added an account must wait, because the installed packages may still need that account.
 system_restore_removed_accounts() {
-    local snapshot
-    for system_number in $(system_list_snapshots); do
-        snapshot=$system_record/$system_number
+    local snapshot number
+    for number in $(system_list_snapshots); do
+        snapshot=$system_record/$number
         if [ -e "$snapshot/reverted" ] || [ "$(system_compare_account_names "$snapshot")" != removed ]; then continue; fi
         system_require_free_old_ids "$snapshot"
         system_restore_account_files "$snapshot"
@@ -70,44 +76,47 @@ system_restore_removed_accounts() {
 
 # Prints a line "added" if the snapshot has new users or groups, and a line "removed" if it has lost some.
 system_compare_account_names() { # snapshot
-    for system_item in passwd group; do
-        if [ ! -f "$1/old/etc/$system_item" ] || [ ! -f "$1/new/etc/$system_item" ]; then continue; fi
+    local item
+    for item in passwd group; do
+        if [ ! -f "$1/old/etc/$item" ] || [ ! -f "$1/new/etc/$item" ]; then continue; fi
         awk -F : 'FILENAME == ARGV[1] { old[$1]; next } { new[$1] } !($1 in old) { print "added" }
-            END { for (name in old) if (!(name in new)) print "removed" }' "$1/old/etc/$system_item" "$1/new/etc/$system_item"
+            END { for (name in old) if (!(name in new)) print "removed" }' "$1/old/etc/$item" "$1/new/etc/$item"
     done | sort -u
 }
 
 # The users come first, because the groups depend on them.
 system_restore_account_files() { # snapshot
-    for system_item in passwd shadow group gshadow subuid subgid; do
-        if [ -f "$1/old/etc/$system_item" ] && [ -f "$1/new/etc/$system_item" ]; then
-            system_restore_account_file "$1" "/etc/$system_item"
+    local item
+    for item in passwd shadow group gshadow subuid subgid; do
+        if [ -f "$1/old/etc/$item" ] && [ -f "$1/new/etc/$item" ]; then
+            system_restore_account_file "$1" "/etc/$item"
         fi
     done
 }
 
 # Reverts the recorded change of an account file, and keeps what others have changed since, such as a password.
-system_restore_account_file() ( # snapshot path
+system_restore_account_file() (
+    local snapshot="$1" path="$2"
     # The tools of the shadow suite use this lock file, and break the lock if its process has ended.
     system_tries=15
     # On a full disk, an empty lock file would remain, and those tools never break a lock without a process ID.
-    system_lock=$2.$$
+    system_lock=$path.$$
     trap 'rm -f -- "$system_lock"' EXIT
     printf '%s' $$ >"$system_lock" || rb_fail "cannot write $system_lock. Is its file system full?"
-    until ln -T -- "$system_lock" "$2.lock" 2>/dev/null; do
-        [ $((system_tries -= 1)) != 0 ] || rb_fail "cannot create the lock file $2.lock"
+    until ln -T -- "$system_lock" "$path.lock" 2>/dev/null; do
+        [ $((system_tries -= 1)) != 0 ] || rb_fail "cannot create the lock file $path.lock"
         sleep 1
-        [ -d "/proc/$(tr -dc 0-9 <"$2.lock")/fd" ] || rm -f -- "$2.lock"
+        [ -d "/proc/$(tr -dc 0-9 <"$path.lock")/fd" ] || rm -f -- "$path.lock"
     done
-    system_lock=$2.lock
-    rm -- "$2.$$"
-    rb_enter_recorded_parent "$2"
+    system_lock=$path.lock
+    rm -- "$path.$$"
+    rb_enter_recorded_parent "$path"
     # An entry that the step created must go, even if somebody has edited it since.
     if awk -F : 'FILENAME == ARGV[1] { old[$1]; next } FILENAME == ARGV[2] { lines[$0]; if (!($1 in old)) created[$1]; next }
-        ($1 in created) && !($0 in lines) { edited = 1 } END { exit !edited }' "$1/old$2" "$1/new$2" "$2"; then system_retain_copy; fi
-    system_edit_toward "$1/old$2" system_merge_account_file "$1" "$2"
+        ($1 in created) && !($0 in lines) { edited = 1 } END { exit !edited }' "$snapshot/old$path" "$snapshot/new$path" "$path"; then system_retain_copy; fi
+    system_edit_toward "$snapshot/old$path" system_merge_account_file "$snapshot" "$path"
     # nscd fails if its daemon is not running, and then there is no cache.
-    case $2 in /etc/passwd | /etc/group) nscd -i "${2##*/}" >/dev/null 2>&1 || : ;; esac
+    case $path in /etc/passwd | /etc/group) nscd -i "${path##*/}" >/dev/null 2>&1 || : ;; esac
 )
 
 # Prints the groups that the step created, and that are now the primary group of a user.
@@ -118,11 +127,11 @@ system_list_adopted_groups() { # snapshot
 }
 
 system_merge_account_file() { # snapshot path; reads the current file
-    system_adopted=
-    case $2 in /etc/group | /etc/gshadow) system_adopted=$(system_list_adopted_groups "$1" | paste -s -d ,) ;; esac
-    [ -z "$system_adopted" ] || system_note "The group $system_adopted stays, because it has become the primary group of a user."
-    system_removed=$(awk -F : 'FILENAME == ARGV[1] { exists[$1]; next } !($1 in exists) { print $1 }' /etc/passwd "$1/old/etc/passwd" | paste -s -d ,)
-    ADOPTED=$system_adopted REMOVED=$system_removed NOTES=$system_record/notes awk -F : -v OFS=: -v file="$2" -v kind="$system_kind" '
+    local snapshot="$1" path="$2" adopted='' removed
+    case $path in /etc/group | /etc/gshadow) adopted=$(system_list_adopted_groups "$snapshot" | paste -s -d ,) ;; esac
+    [ -z "$adopted" ] || system_note "The group $adopted stays, because it has become the primary group of a user."
+    removed=$(awk -F : 'FILENAME == ARGV[1] { exists[$1]; next } !($1 in exists) { print $1 }' /etc/passwd "$snapshot/old/etc/passwd" | paste -s -d ,)
+    ADOPTED=$adopted REMOVED=$removed NOTES=$system_record/notes awk -F : -v OFS=: -v file="$path" -v kind="$system_kind" '
         function has(list, member) { return index("," list ",", "," member ",") }
         function revert_members(was, became, is,    all, count, i, result) {
             count = split(was "," is, all, ",")
@@ -161,37 +170,40 @@ system_merge_account_file() { # snapshot path; reads the current file
             print_removed_after("")
             for (line = 1; line <= lines; line++) { print current[order[line]]; print_removed_after(order[line]) }
             for (key in old) print_removed_after(key)
-        }' "$1/old$2" "$1/new$2" -
+        }' "$snapshot/old$path" "$snapshot/new$path" -
 }
 
 system_require_free_id() { # passwd|group id
-    system_item=$(getent "$1" "$2") || return 0
-    rb_refuse "the ID $2 already belongs to ${system_item%%:*}. Choose another ID"
+    local item
+    item=$(getent "$1" "$2") || return 0
+    rb_refuse "the ID $2 already belongs to ${item%%:*}. Choose another ID"
 }
 
 system_group_plan() {
+    local gid item
     if ! system_entry=$(getent group "$system_opt_name"); then
         [ "$system_opt_state" = present ] || return 0
         [ -z "${system_opt_gid-}" ] || system_require_free_id group "$system_opt_gid"
         echo "create the group${system_opt_gid+ with GID $system_opt_gid}"
         return
     fi
-    system_gid=$(printf '%s\n' "$system_entry" | cut -d : -f 3)
+    gid=$(printf '%s\n' "$system_entry" | cut -d : -f 3)
     if [ "$system_opt_state" = absent ]; then
-        system_item=$(awk -F : -v gid="$system_gid" '$4 == gid { print $1; exit }' /etc/passwd)
-        [ -z "$system_item" ] || rb_refuse "$system_opt_name is the primary group of $system_item. Change or remove that user first"
-        echo "remove the group with GID $system_gid"
-    elif [ "${system_opt_gid-$system_gid}" != "$system_gid" ]; then
+        item=$(awk -F : -v gid="$gid" '$4 == gid { print $1; exit }' /etc/passwd)
+        [ -z "$item" ] || rb_refuse "$system_opt_name is the primary group of $item. Change or remove that user first"
+        echo "remove the group with GID $gid"
+    elif [ "${system_opt_gid-$gid}" != "$gid" ]; then
         system_require_free_id group "$system_opt_gid"
-        echo "gid: $system_gid -> $system_opt_gid"
+        echo "gid: $gid -> $system_opt_gid"
     fi
 }
 
 system_group_apply() {
-    system_differences=$(system_group_plan)
-    system_exit_if_unchanged "$system_differences"
+    local differences
+    differences=$(system_group_plan)
+    system_exit_if_unchanged "$differences"
     system_begin_snapshot "$(system_print_account_scope)"
-    case $system_differences in
+    case $differences in
         create*) system_run groupadd ${system_opt_gid+-g "$system_opt_gid"} ${system_opt_system+-r} -- "$system_opt_name" ;;
         remove*) system_run groupdel -- "$system_opt_name" ;;
         gid*) system_run groupmod -g "$system_opt_gid" -- "$system_opt_name" ;;
@@ -211,8 +223,9 @@ END
 }
 
 system_print_group_field() { # group field
-    system_entry=$(getent group "$1") || rb_refuse "the group $1 does not exist. Create it in an earlier \`group\` step"
-    printf '%s\n' "$system_entry" | cut -d : -f "$2"
+    local entry
+    entry=$(getent group "$1") || rb_refuse "the group $1 does not exist. Create it in an earlier \`group\` step"
+    printf '%s\n' "$entry" | cut -d : -f "$2"
 }
 
 system_print_difference() { # option current wanted
@@ -225,15 +238,16 @@ system_print_sorted_list() { # item...
 
 # shellcheck disable=SC2086 # group names contain no spaces
 system_user_plan() {
+    local gid groups item current
     if [ "$system_opt_state" = absent ]; then
         system_read_user || return 0
         system_require_no_process "$system_opt_name" "$system_user_uid"
         echo "remove the user with UID $system_user_uid, and keep its files"
         return
     fi
-    system_gid='' system_groups=''
-    [ -z "${system_opt_group-}" ] || system_gid=$(system_print_group_field "$system_opt_group" 3)
-    for system_item in ${system_opt_groups-}; do system_groups="$system_groups $(system_print_group_field "$system_item" 1)"; done
+    gid='' groups=''
+    [ -z "${system_opt_group-}" ] || gid=$(system_print_group_field "$system_opt_group" 3)
+    for item in ${system_opt_groups-}; do groups="$groups $(system_print_group_field "$item" 1)"; done
     if ! system_read_user; then
         [ -z "${system_opt_uid-}" ] || system_require_free_id passwd "$system_opt_uid"
         echo "create the user${system_opt_uid+ with UID $system_opt_uid}"
@@ -241,19 +255,19 @@ system_user_plan() {
     fi
     [ "${system_opt_uid-$system_user_uid}" = "$system_user_uid" ] || system_require_free_id passwd "$system_opt_uid"
     system_print_difference uid "$system_user_uid" "${system_opt_uid-$system_user_uid}"
-    system_print_difference group "$system_user_gid" "${system_gid:-$system_user_gid}"
+    system_print_difference group "$system_user_gid" "${gid:-$system_user_gid}"
     system_print_difference comment "$system_user_comment" "${system_opt_comment-$system_user_comment}"
     system_print_difference home "$system_user_home" "${system_opt_home-$system_user_home}"
     system_print_difference shell "$system_user_shell" "${system_opt_shell-$system_user_shell}"
     if [ -n "${system_opt_groups+set}" ]; then
-        system_current=$(awk -F : -v user="$system_opt_name" 'index("," $4 ",", "," user ",") { print $1 }' /etc/group)
-        system_print_difference groups "$(system_print_sorted_list $system_current)" \
-            "$(system_print_sorted_list $system_groups ${system_opt_append+$system_current})"
+        current=$(awk -F : -v user="$system_opt_name" 'index("," $4 ",", "," user ",") { print $1 }' /etc/group)
+        system_print_difference groups "$(system_print_sorted_list $current)" \
+            "$(system_print_sorted_list $groups ${system_opt_append+$current})"
         if [ "$system_opt_name" = "${SUDO_USER:-}" ] && [ -z "${system_opt_append+set}" ]; then
-            for system_item in $system_current; do
-                case "$system_groups " in
-                    *" $system_item "*) ;;
-                    *) system_warn "$system_opt_name is the user of this connection, and leaves the group $system_item, which a new login or sudo may need" ;;
+            for item in $current; do
+                case "$groups " in
+                    *" $item "*) ;;
+                    *) system_warn "$system_opt_name is the user of this connection, and leaves the group $item, which a new login or sudo may need" ;;
                 esac
             done
         fi
@@ -313,33 +327,35 @@ system_update_shadow_entry() {
 }
 
 system_print_user_scope() { # home
+    local root
     system_print_account_scope
-    system_root=$(realpath -m -- "$1")
-    until [ -e "${system_root%/*}/" ]; do system_root=${system_root%/*}; done
-    [ "$system_root" = / ] || printf '%s\n' "names 0 $system_root"
+    root=$(realpath -m -- "$1")
+    until [ -e "${root%/*}/" ]; do root=${root%/*}; done
+    [ "$root" = / ] || printf '%s\n' "names 0 $root"
     printf '%s\n' "names 0 /var/mail/$system_opt_name"
     # usermod also gives the new IDs to the files in the home directory.
-    case $system_differences in uid:* | group:*) printf '%s\n' "attributes 1000 $system_root" ;; esac
+    case $system_differences in uid:* | group:*) printf '%s\n' "attributes 1000 $root" ;; esac
     system_print_data_scope "$system_opt_name"
 }
 
 system_user_apply() {
+    local home physical_home
     case ${system_opt_password-x} in '' | *[:[:space:]]*) rb_refuse "\`password\` must be a hash, as \`openssl passwd -6\` prints it" ;; esac
     system_differences=$(system_user_plan)
     system_exit_if_unchanged "$system_differences"
     system_read_user || system_user_home=$(useradd -D | sed -n 's/^HOME=//p')/$system_opt_name
-    system_home=${system_opt_home-$system_user_home}
+    home=${system_opt_home-$system_user_home}
     # useradd and usermod follow links to the home directory and the mail spool, and change their owner.
-    system_physical_home=$system_home
+    physical_home=$home
     case $system_differences in *create* | uid:* | group:*)
         rb_enter_target "/var/mail/$system_opt_name" || :
-        if [ "$system_home" != / ]; then
-            rb_enter_target "$system_home" || :
-            system_physical_home=$(realpath -m -s -- "$rb_path$rb_unwalked")
+        if [ "$home" != / ]; then
+            rb_enter_target "$home" || :
+            physical_home=$(realpath -m -s -- "$rb_path$rb_unwalked")
         fi
         ;;
     esac
-    system_begin_snapshot "$(system_print_user_scope "$system_physical_home")"
+    system_begin_snapshot "$(system_print_user_scope "$physical_home")"
     if [ "$system_opt_state" = absent ]; then
         [ -z "$system_differences" ] || system_run userdel -- "$system_opt_name"
         return
@@ -356,7 +372,7 @@ system_user_apply() {
         # useradd fails if the group that it would create exists.
         if getent group "$system_opt_name" >/dev/null; then set -- "$@" -N; fi
         # useradd creates the directory and then changes its owner by name, which is safe only in a protected directory.
-        if [ -n "${system_opt_create_home-}" ] && rb_enter_recorded_parent "$system_home" && system_is_protected; then
+        if [ -n "${system_opt_create_home-}" ] && rb_enter_recorded_parent "$home" && system_is_protected; then
             set -- "$@" -m
         else
             set -- "$@" -M
@@ -364,31 +380,31 @@ system_user_apply() {
         : >"$system_record/new-user"
         system_run useradd "$@" ${system_opt_system+-r} -- "$system_opt_name"
     fi
-    [ -z "${system_opt_create_home-}" ] || [ -e "$system_home" ] || system_create_home "$system_physical_home"
+    [ -z "${system_opt_create_home-}" ] || [ -e "$home" ] || system_create_home "$physical_home"
     system_update_shadow_entry
 }
 
 system_create_home() ( # physical-path
-    system_mode=$(awk '$1 == "HOME_MODE" { print $2 }' /etc/login.defs)
-    system_mask=$(awk '$1 == "UMASK" { print $2 }' /etc/login.defs)
-    system_skeleton=$(useradd -D | sed -n 's/^SKEL=//p')
-    system_path=$1 system_missing=''
-    until rb_enter_recorded_parent "$system_path"; do
-        [ $? = 1 ] || rb_fail "cannot create $1, because $rb_parent is not a directory"
-        system_missing=${system_path##*/}/$system_missing system_path=${system_path%/*}
+    local path="$1" physical_path="$1" missing='' mode mask skeleton
+    mode=$(awk '$1 == "HOME_MODE" { print $2 }' /etc/login.defs)
+    mask=$(awk '$1 == "UMASK" { print $2 }' /etc/login.defs)
+    skeleton=$(useradd -D | sed -n 's/^SKEL=//p')
+    until rb_enter_recorded_parent "$path"; do
+        [ $? = 1 ] || rb_fail "cannot create $physical_path, because $rb_parent is not a directory"
+        missing=${path##*/}/$missing path=${path%/*}
     done
     system_enter_new_directory "$rb_leaf"
-    while [ -n "$system_missing" ]; do
+    while [ -n "$missing" ]; do
         chmod 755 .
-        system_enter_new_directory "./${system_missing%%/*}"
-        system_missing=${system_missing#*/}
+        system_enter_new_directory "./${missing%%/*}"
+        missing=${missing#*/}
     done
     # Nobody else can enter the directory until its mode is set.
-    [ ! -d "$system_skeleton" ] || find "$system_skeleton/" -mindepth 1 -maxdepth 1 -exec cp -R -P --preserve=mode -t . -- {} +
+    [ ! -d "$skeleton" ] || find "$skeleton/" -mindepth 1 -maxdepth 1 -exec cp -R -P --preserve=mode -t . -- {} +
     rb_path=$PWD
     rb_label_staged_tree .
     chown -R -h -- "$system_opt_name:" .
-    chmod -- "${system_mode:-$(printf %o $((0777 & ~0${system_mask:-22})))}" .
+    chmod -- "${mode:-$(printf %o $((0777 & ~0${mask:-22})))}" .
 )
 
 system_user_undo() {

@@ -1,5 +1,6 @@
 # shellcheck shell=sh disable=SC2154 # variables are shared with the engine and the other files of this script
 # Adds and removes the keys that apt trusts. Debian 13 has no apt-key, so these functions use gpg on a temporary keyring.
+# Globals: rb_umask system_key system_keys system_scratch
 
 system_gpg() { # argument...
     gpg --homedir "$system_scratch" --batch --quiet --no-options --no-autostart --trust-model always "$@"
@@ -25,20 +26,22 @@ system_key_select() { # id
 
 # Prints "fingerprint keyring" for each installed key.
 system_key_find() { # id
-    system_key_list_keyrings | awk '!seen[$0]++' | while IFS= read -r system_file; do
-        if ! rb_enter_target "$system_file" || [ ! -s "$rb_leaf" ]; then continue; fi
+    local file item
+    system_key_list_keyrings | awk '!seen[$0]++' | while IFS= read -r file; do
+        if ! rb_enter_target "$file" || [ ! -s "$rb_leaf" ]; then continue; fi
         rb_print_entry >"$system_scratch/keyring" || exit 1
-        for system_item in $(system_key_select "$1" <"$system_scratch/keyring"); do printf '%s\n' "$system_item $rb_path"; done
+        for item in $(system_key_select "$1" <"$system_scratch/keyring"); do printf '%s\n' "$item $rb_path"; done
     done
 }
 
 system_key_obtain() {
+    local text
     if [ -n "${system_opt_url-}" ]; then
         system_require_program curl curl
         # shellcheck disable=SC2086 # split into variables on purpose
-        system_text=$(env $system_opt_proxies curl -q --silent --show-error --fail --globoff --location --proto-redir =http,https \
+        text=$(env $system_opt_proxies curl -q --silent --show-error --fail --globoff --location --proto-redir =http,https \
             --max-time 45 --max-filesize 10000000 ${system_opt_insecure:+--insecure} --output "$system_scratch/new" \
-            --url "$system_opt_url" 2>&1) || rb_refuse "the download failed: ${system_text%%
+            --url "$system_opt_url" 2>&1) || rb_refuse "the download failed: ${text%%
 *}. Check the URL and the proxy"
     elif [ -n "${system_opt_file-}" ]; then
         rb_open_source "$system_opt_file"
@@ -53,18 +56,19 @@ system_key_obtain() {
 
 # Prints "fingerprint keyring" for each key to add or to remove.
 system_key_list_changes() {
+    local found
     system_require_program gpg gpg
     if [ -n "$system_opt_id" ]; then
-        system_found=$(system_key_find "$system_opt_id")
-        [ "$system_opt_state" = present ] || printf '%s\n' "$system_found"
-        [ "$system_opt_state/$system_found" = present/ ] || return 0
+        found=$(system_key_find "$system_opt_id")
+        [ "$system_opt_state" = present ] || printf '%s\n' "$found"
+        [ "$system_opt_state/$found" = present/ ] || return 0
     fi
     system_key_obtain
     for system_key in $system_keys; do
-        system_found=$(system_key_find "$system_key")
+        found=$(system_key_find "$system_key")
         if [ "$system_opt_state" = absent ]; then
-            printf '%s\n' "$system_found"
-        elif [ -z "$system_found" ]; then
+            printf '%s\n' "$found"
+        elif [ -z "$found" ]; then
             rb_require_target "$(system_key_list_keyrings | sed -n 1p)"
             printf '%s\n' "$system_key $rb_path"
         fi
@@ -95,20 +99,21 @@ system_key_filter() { # fingerprint keyring
 }
 
 system_key_apply() {
+    local differences file
     system_scratch=$system_record/gpg
     rm -rf -- "$system_scratch"
     mkdir -m 700 -- "$system_scratch"
     system_key_list_changes >"$system_scratch/changes"
-    system_differences=$(sed '/^$/d' "$system_scratch/changes")
-    system_exit_if_unchanged "$system_differences"
-    [ -n "$system_differences" ] || return 0
-    printf '%s\n' "$system_differences" | cut -d ' ' -f 2- >>"$system_record/own"
+    differences=$(sed '/^$/d' "$system_scratch/changes")
+    system_exit_if_unchanged "$differences"
+    [ -n "$differences" ] || return 0
+    printf '%s\n' "$differences" | cut -d ' ' -f 2- >>"$system_record/own"
     system_begin_snapshot "$(sed 's/^/content 0 /' "$system_record/own")"
-    printf '%s\n' "$system_differences" | while read -r system_key system_file; do
+    printf '%s\n' "$differences" | while read -r system_key file; do
         # apt reads a keyring as the user _apt, so a new keyring must be readable whatever the host's umask is.
         # shellcheck disable=SC2034 # system_edit_file reads the variable
         rb_umask=0022
-        system_edit_file "$system_file" system_key_filter "$system_key" "$system_file"
+        system_edit_file "$file" system_key_filter "$system_key" "$file"
         [ -s "$rb_leaf" ] || rm -- "$rb_leaf"
     done
 }

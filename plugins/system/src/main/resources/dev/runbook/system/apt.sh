@@ -1,12 +1,14 @@
 # shellcheck shell=sh disable=SC2154,SC2086,SC2046,SC2016,SC2013 # variables are shared; names contain no spaces; dpkg has ${fields}
 # The operations of packages.sh for apt and dpkg.
+# Globals: system_entry system_file system_item system_lists system_local system_name system_output system_package system_path
+#   system_status system_target
 
 # Calls apt-get through a function or program such as system_run. Without Pattern-Only, apt would take an unknown name
 # with a dot for a regular expression.
 system_apt_get() { # runner argument...
-    system_runner=$1
+    local runner="$1"
     shift
-    "$system_runner" apt-get -q -y -o APT::Cmd::Pattern-Only=true -o APT::Get::AutomaticRemove=false \
+    "$runner" apt-get -q -y -o APT::Cmd::Pattern-Only=true -o APT::Get::AutomaticRemove=false \
         -o "DPkg::Lock::Timeout=$((system_opt_timeout / 2))" -o Dpkg::Use-Pty=0 \
         -o Dpkg::Options::=--force-confdef -o Dpkg::Options::=--force-confold \
         ${system_lists:+-o "Dir::State::lists=$system_lists/lists" -o "Dir::Cache::pkgcache=$system_lists/cache" -o Dir::Cache::srcpkgcache=} "$@"
@@ -90,13 +92,14 @@ system_apt_has_old_lists() {
 
 # apt-get does not wait for the lock of the lists, which the daily update holds.
 system_apt_update_lists() {
-    system_deadline=$(($(date +%s) + system_opt_timeout / 2)) system_time=$(system_apt_print_update_time %.9Y)
+    local deadline timestamp
+    deadline=$(($(date +%s) + system_opt_timeout / 2)) timestamp=$(system_apt_print_update_time %.9Y)
     while system_apt_get system_try -o APT::Update::Error-Mode=any update && [ "$system_status" != 0 ] &&
-        grep -q '^E: Could not get lock' "$system_record/output" && [ "$(date +%s)" -lt "$system_deadline" ]; do
+        grep -q '^E: Could not get lock' "$system_record/output" && [ "$(date +%s)" -lt "$deadline" ]; do
         sleep 2
     done
     system_require_success apt-get
-    [ "$(system_apt_print_update_time %.9Y)" != "$system_time" ] || rb_exit_already_done
+    [ "$(system_apt_print_update_time %.9Y)" != "$timestamp" ] || rb_exit_already_done
 }
 
 # Ansible marks every named package as manually installed. A step that installs nothing has no record for that change.
@@ -171,14 +174,15 @@ system_apt_check() {
 }
 
 system_apt_find_cached() { # package=version
+    local architecture
     for system_file in $system_opt_name; do
         case $system_file in /*) [ "$(dpkg-deb -W --showformat '${Package}=${Version}' "$system_file" 2>/dev/null)" != "$1" ] || return 0 ;; esac
     done
     eval "$(apt-config shell system_directory Dir::Cache::archives/d)"
     system_name=${1%=*}
-    case $system_name in *:*) system_architecture=${system_name#*:} ;; *) system_architecture=$(dpkg --print-architecture) ;; esac
-    for system_architecture in "$system_architecture" all; do
-        system_file=$system_directory${system_name%:*}_$(printf '%s' "${1#*=}" | sed 's/:/%3a/g')_$system_architecture.deb
+    case $system_name in *:*) architecture=${system_name#*:} ;; *) architecture=$(dpkg --print-architecture) ;; esac
+    for architecture in "$architecture" all; do
+        system_file=$system_directory${system_name%:*}_$(printf '%s' "${1#*=}" | sed 's/:/%3a/g')_$architecture.deb
         [ ! -f "$system_file" ] || return 0
     done
     return 1
@@ -241,6 +245,7 @@ system_apt_prepare() {
 }
 
 system_apt_record_states() {
+    local id file
     # apt also marks a requested package as manually installed if the package needs no change.
     printf '%s\n' $system_pending $system_local $(system_select replaced) $(system_select added) | cut -d = -f 1 >"$system_record/names"
     system_apt_list | system_apt_filter_recorded >"$system_record/states"
@@ -249,11 +254,11 @@ system_apt_record_states() {
     # dpkg remembers the configuration files of a removed package, and compares them at the next installation.
     mkdir -p -- "$system_record/info"
     for system_name in $(awk '$3 == "config-files" { print $1 }' "$system_record/states"); do
-        system_id=$(system_apt_print_id "$system_name")
-        dpkg-query --status -- "$system_id"
+        id=$(system_apt_print_id "$system_name")
+        dpkg-query --status -- "$id"
         echo
-        for system_file in "/var/lib/dpkg/info/$system_id.list" "/var/lib/dpkg/info/$system_id.postrm"; do
-            [ ! -e "$system_file" ] || cp -a -t "$system_record/info" -- "$system_file"
+        for file in "/var/lib/dpkg/info/$id.list" "/var/lib/dpkg/info/$id.postrm"; do
+            [ ! -e "$file" ] || cp -a -t "$system_record/info" -- "$file"
         done
     done >"$system_record/residual"
 }
@@ -317,24 +322,25 @@ system_apt_await_lock() {
 # Prints the violated dependencies and conflicts once the given records are undone. A simulated installation would not
 # do, because apt would repair them with further changes, which the undo does not make.
 system_apt_list_unmet() ( # scratch-directory record...
-    system_database=$1/database system_format='${Package}:${Architecture} \tStatus: install ok installed'
+    local database format item entries
+    database=$1/database format='${Package}:${Architecture} \tStatus: install ok installed'
     shift
-    for system_item in Package Architecture Multi-Arch Version Pre-Depends Depends Provides Conflicts Breaks; do
-        system_format="$system_format\\t$system_item: \${$system_item}"
+    for item in Package Architecture Multi-Arch Version Pre-Depends Depends Provides Conflicts Breaks; do
+        format="$format\\t$item: \${$item}"
     done
     # Each package is one line that starts with its name.
-    system_entries=$(dpkg-query -W -f "\${db:Status-Status} $system_format\\n")
-    system_entries=$(printf '%s\n' "$system_entries" | sed -E '/^(not-installed|config-files) /d; s/^[^ ]* //')
-    for system_item; do
-        system_entries=$(
-            printf '%s\n' "$system_entries" | sed -E "s/^([^ ]*):(all|$(dpkg --print-architecture)) /\\1 /" |
-                awk 'FILENAME == ARGV[1] { changed[$1]; next } !($1 in changed)' "$system_item/transaction" -
-            find "$system_item/packages" -name '*.deb' -print0 | xargs -0 -r -n 1 dpkg-deb -W --showformat "$system_format\\n"
+    entries=$(dpkg-query -W -f "\${db:Status-Status} $format\\n")
+    entries=$(printf '%s\n' "$entries" | sed -E '/^(not-installed|config-files) /d; s/^[^ ]* //')
+    for item; do
+        entries=$(
+            printf '%s\n' "$entries" | sed -E "s/^([^ ]*):(all|$(dpkg --print-architecture)) /\\1 /" |
+                awk 'FILENAME == ARGV[1] { changed[$1]; next } !($1 in changed)' "$item/transaction" -
+            find "$item/packages" -name '*.deb' -print0 | xargs -0 -r -n 1 dpkg-deb -W --showformat "$format\\n"
         )
     done
-    printf '%s\n' "$system_entries" |
-        awk -F '\t' '{ for (field = 2; field <= NF; field++) if ($field !~ /: $/) print $field; print "" }' >"$system_database"
-    if ! system_output=$(apt-get -o quiet=1 -o "Dir::State::status=$system_database" -o Debug::NoLocking=true -o APT::Get::Fix-Broken=false \
+    printf '%s\n' "$entries" |
+        awk -F '\t' '{ for (field = 2; field <= NF; field++) if ($field !~ /: $/) print $field; print "" }' >"$database"
+    if ! system_output=$(apt-get -o quiet=1 -o "Dir::State::status=$database" -o Debug::NoLocking=true -o APT::Get::Fix-Broken=false \
         -o Dir::Etc::sourcelist=/dev/null -o Dir::Etc::sourceparts=/dev/null -o APT::Default-Release= \
         -o Dir::Cache::pkgcache= -o Dir::Cache::srcpkgcache= check 2>&1); then
         # A line is "PACKAGE : RELATION but REASON". Further relations and alternatives follow without the package.
@@ -346,14 +352,15 @@ system_apt_list_unmet() ( # scratch-directory record...
             { print name, relation; relation = "" }
             END { exit name == "" }' || system_apt_refuse
     fi
-    rm -- "$system_database"
+    rm -- "$database"
 )
 
 # After a downgrade, dpkg lists the configuration files of the newer version as obsolete. Once the snapshot has removed
 # them, the next upgrade would take them for files that the administrator deleted. dpkg forgets an obsolete file that
 # is missing during an installation.
 system_apt_forget_new_conffiles() { # install-command...
-    for system_package in $(system_select replaced); do dpkg-query -W -f '${Conffiles}\n' -- "${system_package%=*}" 2>/dev/null || :; done |
+    local package
+    for package in $(system_select replaced); do dpkg-query -W -f '${Conffiles}\n' -- "${package%=*}" 2>/dev/null || :; done |
         sed -nE 's/^ (.*) [^ ]+ obsolete$/\1/p' | grep -vxF -f "$system_record/old-files" >"$system_record/obsolete" || return 0
     while IFS= read -r system_path; do
         # The snapshot of the undo has a copy of the file.
@@ -374,31 +381,32 @@ system_apt_restore_residual_entries() {
 }
 
 system_apt_revert() { # old-package-file...
+    local added unknown id force
     system_apt_wrap_systemctl
-    system_added='' system_unknown=''
+    added='' unknown=''
     # dpkg also drops a hold that somebody has set since the step.
     system_apt_list | system_apt_filter_recorded | awk '$4 == "hold"' >>"$system_record/holds"
     for system_package in $(system_select added); do
         system_name=${system_package%=*}
-        system_id=$(system_apt_print_id "$system_name") || continue
-        system_added="$system_added $system_id"
-        cut -d ' ' -f 1 "$system_record/states" | grep -qxF -e "$system_name" || system_unknown="$system_unknown $system_id"
+        id=$(system_apt_print_id "$system_name") || continue
+        added="$added $id"
+        cut -d ' ' -f 1 "$system_record/states" | grep -qxF -e "$system_name" || unknown="$unknown $id"
     done
     [ $# = 0 ] || set -- dpkg --force-confdef,confold,depends,conflicts,breaks --install "$@"
     # The old versions come first, because the new ones need the added packages. They are installed again afterwards,
     # because an added package may have taken over their files.
-    if [ -n "$system_added" ]; then
+    if [ -n "$added" ]; then
         # apt would keep the marks of packages that dpkg removes.
-        system_try apt-mark manual $system_added
+        system_try apt-mark manual $added
         system_status=0
         [ $# = 0 ] || system_try "$@"
-        [ "$system_status" = 0 ] && system_force='' || system_force=,depends
-        system_run dpkg "--force-remove-reinstreq,hold$system_force" --remove $system_added
+        [ "$system_status" = 0 ] && force='' || force=,depends
+        system_run dpkg "--force-remove-reinstreq,hold$force" --remove $added
     fi
-    if [ -n "$system_unknown" ]; then
+    if [ -n "$unknown" ]; then
         # A purge script deletes data and accounts even if they are older than the package. The snapshot does its work.
-        for system_id in $system_unknown; do rm -f -- "/var/lib/dpkg/info/$system_id.postrm"; done
-        system_run dpkg --purge $system_unknown
+        for id in $unknown; do rm -f -- "/var/lib/dpkg/info/$id.postrm"; done
+        system_run dpkg --purge $unknown
     fi
     if [ $# != 0 ]; then
         system_run "$@"

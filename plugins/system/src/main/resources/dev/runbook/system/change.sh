@@ -3,6 +3,7 @@
 # - system_KIND_plan prints one line for each difference from the goal, or refuses. It changes nothing.
 # - system_KIND_apply begins a snapshot, and then reaches the goal.
 # - system_KIND_undo returns to the recorded state.
+# Globals: system_item system_kind system_record system_snapshot system_status system_tab
 
 # Sets system_opt_NAME for each option.
 system_read_options() { # name=value...
@@ -43,7 +44,8 @@ system_begin_attempt() {
 }
 
 system_undo() { # kind record option...
-    system_kind=$1 system_record=$rb_run/$2
+    local record="$2" notes unknown item
+    system_kind=$1 system_record=$rb_run/$record
     shift 2
     system_read_options "$@"
     if ! system_has_begun; then
@@ -59,31 +61,32 @@ system_undo() { # kind record option...
     system_close_last_snapshot
     system_retain_step_versions
     "system_${system_kind}_undo"
-    system_notes=$(awk '!seen[$0]++' "$system_record/notes" | paste -s -d ' ')
-    system_unknown=$(for system_item in $(system_list_snapshots); do cat "$system_record/$system_item/unknown"; done | sort -u)
-    printf '%s\n' "$system_unknown" >"$system_record/unknown"
+    notes=$(awk '!seen[$0]++' "$system_record/notes" | paste -s -d ' ')
+    unknown=$(for item in $(system_list_snapshots); do cat "$system_record/$item/unknown"; done | sort -u)
+    printf '%s\n' "$unknown" >"$system_record/unknown"
     # If the step is tried again, it starts with a new record.
     mv -T --backup=numbered -- "$system_record" "$system_record.undone"
     sync "$rb_run"
-    [ -z "$system_unknown" ] ||
+    [ -z "$unknown" ] ||
         rb_fail "the step was interrupted before it recorded its changes. These paths have changed since it began, and were" \
             "left as they are, because the changes may be somebody else's work:" \
             "$(system_abbreviate_paths "$system_record.undone/unknown")." \
             "$system_record.undone has the complete list in \`unknown\`, and the earlier files in \`1/old\`." \
             "Correct these paths by hand if necessary, and then continue the rollback." \
-            "The rollback then accepts the paths as they are, and lists those that still differ${system_notes:+. $system_notes}"
-    [ -z "$system_notes" ] || rb_note "$system_notes"
+            "The rollback then accepts the paths as they are, and lists those that still differ${notes:+. $notes}"
+    [ -z "$notes" ] || rb_note "$notes"
 }
 
 # An earlier undo may have ended with a failure, or its result may have been lost. The controller then has none of its
 # notes, and would take "already done" to mean that the host is in its original state.
 system_repeat_undo() {
+    local notes
     system_record=$system_record.undone
     system_has_begun || rb_exit_already_done
-    system_notes=$(awk '!seen[$0]++' "$system_record/notes" | paste -s -d ' ')
+    notes=$(awk '!seen[$0]++' "$system_record/notes" | paste -s -d ' ')
     system_find_remaining_paths
-    [ -n "$system_notes" ] || [ -s "$system_record/remaining" ] || rb_exit_already_done
-    [ -z "$system_notes" ] || rb_note "$system_notes"
+    [ -n "$notes" ] || [ -s "$system_record/remaining" ] || rb_exit_already_done
+    [ -z "$notes" ] || rb_note "$notes"
     system_note_remaining_paths "$system_record"
 }
 

@@ -6,15 +6,17 @@
 #   original  a copy of the file or link, if there was one
 #   identity  the identity and the owner of the original
 #   left      the version that the command left
+# Globals: rb_version system_entry system_path system_record
 
-system_save_command_file() { # path record
-    system_record=$rb_run/$2
+system_save_command_file() {
+    local path="$1" record="$2"
+    system_record=$rb_run/$record
     [ ! -d "$system_record" ] || return 0
     rm -rf -- "$system_record.part"
     mkdir -- "$system_record.part"
-    if rb_enter_parent "$1" && [ -L "$rb_leaf" ]; then system_save_command_entry "$system_record.part/link"; fi
-    if rb_enter_target "$1"; then
-        [ ! -e "$rb_leaf" ] || [ -f "$rb_leaf" ] || rb_refuse "$1 is not a regular file. Under \`changes\`, list the files of a directory"
+    if rb_enter_parent "$path" && [ -L "$rb_leaf" ]; then system_save_command_entry "$system_record.part/link"; fi
+    if rb_enter_target "$path"; then
+        [ ! -e "$rb_leaf" ] || [ -f "$rb_leaf" ] || rb_refuse "$path is not a regular file. Under \`changes\`, list the files of a directory"
         system_save_command_entry "$system_record.part/target"
     else
         mkdir -- "$system_record.part/target"
@@ -55,17 +57,18 @@ system_enter_command_entry() { # entry
 
 # Records what the command has left, before later steps change the file. A failed command has no later steps, so its
 # undo can still do this. A change after the command's exit status was stored is somebody else's.
-system_record_command_file() { # record
-    system_end=$({
-        find "$rb_run/$1/saved" -printf '%T@ 0 %p\n'
+system_record_command_file() {
+    local record="$1" end
+    end=$({
+        find "$rb_run/$record/saved" -printf '%T@ 0 %p\n'
         find "$rb_run" -maxdepth 1 -name 'program-*.status' -printf '%T@ %f %p\n'
     } | awk '{ gsub(/[^0-9]/, "", $2) } $2 % 1e13 < 1e12' | sort -n | tail -n 1 | cut -d ' ' -f 3-)
-    for system_entry in "$rb_run/$1/link" "$rb_run/$1/target"; do
+    for system_entry in "$rb_run/$record/link" "$rb_run/$record/target"; do
         if [ ! -d "$system_entry" ] || [ -s "$system_entry/left" ]; then continue; fi
         rb_version=absent
         if system_enter_command_entry "$system_entry"; then
             rb_read_version "$rb_leaf"
-            [ "$rb_version" = absent ] || [ -z "$(find "$rb_leaf" -maxdepth 0 -cnewer "$system_end")" ] || rb_version=unknown
+            [ "$rb_version" = absent ] || [ -z "$(find "$rb_leaf" -maxdepth 0 -cnewer "$end")" ] || rb_version=unknown
             # Few programs sync what they write. The file itself may be one that cannot be synced, as in /proc.
             [ ! -r . ] || command sync -f .
         fi
@@ -77,9 +80,10 @@ system_record_command_file() { # record
 
 # Only the records of the current step lack the version.
 system_record_command_files() {
+    local item
     set +f
-    for system_item in "$rb_run"/system-command-file-*[0-9]; do
-        [ ! -d "$system_item" ] || [ -s "$system_item/target/left" ] || system_record_command_file "${system_item##*/}"
+    for item in "$rb_run"/system-command-file-*[0-9]; do
+        [ ! -d "$item" ] || [ -s "$item/target/left" ] || system_record_command_file "${item##*/}"
     done
 }
 
@@ -95,32 +99,33 @@ system_restore_command_file() { # record
     rm -r -- "$system_record.part"
 }
 
-system_restore_command_entry() { # entry
-    if ! system_enter_command_entry "$1"; then
-        ! rb_exists "$1/original" || rb_fail "cannot restore $system_path, because its directory no longer exists. Create the directory"
+system_restore_command_entry() {
+    local entry="$1"
+    if ! system_enter_command_entry "$entry"; then
+        ! rb_exists "$entry/original" || rb_fail "cannot restore $system_path, because its directory no longer exists. Create the directory"
         return 0
     fi
     rb_read_version "$rb_leaf"
     if system_is_directory "$rb_leaf"; then
         system_move_away
-    elif system_matches_copy "$1/original"; then
+    elif system_matches_copy "$entry/original"; then
         :
-    elif [ "$rb_version" = "$(cat "$1/left")" ]; then
-        system_retain_command_version "$1"
+    elif [ "$rb_version" = "$(cat "$entry/left")" ]; then
+        system_retain_command_version "$entry"
     else
         if [ -f "$rb_leaf" ] && [ ! -L "$rb_leaf" ]; then
             system_retain_copy
         elif rb_exists "$rb_leaf"; then
             system_move_away
-        elif rb_exists "$1/original"; then
+        elif rb_exists "$entry/original"; then
             system_note "$rb_path was removed after the step, and has been restored."
         fi
     fi
-    if ! rb_exists "$1/original"; then
+    if ! rb_exists "$entry/original"; then
         rm -f -- "$rb_leaf"
         sync .
-    elif [ ! -f "$1/identity" ] || [ ! -f "$rb_leaf" ] || ! rb_with_pinned_entry system_write_in_place "$1"; then
-        rb_install_copy "$1/original"
+    elif [ ! -f "$entry/identity" ] || [ ! -f "$rb_leaf" ] || ! rb_with_pinned_entry system_write_in_place "$entry"; then
+        rb_install_copy "$entry/original"
     fi
 }
 

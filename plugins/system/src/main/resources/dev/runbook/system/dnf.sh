@@ -1,5 +1,6 @@
 # shellcheck shell=sh disable=SC2154,SC2034,SC2086,SC2046 # variables are shared; package names contain no spaces
 # The operations of packages.sh for dnf and rpm. A transaction names a package as NAME.ARCHITECTURE.
+# Globals: system_entry system_file system_name system_output system_transaction
 
 # Converts NAME.ARCHITECTURE=VERSION to the form that dnf and rpm accept.
 system_dnf_name() { # package=version...
@@ -7,14 +8,14 @@ system_dnf_name() { # package=version...
 }
 
 system_dnf_request() { # runner option...
-    system_runner=$1
+    local runner="$1"
     shift
     case $system_opt_state in
         absent) set -- "$@" remove ;;
         present) set -- "$@" install ;;
         latest) if rpm -q --quiet -- $system_pending; then set -- "$@" upgrade; else set -- "$@" --best install; fi ;;
     esac
-    "$system_runner" dnf --setopt=clean_requirements_on_remove=false \
+    "$runner" dnf --setopt=clean_requirements_on_remove=false \
         ${system_opt_install_recommends+"--setopt=install_weak_deps=$system_opt_install_recommends"} \
         "$@" $(printf '%s\n' $system_pending | sed '/^\//!s/=/-/')
 }
@@ -53,13 +54,14 @@ system_dnf_refuse() {
 # dnf has no machine-readable form of a transaction. Its table wraps a row after a long name, and a size may have no
 # unit. A rollback would miss a row that is not understood, so the number of rows must match the summary.
 system_dnf_resolve() {
+    local rows
     if system_output=$(system_dnf_request command --assumeno 2>&1); then return 0; fi
     case $system_output in *'Transaction Summary'*) ;; *) system_dnf_refuse ;; esac
     case ${system_opt_allow_downgrade-no}/$system_output in no/*Downgrading:*)
         rb_refuse "dnf would downgrade a package. Set \`allow_downgrade: true\`"
         ;;
     esac
-    system_rows=$({
+    rows=$({
         rpm -qa --qf 'installed %{NAME}.%{ARCH} %{EVR}\n'
         printf '%s\n' "$system_output"
     } | awk '
@@ -79,7 +81,7 @@ system_dnf_resolve() {
             for (name in replaced) if (!(name in listed)) print name, replaced[name], "-"
             exit (!rows || rows != total)
         }') || rb_refuse "cannot read the transaction that this version of dnf prints"
-    printf '%s\n' "$system_rows" | sort
+    printf '%s\n' "$rows" | sort
 }
 
 # rpm has no half-configured packages, waits for its own lock, and keeps version locks in a configuration file.
@@ -126,8 +128,9 @@ system_dnf_verify() { # package=version...
 
 # Prints the paths of the new packages. Records which removed packages were only dependencies.
 system_dnf_prepare() {
-    for system_file in $system_pending; do
-        case $system_file in /*) rpm -qlp -- "$system_file" ;; esac
+    local file
+    for file in $system_pending; do
+        case $file in /*) rpm -qlp -- "$file" ;; esac
     done
     set -- $(system_select unpacked)
     [ $# = 0 ] || dnf -q repoquery -l $(system_dnf_name "$@")
@@ -146,37 +149,39 @@ system_dnf_commit() {
 # Prints the violated dependencies and conflicts once the given records are undone. `rpm --test` cannot combine
 # installations and removals, so they are made in a copy of the database.
 system_dnf_list_unmet() ( # scratch-directory record...
-    system_database=$(rpm --eval '%{_dbpath}') system_copy=$1/database
+    local database copy flags item name
+    database=$(rpm --eval '%{_dbpath}') copy=$1/database
     shift
-    rm -rf -- "$system_copy"
+    rm -rf -- "$copy"
     if [ $# != 0 ]; then
-        cp -R -T -- "$system_database/" "$system_copy"
-        system_database=$system_copy
+        cp -R -T -- "$database/" "$copy"
+        database=$copy
     fi
-    system_flags='--justdb --nodeps --noscripts --notriggers --noplugins'
-    for system_item; do
-        system_transaction=$(cat "$system_item/transaction")
-        for system_name in $(system_dnf_name $(system_select unpacked)); do
-            rpm --dbpath "$system_copy" -q --quiet -- "$system_name" || continue
-            rpm --dbpath "$system_copy" --erase $system_flags -- "$system_name" >&2
+    flags='--justdb --nodeps --noscripts --notriggers --noplugins'
+    for item; do
+        system_transaction=$(cat "$item/transaction")
+        for name in $(system_dnf_name $(system_select unpacked)); do
+            rpm --dbpath "$copy" -q --quiet -- "$name" || continue
+            rpm --dbpath "$copy" --erase $flags -- "$name" >&2
         done
-        find "$system_item/packages" -name '*.rpm' -exec rpm --dbpath "$system_copy" --install --force --ignoresize $system_flags -- {} + >&2
+        find "$item/packages" -name '*.rpm' -exec rpm --dbpath "$copy" --install --force --ignoresize $flags -- {} + >&2
     done
-    if ! system_output=$(rpm --dbpath "$system_database" --verify --all --nofiles --noscripts --nodigest --nosignature 2>&1); then
+    if ! system_output=$(rpm --dbpath "$database" --verify --all --nofiles --noscripts --nodigest --nosignature 2>&1); then
         printf '%s\n' "$system_output" | sed -n "s/(installed) //; s/^$system_tab//p" | grep . || system_dnf_refuse
     fi
-    rm -rf -- "$system_copy"
+    rm -rf -- "$copy"
 )
 
 # `dnf history undo` would need the old versions in a repository.
 system_dnf_revert() { # old-package-file...
+    local removed file
     # An upgrade would remove the other versions of a package that is installed several times, such as the kernel.
-    system_removed=" $(system_dnf_name $(system_select removed) | paste -s -d ' ') "
-    for system_file; do
+    removed=" $(system_dnf_name $(system_select removed) | paste -s -d ' ') "
+    for file; do
         shift
-        case $system_removed in
-            *" $(basename -- "$system_file" .rpm) "*) system_run rpm --install --force --nodeps -- "$system_file" ;;
-            *) set -- "$@" "$system_file" ;;
+        case $removed in
+            *" $(basename -- "$file" .rpm) "*) system_run rpm --install --force --nodeps -- "$file" ;;
+            *) set -- "$@" "$file" ;;
         esac
     done
     [ $# = 0 ] || system_run rpm --upgrade --force --nodeps -- "$@"

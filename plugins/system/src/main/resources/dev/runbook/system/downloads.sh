@@ -1,14 +1,15 @@
 # The queries of the steps that download, extract or transfer files.
+# Globals: system_key
 
 # Prints the digest and the SHA-256 of a file, or nothing if there is no such file.
 system_print_digests() { # path name-in-directory algorithm
-    local path="$1" name="$2" algorithm="$3"
+    local path="$1" name="$2" algorithm="$3" sha256 digest
     [ ! -d "$path" ] || path=$path/$name
     [ -f "$path" ] || return 0
-    system_sha256=$(sha256sum <"$path")
-    system_digest=$system_sha256
-    [ "$algorithm" = sha256 ] || system_digest=$("${algorithm}sum" <"$path")
-    printf '%s %s' "${system_digest%% *}" "${system_sha256%% *}"
+    sha256=$(sha256sum <"$path")
+    digest=$sha256
+    [ "$algorithm" = sha256 ] || digest=$("${algorithm}sum" <"$path")
+    printf '%s %s' "${digest%% *}" "${sha256%% *}"
 }
 
 # The size is limited, because the URL may lead to the download itself by mistake.
@@ -22,9 +23,10 @@ system_print_extracted_archive() { # destination receipt-name
 }
 
 system_describe_repository_key() { # [variable=value]... curl argument...
+    local format
     system_key=$(mktemp)
     trap 'rm -f -- "$system_key"' EXIT
     env "$@" --max-time 20 --max-filesize 16777216 >"$system_key" || return
-    if grep -q 'BEGIN PGP PUBLIC KEY BLOCK' "$system_key"; then system_format=armored; else system_format=binary; fi
-    printf '%s %s' "$(sha256sum <"$system_key" | cut -c -64)" "$system_format"
+    if grep -q 'BEGIN PGP PUBLIC KEY BLOCK' "$system_key"; then format=armored; else format=binary; fi
+    printf '%s %s' "$(sha256sum <"$system_key" | cut -c -64)" "$format"
 }

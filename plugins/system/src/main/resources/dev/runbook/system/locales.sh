@@ -14,15 +14,16 @@ system_locale_find_entry() { # name
 }
 
 system_locale_plan() {
+    local name current
     [ -f /etc/locale.gen ] || rb_refuse "/etc/locale.gen does not exist. Install the package locales in an earlier step"
-    for system_name in $system_opt_name; do
-        system_current=absent
-        if locale -a | system_locale_normalize | grep -qxF "$(echo "$system_name" | system_locale_normalize)"; then
-            system_current=present
+    for name in $system_opt_name; do
+        current=absent
+        if locale -a | system_locale_normalize | grep -qxF "$(echo "$name" | system_locale_normalize)"; then
+            current=present
         fi
-        [ "$system_current" = present ] || [ -n "$(system_locale_find_entry "$system_name")" ] ||
-            rb_refuse "this host has no definition of the locale $system_name. Use a name from /usr/share/i18n/SUPPORTED"
-        system_print_difference "$system_name" "$system_current" "$system_opt_state"
+        [ "$current" = present ] || [ -n "$(system_locale_find_entry "$name")" ] ||
+            rb_refuse "this host has no definition of the locale $name. Use a name from /usr/share/i18n/SUPPORTED"
+        system_print_difference "$name" "$current" "$system_opt_state"
     done
 }
 
@@ -35,13 +36,14 @@ system_locale_filter() { # name
 }
 
 system_locale_apply() {
+    local locale differences
     readlink -m /etc/locale.gen /usr/lib/locale/locale-archive >"$system_record/own"
     system_begin_change "$(sed 's/^/content 0 /' "$system_record/own")"
-    for system_locale in $system_opt_name; do system_edit_file /etc/locale.gen system_locale_filter "$system_locale"; done
+    for locale in $system_opt_name; do system_edit_file /etc/locale.gen system_locale_filter "$locale"; done
     system_run locale-gen
-    system_differences=$(system_locale_plan)
-    [ -z "$system_differences" ] ||
-        rb_fail "locale-gen did not change ${system_differences%%:*}. Check whether a package such as locales-all provides the locales"
+    differences=$(system_locale_plan)
+    [ -z "$differences" ] ||
+        rb_fail "locale-gen did not change ${differences%%:*}. Check whether a package such as locales-all provides the locales"
 }
 
 system_locale_undo() {

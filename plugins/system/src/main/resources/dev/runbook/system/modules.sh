@@ -14,28 +14,30 @@ system_module_show_dependencies() {
 
 # Prints "name parameter=value..." for each of the loaded modules, with the dependencies first.
 system_module_read() {
+    local name
     {
         system_module_show_dependencies | sed -n 's,^insmod [^ ]*/\([^ /]*\)\.ko.*,\1,p' | tr - _
         system_module_resolve
-    } | awk '!seen[$0]++' | while read -r system_name; do
-        [ -e "/sys/module/$system_name/initstate" ] || continue
+    } | awk '!seen[$0]++' | while read -r name; do
+        [ -e "/sys/module/$name/initstate" ] || continue
         {
-            echo "$system_name"
+            echo "$name"
             # Some parameters cannot be read, or print a text such as "(null)" that they would not accept.
-            grep -rsx -m 1 '[[:alnum:]_,.:/-]\{1,\}' "/sys/module/$system_name/parameters" | sed 's,^[^:]*/\([^:]*\):,\1=,' | sort
+            grep -rsx -m 1 '[[:alnum:]_,.:/-]\{1,\}' "/sys/module/$name/parameters" | sed 's,^[^:]*/\([^:]*\):,\1=,' | sort
         } | paste -s -d ' '
     done
 }
 
 system_module_write() { # state
-    for system_name in $(system_module_read | cut -d ' ' -f 1 | tac); do
-        printf '%s\n' "$1" | cut -d ' ' -f 1 | grep -qxF -e "$system_name" || system_call rmmod "$system_name" ||
-            system_note "The module $system_name stays loaded, because it is in use or cannot be unloaded."
+    local name text
+    for name in $(system_module_read | cut -d ' ' -f 1 | tac); do
+        printf '%s\n' "$1" | cut -d ' ' -f 1 | grep -qxF -e "$name" || system_call rmmod "$name" ||
+            system_note "The module $name stays loaded, because it is in use or cannot be unloaded."
     done
-    printf '%s\n' "$1" | while read -r system_name system_text; do
+    printf '%s\n' "$1" | while read -r name text; do
         # shellcheck disable=SC2086 # split into parameters on purpose
-        [ -z "$system_name" ] || [ -e "/sys/module/$system_name/initstate" ] ||
-            system_call modprobe --ignore-install "$system_name" $system_text || exit 1
+        [ -z "$name" ] || [ -e "/sys/module/$name/initstate" ] ||
+            system_call modprobe --ignore-install "$name" $text || exit 1
     done
 }
 
@@ -63,16 +65,16 @@ system_module_search() { # directory grep-option
 }
 
 # shellcheck disable=SC2046,SC2086 # split into parameters on purpose
-system_module_compare_files() { # directory
-    local directory="$1" state
+system_module_compare_files() {
+    local directory="$1" state text
     case $system_opt_persistent/$directory in
         disabled/*) ;;
         */modprobe.d)
-            system_text=
-            [ "$system_opt_persistent" = absent ] || system_text=$system_opt_params
+            text=
+            [ "$system_opt_persistent" = absent ] || text=$system_opt_params
             system_print_difference "parameters at boot" \
                 "$(system_print_sorted_list $(system_module_search "$directory" -h | awk '{ sub(/[ \t][#;].*/, ""); $1 = $2 = ""; print }'))" \
-                "$(system_print_sorted_list $system_text)"
+                "$(system_print_sorted_list $text)"
             ;;
         *)
             if [ -n "$(system_module_search "$directory" -l)" ]; then state=present; else state=absent; fi
@@ -82,30 +84,31 @@ system_module_compare_files() { # directory
 }
 
 system_module_plan() {
+    local current
     system_require_program modprobe kmod
-    system_current=$(system_module_print_presence)
-    case $system_current/$system_opt_state in
+    current=$(system_module_print_presence)
+    case $current/$system_opt_state in
         absent/present)
             [ -n "$(system_module_show_dependencies)" ] ||
                 rb_refuse "the kernel $(uname -r) has no module $system_opt_name. Correct the name, or install the module"
             ;;
         present/absent) ! system_module_is_built_in || rb_refuse "$system_opt_name is built into the kernel. Remove the step" ;;
     esac
-    system_print_difference "running kernel" "$system_current" "$system_opt_state"
+    system_print_difference "running kernel" "$current" "$system_opt_state"
     system_module_compare_files modules-load.d
     system_module_compare_files modprobe.d
 }
 
 # shellcheck disable=SC2086 # split into parameters on purpose
 system_module_apply() {
-    system_scope=
+    local scope='' item
     if [ "$system_opt_persistent" != disabled ]; then
-        system_scope=$(for system_item in modules-load.d modprobe.d; do
-            printf '%s\n' "/etc/$system_item" "/etc/$system_item/$system_opt_name.conf"
-            system_module_search "$system_item" -l
+        scope=$(for item in modules-load.d modprobe.d; do
+            printf '%s\n' "/etc/$item" "/etc/$item/$system_opt_name.conf"
+            system_module_search "$item" -l
         done | xargs -d '\n' readlink -m | tee "$system_record/own" | sed 's/^/content 0 /')
     fi
-    system_begin_change "$system_scope"
+    system_begin_change "$scope"
     case $(system_module_print_presence)/$system_opt_state in
         absent/present) system_change_setting system_call modprobe "$system_opt_name" $system_opt_params ;;
         present/absent) system_change_setting system_call modprobe -r "$system_opt_name" ;;
@@ -114,17 +117,18 @@ system_module_apply() {
     [ "$(system_module_print_presence)" = "$system_opt_state" ] ||
         rb_fail "modprobe had no effect on $system_opt_name. Look for an \`install\` or \`remove\` line in /etc/modprobe.d"
     system_module_save modules-load.d "$system_opt_name"
-    system_module_save modprobe.d "$(for system_item in $system_opt_params; do echo "options $system_opt_name $system_item"; done)"
+    system_module_save modprobe.d "$(for item in $system_opt_params; do echo "options $system_opt_name $item"; done)"
 }
 
-system_module_save() { # directory lines
-    [ -n "$(system_module_compare_files "$1")" ] || return 0
-    system_module_search "$1" -l | while IFS= read -r system_file; do
-        system_edit_file "$system_file" sed -E "/$(system_module_print_pattern "$1")/s/^/#/"
+system_module_save() {
+    local directory="$1" lines="$2" file
+    [ -n "$(system_module_compare_files "$directory")" ] || return 0
+    system_module_search "$directory" -l | while IFS= read -r file; do
+        system_edit_file "$file" sed -E "/$(system_module_print_pattern "$directory")/s/^/#/"
     done
-    [ "$system_opt_persistent" = present ] && [ -n "$2" ] || return 0
-    [ -d "/etc/$1" ] || (rb_require_parent "/etc/$1" && rb_make_directory "$rb_leaf" -m 755)
-    system_edit_file "/etc/$1/$system_opt_name.conf" env TEXT="$2" awk '{ print } END { print ENVIRON["TEXT"] }'
+    [ "$system_opt_persistent" = present ] && [ -n "$lines" ] || return 0
+    [ -d "/etc/$directory" ] || (rb_require_parent "/etc/$directory" && rb_make_directory "$rb_leaf" -m 755)
+    system_edit_file "/etc/$directory/$system_opt_name.conf" env TEXT="$lines" awk '{ print } END { print ENVIRON["TEXT"] }'
 }
 
 system_module_undo() {

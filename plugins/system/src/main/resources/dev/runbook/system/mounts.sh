@@ -1,6 +1,7 @@
 # shellcheck shell=sh disable=SC2154 # variables are shared with the engine and the other files of this script
 # Mounts, remounts and unmounts a file system. MountStep.java edits fstab afterwards, so that options which the kernel
 # rejects never reach that file.
+# Globals: system_current system_options system_source system_target system_type
 
 # Sets system_target to the mount point without links. mount(8) takes a name, so no other user may control that name.
 system_mount_find_target() {
@@ -47,6 +48,7 @@ system_mount_require_no_data_in_memory() { # advice
 # Refuses to mount or unmount above data that is in use. The kernel lets a mount hide open files, and an etcd in a container
 # does not keep the mount of the host busy. That etcd would continue, and find other data or none at its next start.
 system_mount_require_no_live_data() {
+    local text item file
     # Binding a directory to itself hides nothing.
     [ "${system_opt_src-}" != "$system_target" ] || return 0
     case $(readlink -m -- "$rb_root")/ in "$system_target"/*)
@@ -54,24 +56,25 @@ system_mount_require_no_live_data() {
         ;;
     esac
     # Processes end during the search.
-    system_text=$(set +f && find /proc/[0-9]*/fd -lname '*/member/wal/*.wal' -printf '%p %l\n' 2>/dev/null) || :
-    while read -r system_item system_file; do
-        case $(readlink -e -- "$system_file" || :) in "$system_target"/*)
+    text=$(set +f && find /proc/[0-9]*/fd -lname '*/member/wal/*.wal' -printf '%p %l\n' 2>/dev/null) || :
+    while read -r item file; do
+        case $(readlink -e -- "$file" || :) in "$system_target"/*)
             # In a container, the same path may name another file.
-            [ "$(stat -L -c %d:%i -- "$system_item" 2>/dev/null)" != "$(stat -c %d:%i -- "$system_file")" ] ||
-                rb_refuse "a running etcd would lose its data in ${system_file%/member/wal/*}. Stop etcd first"
+            [ "$(stat -L -c %d:%i -- "$item" 2>/dev/null)" != "$(stat -c %d:%i -- "$file")" ] ||
+                rb_refuse "a running etcd would lose its data in ${file%/member/wal/*}. Stop etcd first"
             ;;
         esac
     done <<END
-$system_text
+$text
 END
 }
 
 system_mount_write() { # state
+    local current
     system_mount_find_target
-    system_current=$(system_mount_read) || return 1
-    system_mount_parse "${1:-$system_current}"
-    if [ -z "$1" ] || [ -z "$system_current" ]; then system_mount_require_no_live_data; fi
+    current=$(system_mount_read) || return 1
+    system_mount_parse "${1:-$current}"
+    if [ -z "$1" ] || [ -z "$current" ]; then system_mount_require_no_live_data; fi
     if [ -z "$1" ]; then
         system_mount_require_no_data_in_memory 'and then continue'
         system_call umount -- "$system_target"
@@ -80,7 +83,7 @@ system_mount_write() { # state
     # The kernel does not list the options that have their default value.
     system_options=exec,suid,dev,$system_options
     [ "$system_type" != bind ] || system_options=bind,$system_options
-    if [ -n "$system_current" ]; then
+    if [ -n "$current" ]; then
         system_call mount -o "remount,$system_options" -- "$system_source" "$system_target"
     elif [ "$system_opt_state" = mounted ] || [ "$system_opt_state" = ephemeral ]; then
         system_mount_as_requested ''

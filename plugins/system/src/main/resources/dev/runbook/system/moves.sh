@@ -6,6 +6,7 @@
 # - moves: the path, its new location and the identity of its parent, for everything that must come back
 # - moving: the move that has begun, with the engine's record in place of the location
 # - source: the record that the revert undoes
+# Globals: rb_extra rb_record system_directory system_location system_moved system_parent system_path
 
 system_move_away() {
     system_retain_entry
@@ -43,43 +44,45 @@ system_end_move() {
 }
 
 # Adds the announced move to the list, if the move has happened.
-system_record_move() ( # record
-    [ -f "$1/moving" ] || return 0
-    IFS=$system_tab read -r system_path rb_record system_parent <"$1/moving"
+system_record_move() (
+    local record="$1" moved
+    [ -f "$record/moving" ] || return 0
+    IFS=$system_tab read -r system_path rb_record system_parent <"$record/moving"
     rb_read_holding_record
     # On a file system without private directories, the record names the location (see rb_displace_path).
     if ! rb_read_path_record || [ "$rb_extra" = - ]; then rb_extra=$rb_holding/original; fi
-    for system_moved in "$rb_record.files/original" "$rb_extra"; do
-        rb_exists "$system_moved" || continue
-        printf '%s\t%s\t%s\n' "$system_path" "$system_moved" "$system_parent" >>"$1/moves"
-        sync "$1/moves"
+    for moved in "$rb_record.files/original" "$rb_extra"; do
+        rb_exists "$moved" || continue
+        printf '%s\t%s\t%s\n' "$system_path" "$moved" "$system_parent" >>"$record/moves"
+        sync "$record/moves"
         break
     done
-    rm -- "$1/moving"
+    rm -- "$record/moving"
 )
 
 # A rollback has moved data away that the failed revert had brought back. The next revert must find the new location.
 system_update_source() {
-    local moves
+    local moves moved_path moved moved_parent
     grep -qsxF -e "$rb_path" "$system_record/earlier/returned" || return 0
     moves=$(cat "$system_record/source" || :)/moves
     [ -f "$moves" ] || return 0
-    while IFS=$system_tab read -r system_moved_path system_moved system_moved_parent; do
-        [ "$system_moved_path" != "$rb_path" ] || rb_exists "$system_moved" || system_moved=$system_location
-        printf '%s\t%s\t%s\n' "$system_moved_path" "$system_moved" "$system_moved_parent"
+    while IFS=$system_tab read -r moved_path moved moved_parent; do
+        [ "$moved_path" != "$rb_path" ] || rb_exists "$moved" || moved=$system_location
+        printf '%s\t%s\t%s\n' "$moved_path" "$moved" "$moved_parent"
     done <"$moves" >"$moves.part"
     system_commit_file "$moves"
 }
 
 system_check_moved_paths() {
+    local moved
     [ -f "$system_record/moves" ] || return 0
-    while IFS=$system_tab read -r system_path system_moved _; do
-        rb_exists "$system_moved" ||
-            rb_report_revert changed "$system_moved" "the data of $system_path was removed from $system_moved"
+    while IFS=$system_tab read -r system_path moved _; do
+        rb_exists "$moved" ||
+            rb_report_revert changed "$moved" "the data of $system_path was removed from $moved"
         if rb_exists "$system_path" && [ -z "$(find "$system_path" -maxdepth 0 -type d -empty)" ]; then
             rb_report_revert changed "$system_path" "$system_path was created again"
         fi
-        rb_report_revert note "$system_path is put back from $system_moved"
+        rb_report_revert note "$system_path is put back from $moved"
         rb_report_revert covers-tree "$system_path"
     done <"$system_record/moves"
 }
@@ -133,21 +136,22 @@ system_can_receive_data() {
 # The package manager removed its own files before the directory was moved, and has now installed them at system_path.
 # Copies them to the moved directory. What the scripts of the package have created, such as an empty database, is left out.
 system_add_package_files() (
+    local name
     system_is_directory "$rb_leaf" && system_is_directory "$rb_other" || return 0
     # The package may name the directory through a link, such as /opt.
     NAME=/${system_path##*/}/ awk 'start = index($0, ENVIRON["NAME"]) {
             end = start + length(ENVIRON["NAME"])
             print substr($0, 1, end - 1) "\t" substr($0, end)
-        }' "$system_record/own" | while IFS=$system_tab read -r system_directory system_name; do
+        }' "$system_record/own" | while IFS=$system_tab read -r system_directory name; do
         # shellcheck disable=SC3013 # -ef is in dash, bash and busybox
-        if [ ! "$system_directory" -ef "$system_path" ] || rb_exists "$system_moved/$system_name"; then continue; fi
+        if [ ! "$system_directory" -ef "$system_path" ] || rb_exists "$system_moved/$name"; then continue; fi
         # An RPM need not list the directories of its files.
-        while [ "$system_name" != "${system_name%/*}" ] && ! rb_exists "$system_moved/${system_name%/*}"; do
-            system_name=${system_name%/*}
+        while [ "$name" != "${name%/*}" ] && ! rb_exists "$system_moved/${name%/*}"; do
+            name=${name%/*}
         done
-        if ! rb_enter_recorded_parent "$system_path/$system_name" || ! rb_exists "$rb_leaf"; then continue; fi
+        if ! rb_enter_recorded_parent "$system_path/$name" || ! rb_exists "$rb_leaf"; then continue; fi
         rb_keep_parent_open
-        rb_enter_recorded_parent "$system_moved/$system_name" || rb_fail_because_replaced "$rb_parent"
+        rb_enter_recorded_parent "$system_moved/$name" || rb_fail_because_replaced "$rb_parent"
         rb_install_copy "$rb_other"
     done
 )

@@ -3,6 +3,7 @@
 #
 # The scripts of packages cannot reach systemd. The file "calls" of the record has the arguments that they have passed to
 # systemctl, and "restarted" has a line "verb unit" for each request that the step has then carried out.
+# Globals: system_earlier system_entry system_failures system_units
 
 # shellcheck disable=SC2016 # fields of awk
 system_list_upgraded() {
@@ -22,14 +23,15 @@ system_describe_withheld_restart() { # unit critical-unit
 }
 
 system_plan_restarts() {
+    local unit item
     set -- $(printf '%s\n' "$system_transaction" | system_list_upgraded)
     [ $# != 0 ] || return 0
-    for system_unit in $(system_list_units_of "$@" | grep '\.service$'); do
-        system_item=$(system_print_interrupted_unit "$system_unit")
-        if [ -n "$system_item" ]; then
-            system_warn "$(system_describe_withheld_restart "$system_unit" "$system_item"). restart it with a \`service\` task, which takes one host at a time"
+    for unit in $(system_list_units_of "$@" | grep '\.service$'); do
+        item=$(system_print_interrupted_unit "$unit")
+        if [ -n "$item" ]; then
+            system_warn "$(system_describe_withheld_restart "$unit" "$item"). restart it with a \`service\` task, which takes one host at a time"
         else
-            printf '%s\n' "restart $system_unit, if its package does so" "@restart $system_unit"
+            printf '%s\n' "restart $unit, if its package does so" "@restart $unit"
         fi
     done
     # Without a terminal, needrestart only lists the services, except on Ubuntu or if it is configured otherwise.
@@ -60,18 +62,19 @@ system_list_requested_restarts() {
 }
 
 system_restart_upgraded_units() {
+    local verb name unit item notes
     [ -d /run/systemd/system ] && [ -n "$(system_list_upgraded <"$system_record/transaction")" ] || return 0
     system_record_scripted_restarts
     : >"$system_record/withheld"
-    system_list_requested_restarts | while read -r system_verb system_name; do
+    system_list_requested_restarts | while read -r verb name; do
         # The name may be a pattern or an alias.
-        for system_unit in $(system_list_running_units "$system_name" $(system_systemctl show --value --property=Id -- "$system_name" 2>/dev/null) |
+        for unit in $(system_list_running_units "$name" $(system_systemctl show --value --property=Id -- "$name" 2>/dev/null) |
             grep -xF -f "$system_record/running"); do
-            system_item=$(system_print_interrupted_unit "$system_unit")
-            if [ -z "$system_item" ]; then
-                printf '%s\n' "$system_verb $system_unit"
+            item=$(system_print_interrupted_unit "$unit")
+            if [ -z "$item" ]; then
+                printf '%s\n' "$verb $unit"
             else
-                printf '%s.\n' "$(system_describe_withheld_restart "$system_unit" "$system_item")" >>"$system_record/withheld"
+                printf '%s.\n' "$(system_describe_withheld_restart "$unit" "$item")" >>"$system_record/withheld"
             fi
         done
     done >"$system_record/restarted.part"
@@ -82,24 +85,25 @@ system_restart_upgraded_units() {
     system_repeat_restarts "$system_record/restarted"
     # Otherwise a rolling update would go on to break the service on the other hosts.
     [ -z "$system_failures" ] || rb_fail "$system_failures"
-    system_notes=$({
+    notes=$({
         awk '!seen[$2]++ { units = units (units == "" ? "" : ", ") $2 } END { if (units != "") print "The upgrade has restarted or reloaded " units "." }' "$system_record/restarted"
         sort -u "$system_record/withheld"
     } | paste -s -d ' ')
-    [ -z "$system_notes" ] || rb_note "$system_notes"
+    [ -z "$notes" ] || rb_note "$notes"
 }
 
 # Continues after a failure, which system_failures describes. A unit that has failed since is
 # started again, but a unit that somebody has stopped is not.
 system_repeat_restarts() { # file...
+    local unit verb
     system_failures=''
     for system_entry in $(cat -- "$@" 2>/dev/null | awk '!seen[$0]++ { print $1 "/" $2 }'); do
-        system_unit=${system_entry#*/} system_verb=${system_entry%%/*}
-        case $(system_systemctl show --value --property=ActiveState -- "$system_unit") in failed | activating) system_verb=restart ;; esac
+        unit=${system_entry#*/} verb=${system_entry%%/*}
+        case $(system_systemctl show --value --property=ActiveState -- "$unit") in failed | activating) verb=restart ;; esac
         # These restarts are not the crash loop against which the start limit protects.
-        system_systemctl reset-failed -- "$system_unit" 2>/dev/null || :
-        system_systemctl "$system_verb" -- "$system_unit" >/dev/null 2>&1 ||
-            system_failures="${system_failures:+$system_failures }The restart of $system_unit has failed. See \`systemctl status $system_unit\`."
+        system_systemctl reset-failed -- "$unit" 2>/dev/null || :
+        system_systemctl "$verb" -- "$unit" >/dev/null 2>&1 ||
+            system_failures="${system_failures:+$system_failures }The restart of $unit has failed. See \`systemctl status $unit\`."
     done
 }
 
@@ -141,10 +145,11 @@ system_stop_remaining_units() { # unit...
 }
 
 system_check_new_units() {
+    local unit
     if [ -s "$system_record/new-units" ]; then
         system_stop_remaining_units $(cat "$system_record/new-units")
-        for system_unit in $(system_list_running_units $(cat "$system_record/new-units")); do
-            system_note "$system_unit still runs, although its package was removed. Stop it with \`systemctl stop $system_unit\`."
+        for unit in $(system_list_running_units $(cat "$system_record/new-units")); do
+            system_note "$unit still runs, although its package was removed. Stop it with \`systemctl stop $unit\`."
         done
     fi
     # The script of a package may also have started a daemon outside any unit.

@@ -2,21 +2,23 @@
 # Installs and removes packages. apt.sh and dnf.sh implement the operations that system_manager calls.
 #
 # A transaction has one line "package old-version new-version" for each package, with "-" for "not installed".
+# Globals: system_item system_opt_use system_package system_path system_pending system_record system_transaction system_units
 
 system_manager() { # operation argument...
-    system_operation=$1
+    local operation="$1"
     shift
-    "system_${system_opt_use}_$system_operation" "$@"
+    "system_${system_opt_use}_$operation" "$@"
 }
 
 system_choose_manager() {
+    local item
     if [ "$system_opt_use" = auto ]; then
         if [ -s /var/lib/dpkg/status ]; then system_opt_use=apt; else system_opt_use=dnf; fi
         command -v "$system_opt_use" >/dev/null || rb_refuse "this host has neither apt nor dnf. Use a \`command\` step"
     fi
     command -v "$system_opt_use" >/dev/null || rb_refuse "this host has no $system_opt_use. Correct or remove \`use\`"
-    system_item=${system_opt_global_command-}${system_opt_autoremove-}${system_opt_only_upgrade-}${system_opt_fail_on_autoremove-}
-    [ "$system_opt_use" = apt ] || [ -z "$system_item${system_opt_default_release-}" ] ||
+    item=${system_opt_global_command-}${system_opt_autoremove-}${system_opt_only_upgrade-}${system_opt_fail_on_autoremove-}
+    [ "$system_opt_use" = apt ] || [ -z "$item${system_opt_default_release-}" ] ||
         rb_refuse "this step has an option that works only with apt. Use a \`command\` step"
     case $system_opt_use/$system_opt_name in
         dnf/*'>='*) rb_refuse "NAME>=VERSION works only with apt. Write NAME=VERSION, or use \`state: latest\`" ;;
@@ -32,13 +34,14 @@ system_systemctl() { # argument...
 
 # Sets system_pending to the requested packages that may need a change, and system_transaction to the changes.
 system_resolve_packages() { # refresh|cached
+    local lists="$1" state
     system_pending='' system_transaction=''
     for system_item in $system_opt_name; do
-        if system_manager is_installed "$system_item"; then system_state=present; else system_state=absent; fi
-        [ "$system_state" = "$system_opt_state" ] || system_pending="$system_pending ${system_item%%>=*}"
+        if system_manager is_installed "$system_item"; then state=present; else state=absent; fi
+        [ "$state" = "$system_opt_state" ] || system_pending="$system_pending ${system_item%%>=*}"
     done
     [ -n "$system_pending${system_opt_global_command-}" ] || return 0
-    if [ "$1" = cached ]; then
+    if [ "$lists" = cached ]; then
         system_transaction=$(system_manager resolve)
     else
         system_manager refresh
@@ -94,11 +97,11 @@ system_find_units_to_stop() {
 
 # Adds the running units that stop or restart together with those in system_units.
 system_add_dependent_units() {
-    system_known=
-    while [ "$system_units" != "$system_known" ]; do
-        system_known=$system_units
-        system_units=$(system_list_running_units $system_known \
-            $(system_systemctl show --value --property=RequiredBy,RequisiteOf,BoundBy,ConsistsOf,PropagatesStopTo -- $system_known))
+    local known=''
+    while [ "$system_units" != "$known" ]; do
+        known=$system_units
+        system_units=$(system_list_running_units $known \
+            $(system_systemctl show --value --property=RequiredBy,RequisiteOf,BoundBy,ConsistsOf,PropagatesStopTo -- $known))
     done
 }
 
@@ -133,6 +136,7 @@ system_needs_new_lists() {
 }
 
 system_package_plan() {
+    local item
     system_choose_manager
     system_resolve_packages refresh
     [ "${system_opt_task-}/$system_opt_use" != yes/apt ] || system_apt_warn_of_marks
@@ -145,23 +149,24 @@ system_package_plan() {
     fi
     system_find_units_to_stop
     system_describe_transaction
-    for system_item in $system_units; do printf '%s\n' "stop $system_item"; done
+    for item in $system_units; do printf '%s\n' "stop $item"; done
     [ -z "${system_opt_restart_services-}" ] || system_plan_restarts
 }
 
 # Prints the scope for what the scripts of packages change, and the package managers do not restore.
 system_print_package_scope() {
+    local path
     printf 'content 100 %s\n' /etc /var/lib/ucf /var/cache/debconf /var/lib/alternatives /var/lib/dpkg/alternatives \
         /var/lib/dpkg/statoverride /var/lib/systemd/deb-systemd-helper-enabled /var/lib/systemd/deb-systemd-helper-masked \
         /var/lib/systemd/deb-systemd-user-helper-enabled
     printf 'alternatives 1 %s\n' /usr/bin /usr/sbin
     printf 'names 1 %s\n' /var /var/lib /var/log /var/cache /var/spool /srv /opt /home
     # A package overwrites a file that was installed by hand, and its removal takes empty directories with it.
-    grep -vxF -f "$system_record/old-files" "$system_record/new-files" | sort -u | while IFS= read -r system_path; do
-        if [ -d "$system_path" ]; then
-            printf '%s\n' "names 0 $system_path"
-        elif [ -e "$system_path" ] || [ -L "$system_path" ]; then
-            printf '%s\n' "content 0 $system_path"
+    grep -vxF -f "$system_record/old-files" "$system_record/new-files" | sort -u | while IFS= read -r path; do
+        if [ -d "$path" ]; then
+            printf '%s\n' "names 0 $path"
+        elif [ -e "$path" ] || [ -L "$path" ]; then
+            printf '%s\n' "content 0 $path"
         fi
     done
     system_print_data_scope $(system_select_packages 1 | sed 's/[ .:].*//; p; s/-.*//' | sort -u)
@@ -169,10 +174,11 @@ system_print_package_scope() {
 
 # Obtains everything that the change and its undo need. A failure leaves the host as it was.
 system_prepare_transaction() {
+    local item
     system_exit_if_unchanged "$system_transaction"
     system_find_units_to_stop
-    if [ -n "${system_opt_planned-}" ] && system_item=$(system_describe_transaction | grep -vxF -m 1 -e "$system_opt_planned"); then
-        rb_refuse "$system_opt_use would now $system_item, which is not in the plan. Plan again"
+    if [ -n "${system_opt_planned-}" ] && item=$(system_describe_transaction | grep -vxF -m 1 -e "$system_opt_planned"); then
+        rb_refuse "$system_opt_use would now $item, which is not in the plan. Plan again"
     fi
     rm -rf -- "$system_record/packages"
     mkdir -- "$system_record/packages"
@@ -201,12 +207,14 @@ system_record_transaction() {
 
 # The package managers follow links, also in a directory that a package has given to its user.
 system_require_trusted_links() {
-    sed -n 's,^\(/.*/\)[^/]*$,\1name,p' "$system_record/own" | sort -u | while IFS= read -r system_path; do
-        rb_enter_parent "$system_path" || :
+    local path
+    sed -n 's,^\(/.*/\)[^/]*$,\1name,p' "$system_record/own" | sort -u | while IFS= read -r path; do
+        rb_enter_parent "$path" || :
     done
 }
 
 system_package_apply() {
+    local item
     rb_record_running_units
     system_choose_manager
     if system_has_begun; then
@@ -214,8 +222,8 @@ system_package_apply() {
         system_begin_snapshot "$(cat "$system_record/1/scope")"
         system_manager repair
         system_resolve_packages cached
-        if system_item=$(system_select_packages 1 | grep -vxF -m 1 -f "$system_record/transaction"); then
-            rb_fail "the change of ${system_item%% *} differs from the first attempt. Roll the run back, and plan again"
+        if item=$(system_select_packages 1 | grep -vxF -m 1 -f "$system_record/transaction"); then
+            rb_fail "the change of ${item%% *} differs from the first attempt. Roll the run back, and plan again"
         fi
     else
         system_resolve_packages refresh
@@ -238,12 +246,13 @@ system_package_apply() {
 
 # Starts what the scripts of Debian's packages would have started. Like them, obeys policy-rc.d and ignores a failure.
 system_start_new_units() {
+    local item
     [ "$system_opt_use" = apt ] && [ -d /run/systemd/system ] || return 0
-    for system_item in $(system_manager list_files $(awk '$2 == "-" { print $1 }' "$system_record/transaction") |
+    for item in $(system_manager list_files $(awk '$2 == "-" { print $1 }' "$system_record/transaction") |
         sed -nE 's,^.*/systemd/system/([^/@]+\.(service|socket|timer|path))$,\1,p'); do
-        [ "$(system_systemctl is-enabled -- "$system_item" 2>/dev/null)" = enabled ] || continue
-        [ ! -x /usr/sbin/policy-rc.d ] || /usr/sbin/policy-rc.d "$system_item" start >/dev/null 2>&1 || continue
-        system_systemctl start -- "$system_item" >/dev/null 2>&1 || :
+        [ "$(system_systemctl is-enabled -- "$item" 2>/dev/null)" = enabled ] || continue
+        [ ! -x /usr/sbin/policy-rc.d ] || /usr/sbin/policy-rc.d "$item" start >/dev/null 2>&1 || continue
+        system_systemctl start -- "$item" >/dev/null 2>&1 || :
     done
 }
 
@@ -253,11 +262,12 @@ system_control_units() { # start|stop unit...
 }
 
 system_require_recorded_versions() {
-    system_item=$(system_manager list_versions | awk '
+    local item
+    item=$(system_manager list_versions | awk '
         FILENAME == ARGV[1] { old[$1] = $2; new[$1] = $3; next }
         ($1 in old) && $2 "" != old[$1] "" && $2 "" != new[$1] "" && !found++ { print $1, $2 }' "$system_record/transaction" -)
-    [ -z "$system_item" ] ||
-        rb_fail "somebody has installed $system_item since the step, and the rollback would replace that version." \
+    [ -z "$item" ] ||
+        rb_fail "somebody has installed $item since the step, and the rollback would replace that version." \
             "Remove the package or install the version of the step, and then continue the rollback"
 }
 
@@ -282,10 +292,11 @@ system_require_intact_dependencies() {
 
 # A file that loads a removed package can lock everybody out, so the packages stay as long as such a file does.
 system_require_unused_packages() {
+    local item
     system_list_files_that_use_step >"$system_record/used"
-    IFS=$system_tab read -r system_path system_item <"$system_record/used" || return 0
+    IFS=$system_tab read -r system_path item <"$system_record/used" || return 0
     rb_fail "the packages stay, because $system_path still has their settings, and somebody has changed that file since" \
-        "the step. Remove those settings by comparing the file with its original, $system_item, and then continue the rollback"
+        "the step. Remove those settings by comparing the file with its original, $item, and then continue the rollback"
 }
 
 # Succeeds if rb_path is in a directory that the step has created, and that the undo will move away.
@@ -317,6 +328,7 @@ system_retain_edited_package_files() {
 }
 
 system_package_undo() {
+    local item
     system_choose_manager
     system_transaction=$(cat "$system_record/transaction")
     if [ ! -e "$system_record/reverted" ]; then
@@ -331,7 +343,7 @@ system_package_undo() {
         # The scripts that run during the undo have side effects too.
         system_begin_snapshot "$(cat "$system_record/1/scope")"
         set --
-        for system_item in $(find "$system_record/packages" -type f -printf '%f\n' | sort); do set -- "$@" "$system_record/packages/$system_item"; done
+        for item in $(find "$system_record/packages" -type f -printf '%f\n' | sort); do set -- "$@" "$system_record/packages/$item"; done
         system_manager revert "$@"
         system_end_snapshot
         : >"$system_record/reverted"

@@ -4,6 +4,8 @@
 # unless it is a configuration file that a command of the run has changed.
 #
 # Other users may be able to write to any directory, so each function acts on rb_leaf in the working directory.
+# Globals: system_gid system_location system_new system_now_uid system_old system_owner system_parent system_path system_target
+#   system_uid
 
 system_is_directory() { # path
     [ -d "$1" ] && [ ! -L "$1" ]
@@ -17,12 +19,11 @@ system_is_protected() {
 # Enters the parent of a recorded path, and returns 1 if that directory is missing. Programs also create a directory
 # anew, so another directory is accepted if no user can have put it there to gain anything.
 system_enter_parent() { # physical-path "type mode user group inode"|new|-
-    local path="$1" state="$2"
-    system_code=0
-    rb_enter_recorded_parent "$path" || system_code=$?
+    local path="$1" state="$2" code=0
+    rb_enter_recorded_parent "$path" || code=$?
     # Whatever has replaced a new directory is moved away in one piece.
-    case $system_code/$state in 1/* | 2/new) return 1 ;; 0/new | 0/-) return 0 ;; esac
-    if [ "$system_code" = 0 ]; then
+    case $code/$state in 1/* | 2/new) return 1 ;; 0/new | 0/-) return 0 ;; esac
+    if [ "$code" = 0 ]; then
         # The fields are "old mode user group" or "type mode user group inode", and then the current user and inode.
         # shellcheck disable=SC2046,SC2086 # split into fields on purpose
         set -- $state $(stat -c '%u %i' .)
@@ -74,13 +75,13 @@ system_edit_entry() { # command...
 # Like system_edit_entry. If the result is a saved version, it also gets the times of that version, by which the undo of an
 # earlier step recognizes its file.
 system_edit_toward() { # saved-version command...
-    system_saved_version=$1
+    local saved_version="$1"
     shift
     system_copy_file "$system_record/unedited"
     cp -a -T --remove-destination -- "$system_record/unedited" "$system_record/edited"
     "$@" <"$system_record/unedited" >"$system_record/edited"
-    if [ -f "$system_saved_version" ] && [ "$(sha256sum <"$system_saved_version")" = "$(sha256sum <"$system_record/edited")" ]; then
-        touch -r "$system_saved_version" -- "$system_record/edited"
+    if [ -f "$saved_version" ] && [ "$(sha256sum <"$saved_version")" = "$(sha256sum <"$system_record/edited")" ]; then
+        touch -r "$saved_version" -- "$system_record/edited"
     fi
     rb_install_copy "$system_record/edited"
     rm -f -- "$system_record/unedited" "$system_record/edited"
@@ -109,15 +110,15 @@ system_retain_copy() {
 
 # Retains the files as the step left them. This precedes the undo, whose own snapshots must not be retained.
 system_retain_step_versions() {
-    local copies
+    local copies number path
     [ -n "${system_opt_retain-}" ] || return 0
     if [ ! -e "$system_record/retained" ]; then
-        for system_number in $(system_list_snapshots); do
-            copies=$system_record/$system_number/new
-            find "$copies" \( -type f -o -type l \) -printf '/%P\n' | while IFS= read -r system_path; do
-                rb_retain_version "$copies$system_path" "$system_path" ||
-                    rb_fail "cannot retain $system_path in $rb_run. Free some space there, and then continue the rollback"
-                printf '%s\n' "$system_path"
+        for number in $(system_list_snapshots); do
+            copies=$system_record/$number/new
+            find "$copies" \( -type f -o -type l \) -printf '/%P\n' | while IFS= read -r path; do
+                rb_retain_version "$copies$path" "$path" ||
+                    rb_fail "cannot retain $path in $rb_run. Free some space there, and then continue the rollback"
+                printf '%s\n' "$path"
             done
         done >"$system_record/retained.part"
         system_commit_file "$system_record/retained"
@@ -132,14 +133,14 @@ system_note_later_change() {
 }
 
 system_revert_snapshots() {
-    local snapshot
-    for system_number in $(system_list_snapshots); do
-        snapshot=$system_record/$system_number
+    local snapshot number name uid
+    for number in $(system_list_snapshots); do
+        snapshot=$system_record/$number
         [ ! -e "$snapshot/reverted" ] || continue
         if [ ! -e "$snapshot/emptied" ]; then
             system_require_free_old_ids "$snapshot"
             system_list_new_users "$snapshot" >"$snapshot/users"
-            while read -r system_name system_uid; do system_require_no_process "$system_name" "$system_uid"; done <"$snapshot/users"
+            while read -r name uid; do system_require_no_process "$name" "$uid"; done <"$snapshot/users"
             # A new directory goes first, so that it takes its data along in one piece.
             system_remove_created_paths "$snapshot"
             system_settle_later_data "$snapshot"
@@ -200,42 +201,44 @@ system_settle_later_data() { # snapshot
 }
 
 # A package that the undo installs again brings back paths that existed before the step.
-system_remove_created_paths() { # snapshot
+system_remove_created_paths() {
+    local snapshot="$1" class
     awk -F '\t' 'FILENAME == ARGV[1] { if ($2 != "content" || $3 ~ /^d/) existed[$1]; next } $4 == "-" && !($1 in existed)' \
-        "$system_record/1/before" "$1/changes" | sort -r >"$1/pending"
-    while IFS=$system_tab read -r system_path system_class system_owner _ _ system_parent; do
+        "$system_record/1/before" "$snapshot/changes" | sort -r >"$snapshot/pending"
+    while IFS=$system_tab read -r system_path class system_owner _ _ system_parent; do
         system_enter_parent "$system_path" "$system_parent" || continue
-        if [ "$system_class" = content ] && ! system_is_directory "$rb_leaf" && system_is_as_left "$1"; then
+        if [ "$class" = content ] && ! system_is_directory "$rb_leaf" && system_is_as_left "$snapshot"; then
             rm -f -- "$rb_leaf"
-        elif [ "$system_class" = content ] && system_is_directory "$rb_leaf" && [ "$(stat -c %u:%g -- "$rb_leaf")" = 0:0 ]; then
+        elif [ "$class" = content ] && system_is_directory "$rb_leaf" && [ "$(stat -c %u:%g -- "$rb_leaf")" = 0:0 ]; then
             # Others have come to use a directory such as sockets.target.wants.
             rmdir -- "$rb_leaf" 2>/dev/null || system_note "$rb_path stays, because it has files that the step did not create."
         else
             system_move_away
         fi
-    done <"$1/pending"
+    done <"$snapshot/pending"
 }
 
 system_is_as_left() { # snapshot
     [ "$system_owner" != unsure ] && system_matches_copy "$1/new$system_path"
 }
 
-system_restore_changed_paths() { # snapshot
-    while IFS=$system_tab read -r system_path system_class system_owner system_old system_new system_parent; do
+system_restore_changed_paths() {
+    local snapshot="$1" class
+    while IFS=$system_tab read -r system_path class system_owner system_old system_new system_parent; do
         [ "$system_old" != - ] || continue
         case $system_path in /etc/passwd | /etc/shadow | /etc/group | /etc/gshadow | /etc/sub[ug]id) [ "$system_new" = - ] || continue ;; esac
         if ! system_enter_parent "$system_path" "$system_parent"; then
-            [ "$system_class" = attributes ] || system_note "${system_path%/*} was removed after the step, and the rollback left it that way."
+            [ "$class" = attributes ] || system_note "${system_path%/*} was removed after the step, and the rollback left it that way."
             continue
         fi
-        case $system_class/$system_old/${system_new%% *} in
-            content/d*/d) if system_was_recreated; then system_restore_directory "$1"; else system_restore_attributes; fi ;;
+        case $class/$system_old/${system_new%% *} in
+            content/d*/d) if system_was_recreated; then system_restore_directory "$snapshot"; else system_restore_attributes; fi ;;
             */d*/d) system_restore_attributes ;;
-            content/d* | names/d*) system_restore_directory "$1" ;;
-            content/*) system_restore_file "$1" ;;
+            content/d* | names/d*) system_restore_directory "$snapshot" ;;
+            content/*) system_restore_file "$snapshot" ;;
             *) system_restore_attributes ;;
         esac
-    done <"$1/changes"
+    done <"$snapshot/changes"
 }
 
 # Succeeds if the directory got another inode during the step, in a place where another user can have caused that.
@@ -322,14 +325,14 @@ system_is_work_of_command() {
 # Prints the shared configuration files that must stay because others have changed them, and that still have a word that
 # the step added, such as the name of a PAM module. The saved original follows each path after a tab.
 system_list_files_that_use_step() {
-    local old_copy new_copy
-    for system_number in $(system_list_snapshots); do
-        sed "s/^/$system_number$system_tab/" "$system_record/$system_number/changes"
+    local old_copy new_copy number
+    for number in $(system_list_snapshots); do
+        sed "s/^/$number$system_tab/" "$system_record/$number/changes"
     done | awk -F '\t' '!seen[$2]++ && $3 == "content" && $4 == "shared" && $5 ~ /^f/ && $6 ~ /^f/' |
-        while IFS=$system_tab read -r system_number system_path _; do
+        while IFS=$system_tab read -r number system_path _; do
             # The undo merges these files.
             case ${system_path%-} in /etc/passwd | /etc/shadow | /etc/group | /etc/gshadow | /etc/sub[ug]id | /etc/shells) continue ;; esac
-            old_copy=$system_record/$system_number/old$system_path new_copy=$system_record/$system_number/new$system_path
+            old_copy=$system_record/$number/old$system_path new_copy=$system_record/$number/new$system_path
             if [ -f "$new_copy" ] && rb_enter_recorded_parent "$system_path" && system_is_configuration_file &&
                 ! system_matches_copy "$new_copy" && ! system_is_work_of_command && rb_print_entry | system_has_added_word "$old_copy" "$new_copy"; then
                 printf '%s\t%s\n' "$system_path" "$old_copy"
@@ -370,50 +373,50 @@ system_is_for_same_account() {
 }
 
 system_restore_pinned_attributes() {
-    local link_option
-    read -r _ system_mode system_uid system_gid _ <<END
+    local link_option mode type new_mode new_uid new_gid inode now_type now_mode now_gid now_inode now_target
+    read -r _ mode system_uid system_gid _ <<END
 $system_old
 END
-    read -r system_type system_new_mode system_new_uid system_new_gid system_inode system_target <<END
+    read -r type new_mode new_uid new_gid inode system_target <<END
 $system_new
 END
     if rb_is_link "$rb_pinned"; then link_option=-P; else link_option=-H; fi
-    read -r system_now_type system_now_mode system_now_uid system_now_gid system_now_inode system_now_target <<END
+    read -r now_type now_mode system_now_uid now_gid now_inode now_target <<END
 $(find "$link_option" "$rb_pinned" -maxdepth 0 -printf '%y %m %U %G %i %l')
 END
-    [ "$system_now_mode $system_now_uid $system_now_gid" != "$system_mode $system_uid $system_gid" ] || return 0
-    if [ "$system_now_type $system_now_target" != "$system_type $system_target" ] ||
-        { [ "$system_now_uid" != "$system_new_uid" ] && [ "$system_now_uid $system_now_mode" != "$system_uid $system_new_mode" ]; } ||
-        { [ "$system_now_inode" != "$system_inode" ] && ! system_is_protected; }; then
+    [ "$now_mode $system_now_uid $now_gid" != "$mode $system_uid $system_gid" ] || return 0
+    if [ "$now_type $now_target" != "$type $system_target" ] ||
+        { [ "$system_now_uid" != "$new_uid" ] && [ "$system_now_uid $now_mode" != "$system_uid $new_mode" ]; } ||
+        { [ "$now_inode" != "$inode" ] && ! system_is_protected; }; then
         system_note_later_change
         return 0
     fi
-    if [ "$system_new_uid" != "$system_uid" ] && ! rb_is_trusted_user "$system_new_uid" && ! system_is_for_same_account; then
+    if [ "$new_uid" != "$system_uid" ] && ! rb_is_trusted_user "$new_uid" && ! system_is_for_same_account; then
         # A user to whom the step gave the path must not keep access to it.
-        [ "$system_now_mode $system_now_gid" = "$system_new_mode $system_new_gid" ] ||
-            system_note "$rb_path had mode $system_now_mode and group $system_now_gid after the step. The rollback has restored both."
-        [ "$system_type" = l ] || ! rb_has_acl "$rb_pinned" ||
-            system_note "$rb_path has an ACL, which user ID $system_new_uid could change. It was not restored."
-        system_new_mode=$system_now_mode system_new_gid=$system_now_gid
+        [ "$now_mode $now_gid" = "$new_mode $new_gid" ] ||
+            system_note "$rb_path had mode $now_mode and group $now_gid after the step. The rollback has restored both."
+        [ "$type" = l ] || ! rb_has_acl "$rb_pinned" ||
+            system_note "$rb_path has an ACL, which user ID $new_uid could change. It was not restored."
+        new_mode=$now_mode new_gid=$now_gid
     fi
-    if [ "$system_now_gid" != "$system_new_gid" ] && [ "$system_now_gid" != "$system_gid" ]; then
-        system_gid=$system_now_gid
+    if [ "$now_gid" != "$new_gid" ] && [ "$now_gid" != "$system_gid" ]; then
+        system_gid=$now_gid
         system_note "The group of $rb_path was changed after the step, and stays."
     fi
-    if [ "$system_now_mode" != "$system_new_mode" ] && [ "$system_now_mode" != "$system_mode" ]; then
-        system_mode=$system_now_mode
+    if [ "$now_mode" != "$new_mode" ] && [ "$now_mode" != "$mode" ]; then
+        mode=$now_mode
         system_note "The mode of $rb_path was changed after the step, and stays."
     fi
-    if [ "$system_type" = f ] && [ $((0$system_mode & 06000)) != 0 ] && ! system_is_for_same_account &&
+    if [ "$type" = f ] && [ $((0$mode & 06000)) != 0 ] && ! system_is_for_same_account &&
         { [ "$system_now_uid" != "$system_uid" ] || ! rb_is_trusted_user "$system_now_uid" ||
-            [ $(((0$system_new_mode | 0$system_now_mode) & 022)) != 0 ]; }; then
-        system_mode=$(printf %o $((0$system_mode & 01777)))
+            [ $(((0$new_mode | 0$now_mode) & 022)) != 0 ]; }; then
+        mode=$(printf %o $((0$mode & 01777)))
         system_note "$rb_path did not get its setuid or setgid bit back, because another account could write to the file."
     fi
-    if [ "$system_type" = l ]; then
+    if [ "$type" = l ]; then
         chown -h -- "+$system_uid:+$system_gid" "$rb_pinned"
     else
         chown -- "+$system_uid:+$system_gid" "$rb_pinned"
-        chmod -- "00$system_mode" "$rb_pinned"
+        chmod -- "00$mode" "$rb_pinned"
     fi
 }

@@ -1,6 +1,7 @@
 # shellcheck shell=sh disable=SC2154 # variables are shared with the engine and the other files of this script
 # Records and restores a state that is not a file, such as a mount. A kind of change with such a state has two more
 # functions: system_KIND_read prints the state, and system_KIND_write returns to a state that was printed earlier.
+# Globals: system_differences
 
 system_has_setting() {
     command -v "system_${system_kind}_read" >/dev/null
@@ -22,10 +23,10 @@ system_begin_change() { # [scope]
 
 # A function that fails may have done a part of its work, so the state is recorded in both cases.
 system_change_setting() { # function argument...
-    system_code=0
-    "$@" >&2 || system_code=$?
+    local code=0
+    "$@" >&2 || code=$?
     system_record_setting after
-    [ "$system_code" = 0 ] || rb_fail "the command that changes $(system_name_setting) exited with status $system_code"
+    [ "$code" = 0 ] || rb_fail "the command that changes $(system_name_setting) exited with status $code"
 }
 
 # Runs a program within the time limit of the step, and returns its exit status.
@@ -44,25 +45,25 @@ system_name_setting() {
 }
 
 system_restore_setting() {
-    local snapshot
+    local snapshot number wanted current
     system_revert_snapshots
-    for system_number in $(system_list_snapshots); do
-        snapshot=$system_record/$system_number
+    for number in $(system_list_snapshots); do
+        snapshot=$system_record/$number
         [ -e "$snapshot/setting-before" ] || continue
-        system_wanted=$(cat "$snapshot/setting-before")
-        system_current=$("system_${system_kind}_read")
-        if [ "$system_current" = "$system_wanted" ]; then
+        wanted=$(cat "$snapshot/setting-before")
+        current=$("system_${system_kind}_read")
+        if [ "$current" = "$wanted" ]; then
             :
-        elif [ -e "$snapshot/setting-after" ] && [ "$system_current" != "$(cat "$snapshot/setting-after")" ]; then
+        elif [ -e "$snapshot/setting-after" ] && [ "$current" != "$(cat "$snapshot/setting-after")" ]; then
             system_note "The state of $(system_name_setting) was changed after the step, and the rollback left it that way."
         else
             # The next attempt must not take the partial work of this attempt for somebody else's change.
             rm -f -- "$snapshot/setting-after"
-            "system_${system_kind}_write" "$system_wanted" >&2 ||
+            "system_${system_kind}_write" "$wanted" >&2 ||
                 rb_fail "cannot restore $(system_name_setting). Remove the cause, and then continue the rollback"
-            system_current=$("system_${system_kind}_read")
-            [ "$system_current" = "$system_wanted" ] ||
-                system_note "The state of $(system_name_setting) is now \"$system_current\", and was \"$system_wanted\" before the step."
+            current=$("system_${system_kind}_read")
+            [ "$current" = "$wanted" ] ||
+                system_note "The state of $(system_name_setting) is now \"$current\", and was \"$wanted\" before the step."
         fi
         rm -- "$snapshot/setting-before"
     done
@@ -109,8 +110,9 @@ system_hostname_undo() {
 
 # dpkg warns about an unknown package, and then prints nothing.
 system_selection_read() {
-    system_text=$(dpkg --get-selections -- "$system_opt_name" 2>/dev/null) || rb_refuse "dpkg cannot read its database"
-    printf '%s\n' "$system_text" | awk '{ print $2 }'
+    local text
+    text=$(dpkg --get-selections -- "$system_opt_name" 2>/dev/null) || rb_refuse "dpkg cannot read its database"
+    printf '%s\n' "$text" | awk '{ print $2 }'
 }
 
 system_selection_write() { # selection
@@ -118,13 +120,14 @@ system_selection_write() { # selection
 }
 
 system_selection_plan() {
+    local current
     rb_has_command dpkg || rb_refuse "this host does not use dpkg. Limit the step to other hosts with \`when\`"
-    system_current=$(system_selection_read)
-    case $system_current in
+    current=$(system_selection_read)
+    case $current in
         '' | unknown) rb_refuse "dpkg does not know the package $system_opt_name. Install it in an earlier step" ;;
         *[!a-z]*) rb_refuse "$system_opt_name is installed for several architectures. Write the name as NAME:ARCHITECTURE" ;;
     esac
-    system_print_difference selection "$system_current" "$system_opt_state"
+    system_print_difference selection "$current" "$system_opt_state"
 }
 
 system_selection_apply() {

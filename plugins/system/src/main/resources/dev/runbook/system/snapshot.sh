@@ -10,6 +10,7 @@
 # - attributes: only owners and modes are restored, because other programs create paths here all the time
 #
 # The file "own" in the record lists the paths, or the last parts of paths, that are known to belong to the step.
+# Globals: system_path system_snapshot
 
 # Prints a script, because the second listing must also be taken by a process that outlives this shell. The script
 # writes the fields path, class, "type mode user group inode link-target" and change time, separated by tabs.
@@ -58,30 +59,31 @@ system_list_snapshots() {
 
 # Copies the paths that it reads into a private directory, without following a link.
 system_copy_paths() { # directory
-    mkdir -p -- "$1"
+    local destination="$1" directory names
+    mkdir -p -- "$destination"
     awk '{ name = $0; sub(/.*\//, "", name); parent = substr($0, 1, length($0) - length(name)); names[parent] = names[parent] "\t./" name }
-        END { for (parent in names) print parent names[parent] }' >"$1.list"
+        END { for (parent in names) print parent names[parent] }' >"$destination.list"
     # The directories come first, so that no copied link can take the place of a directory.
-    cut -f 1 "$1.list" | (cd -- "$1" && sed 's,^,.,' | xargs -r -d '\n' mkdir -p --)
-    while IFS=$system_tab read -r system_directory system_names; do
-        rb_enter_recorded_parent "${system_directory}name" || rb_fail "another process has just replaced the directory $system_directory"
+    cut -f 1 "$destination.list" | (cd -- "$destination" && sed 's,^,.,' | xargs -r -d '\n' mkdir -p --)
+    while IFS=$system_tab read -r directory names; do
+        rb_enter_recorded_parent "${directory}name" || rb_fail "another process has just replaced the directory $directory"
         # shellcheck disable=SC2086 # split at tabs on purpose
-        (IFS=$system_tab && exec cp -a -t "$1$system_directory" -- $system_names)
-    done <"$1.list"
+        (IFS=$system_tab && exec cp -a -t "$destination$directory" -- $names)
+    done <"$destination.list"
     cd /
-    rm -- "$1.list"
+    rm -- "$destination.list"
 }
 
 # Sets system_snapshot, which stays set until system_end_snapshot.
-system_begin_snapshot() { # scope
-    local scope="$1" snapshot
+system_begin_snapshot() {
+    local scope="$1" snapshot class depth root
     snapshot=$system_record/$(($(system_list_snapshots | wc -w) + 1))
     rm -rf -- "$snapshot"
     mkdir -- "$snapshot" "$snapshot/accounts"
     system_print_lister >"$snapshot/list"
-    printf '%s\n' "$scope" | while read -r system_class system_depth system_root; do
-        if rb_enter_parent "$system_root"; then system_root=$rb_path; fi
-        printf '%s\n' "$system_class $system_depth $system_root"
+    printf '%s\n' "$scope" | while read -r class depth root; do
+        if rb_enter_parent "$root"; then root=$rb_path; fi
+        printf '%s\n' "$class $depth $root"
     done >"$snapshot/scope"
     cut -d ' ' -f 3- "$snapshot/scope" | sed 's,/[^/]*$,,; s,^$,/,' | sort -u >"$snapshot/parents"
     system_list_process_owners >"$snapshot/processes"
@@ -120,7 +122,7 @@ system_close_last_snapshot() {
 # - the attributes of the parent directory, "new" if the program created it, or "-" if the program removed it.
 #   For a saved file whose directory has changed, this field is "old mode user group"
 system_compare_listings() { # snapshot current-listing
-    local snapshot="$1" current="$2" second
+    local snapshot="$1" current="$2" second item
     if [ -e "$snapshot/after" ]; then second=after; else second=now; fi
     if [ "$second" = after ]; then touch -r "$snapshot/after" "$snapshot/ended"; else touch -r "$snapshot/before" "$snapshot/ended"; fi
     : >>"$system_record/own"
@@ -178,10 +180,10 @@ system_compare_listings() { # snapshot current-listing
     # A file that has changed again since the second listing gets no copy, and therefore counts as somebody's later work.
     awk -F '\t' 'FILENAME == ARGV[1] { if ($2 == "content" && $5 !~ /^[d-]/) wanted[$1]; next } $1 in wanted' "$snapshot/changes.part" "$snapshot/$second" |
         grep -xF -f - "$snapshot/$current" | cut -f 1 | sort -u | system_copy_paths "$snapshot/new"
-    for system_item in passwd shadow group gshadow subuid subgid; do
-        if [ -f "$snapshot/accounts/$system_item" ] && grep -q "^/etc/$system_item$system_tab" "$snapshot/changes.part"; then
+    for item in passwd shadow group gshadow subuid subgid; do
+        if [ -f "$snapshot/accounts/$item" ] && grep -q "^/etc/$item$system_tab" "$snapshot/changes.part"; then
             mkdir -p -- "$snapshot/new/etc"
-            ln -f -- "$snapshot/accounts/$system_item" "$snapshot/new/etc/"
+            ln -f -- "$snapshot/accounts/$item" "$snapshot/new/etc/"
         fi
     done
     system_sync_changes "$snapshot" "$snapshot/differences"
@@ -192,10 +194,10 @@ system_compare_listings() { # snapshot current-listing
 # Writes the file "remaining" of the record, with the unknown paths that are not back in their earlier state. Inodes and
 # times do not count, because a repair by hand changes them.
 system_find_remaining_paths() {
-    local snapshot
+    local snapshot number state
     : >"$system_record/remaining"
-    for system_number in $(system_list_snapshots); do
-        snapshot=$system_record/$system_number
+    for number in $(system_list_snapshots); do
+        snapshot=$system_record/$number
         [ -s "$snapshot/unknown" ] || continue
         system_write_listing "$snapshot" now
         awk -F '\t' -v OFS='\t' 'FILENAME == ARGV[3] { print old[$1] == new[$1] ? "same" : "changed", $1; next }
@@ -205,8 +207,8 @@ system_find_remaining_paths() {
             { new[$1] = $3 }' "$snapshot/before" "$snapshot/now" "$snapshot/unknown" >"$snapshot/compared"
         # The oldest snapshot that names a path has its original state.
         awk 'FILENAME == ARGV[1] { named[$0]; next } !($0 in named)' "$snapshot/unknown" "$system_record/remaining" >"$snapshot/remaining"
-        while IFS=$system_tab read -r system_state system_path; do
-            if [ "$system_state" = changed ] || ! system_has_earlier_content "$snapshot"; then printf '%s\n' "$system_path"; fi
+        while IFS=$system_tab read -r state system_path; do
+            if [ "$state" = changed ] || ! system_has_earlier_content "$snapshot"; then printf '%s\n' "$system_path"; fi
         done <"$snapshot/compared" >>"$snapshot/remaining"
         cd /
         sort -u -o "$system_record/remaining" "$snapshot/remaining"
@@ -233,8 +235,9 @@ system_sync_changes() { # snapshot file-with-paths
 
 # Prints the scope for the places where software and its accounts usually keep data.
 system_print_data_scope() { # name...
+    local item root
     printf 'attributes 1 %s\n' /var/lib /var/log /var/cache /var/mail /run /tmp /var/tmp /srv /opt
-    for system_item; do
-        for system_root in /var/lib /var/log /var/cache /srv /opt; do printf '%s\n' "attributes 4 $system_root/$system_item"; done
+    for item; do
+        for root in /var/lib /var/log /var/cache /srv /opt; do printf '%s\n' "attributes 4 $root/$item"; done
     done
 }

@@ -1,5 +1,6 @@
 # shellcheck shell=sh disable=SC2154 # variables are shared with the engine and the other files of this script
 # Sets a kernel parameter in the running kernel and in a configuration file.
+# Globals: system_current system_entry system_saved system_status
 
 # Reads a configuration file. Prints the values that it gives the parameter, or the file as the step leaves it.
 system_sysctl_filter() { # values|edit
@@ -18,9 +19,9 @@ system_sysctl_filter() { # values|edit
 }
 
 system_sysctl_read_file() ( # values|edit
-    system_text=.
-    if rb_enter_target "$system_opt_file" && [ -e "$rb_leaf" ]; then system_text=$(rb_print_entry && echo .) || exit 1; fi
-    printf '%s' "${system_text%.}" | system_sysctl_filter "$1"
+    local text=.
+    if rb_enter_target "$system_opt_file" && [ -e "$rb_leaf" ]; then text=$(rb_print_entry && echo .) || exit 1; fi
+    printf '%s' "${text%.}" | system_sysctl_filter "$1"
 )
 
 system_sysctl_is_saved() {
@@ -70,11 +71,12 @@ system_sysctl_is_loaded() {
 
 # The undo would write 1, which removes the addresses of every interface, including those that have IPv6 already.
 system_sysctl_require_reversible() {
+    local item
     [ "$system_opt_key/${system_opt_irreversible-}" = net/ipv6/conf/all/disable_ipv6/ ] || return 0
-    system_item=$(find /proc/sys/net/ipv6/conf -name disable_ipv6 ! -path '*/all/*' ! -path '*/default/*' -exec grep -lx 0 {} + |
+    item=$(find /proc/sys/net/ipv6/conf -name disable_ipv6 ! -path '*/all/*' ! -path '*/default/*' -exec grep -lx 0 {} + |
         cut -d / -f 7 | head -n 1)
-    [ -z "$system_item" ] ||
-        rb_refuse "a rollback would remove the IPv6 addresses of $system_item. Set the parameter of each interface, or set \`irreversible: true\`"
+    [ -z "$item" ] ||
+        rb_refuse "a rollback would remove the IPv6 addresses of $item. Set the parameter of each interface, or set \`irreversible: true\`"
 }
 
 system_sysctl_plan() {
@@ -92,17 +94,18 @@ system_sysctl_plan() {
 
 # At boot, systemd reads the files in the order of their names, and the last value wins. See sysctl.d(5).
 system_sysctl_warn_about_boot() {
-    system_files=$(find /etc/sysctl.d /run/sysctl.d /usr/local/lib/sysctl.d /usr/lib/sysctl.d -maxdepth 1 -name '*.conf' \
+    local files path
+    files=$(find /etc/sysctl.d /run/sysctl.d /usr/local/lib/sysctl.d /usr/lib/sysctl.d -maxdepth 1 -name '*.conf' \
         -printf '%f %p\n' 2>/dev/null || :)
     case $system_opt_file in */sysctl.d/*.conf) set -- "${system_opt_file##*/} $system_opt_file" ;; *) set -- ;; esac
-    printf '%s\n' "$system_files" "$@" | sort -s -u -r -k 1,1 | {
-        while read -r _ system_path; do
-            [ "$(readlink -f -- "$system_path")" != "$(readlink -f -- "$system_opt_file")" ] || exit 0
-            [ -r "$system_path" ] || continue
-            case $(system_sysctl_filter values <"$system_path" | tail -n 1) in
+    printf '%s\n' "$files" "$@" | sort -s -u -r -k 1,1 | {
+        while read -r _ path; do
+            [ "$(readlink -f -- "$path")" != "$(readlink -f -- "$system_opt_file")" ] || exit 0
+            [ -r "$path" ] || continue
+            case $(system_sysctl_filter values <"$path" | tail -n 1) in
                 '') continue ;;
                 "=$system_opt_value") ;;
-                *) system_warn "$system_path gives $system_opt_name another value at the next boot" ;;
+                *) system_warn "$path gives $system_opt_name another value at the next boot" ;;
             esac
             exit 0
         done
@@ -113,23 +116,25 @@ system_sysctl_warn_about_boot() {
 # Prints "path:value" for the parameter and for those that the kernel may change together with it. For example,
 # net.ipv4.ip_forward resets settings of every interface, and vm.dirty_bytes clears vm.dirty_ratio.
 system_sysctl_list_related() {
+    local root
     case $system_opt_key in
-        net/*) system_root=$(printf '%s\n' "$system_opt_key" | cut -d / -f 1,2) ;;
-        *) system_root=${system_opt_key%%/*} ;;
+        net/*) root=$(printf '%s\n' "$system_opt_key" | cut -d / -f 1,2) ;;
+        *) root=${system_opt_key%%/*} ;;
     esac
     # Reading stat_refresh is a command, and ns_last_pid changes by itself. Some parameters are unreadable until set.
-    find "/proc/sys/$system_root" -type f -perm -600 ! -name stat_refresh ! -name ns_last_pid -exec grep -saH -m 1 '' {} + || :
+    find "/proc/sys/$root" -type f -perm -600 ! -name stat_refresh ! -name ns_last_pid -exec grep -saH -m 1 '' {} + || :
 }
 
 system_sysctl_apply() {
-    system_differences=$(system_sysctl_plan)
-    system_exit_if_unchanged "$system_differences"
-    system_file=$system_opt_file
-    if rb_enter_target "$system_file"; then system_file=$rb_path; fi
-    printf '%s\n' "$system_file" >"$system_record/own"
-    system_is_saved=
-    if system_sysctl_is_saved; then system_is_saved=yes; fi
-    system_begin_snapshot "content 0 $system_file"
+    local differences file is_saved
+    differences=$(system_sysctl_plan)
+    system_exit_if_unchanged "$differences"
+    file=$system_opt_file
+    if rb_enter_target "$file"; then file=$rb_path; fi
+    printf '%s\n' "$file" >"$system_record/own"
+    is_saved=
+    if system_sysctl_is_saved; then is_saved=yes; fi
+    system_begin_snapshot "content 0 $file"
     # The kernel comes first, so that a value that it rejects never reaches the file.
     if ! system_sysctl_is_loaded; then
         system_sysctl_record "$system_snapshot/kernel-before"
@@ -138,8 +143,8 @@ system_sysctl_apply() {
         system_sysctl_record "$system_snapshot/kernel-after"
         [ "$system_status" = 0 ] || rb_fail "the kernel rejected the value \"$system_opt_value\" for $system_opt_name"
     fi
-    [ -z "$system_is_saved" ] || return 0
-    rb_enter_recorded_parent "$system_file" || rb_fail "another process has just replaced the directory of $system_file"
+    [ -z "$is_saved" ] || return 0
+    rb_enter_recorded_parent "$file" || rb_fail "another process has just replaced the directory of $file"
     system_create_missing_file
     system_edit_entry system_sysctl_filter edit
 }
@@ -176,25 +181,27 @@ system_sysctl_choose_values() { # snapshot
     system_commit_file "$1/kernel-wanted"
 }
 
-system_sysctl_restore_kernel() { # snapshot
-    system_sysctl_choose_values "$1"
+system_sysctl_restore_kernel() {
+    local snapshot="$1" item
+    system_sysctl_choose_values "$snapshot"
     # General parameters come before those that they overwrite. Only the final state counts, because the kernel rejects
     # some old values: vm.dirty_bytes returns to 0 only when vm.dirty_ratio is written.
-    for system_item in "/proc/sys/$system_opt_key:" /all/ /default/ / /; do
-        system_sysctl_list_unrestored "$1" | grep -F -e "$system_item" | while IFS= read -r system_entry; do
+    for item in "/proc/sys/$system_opt_key:" /all/ /default/ / /; do
+        system_sysctl_list_unrestored "$snapshot" | grep -F -e "$item" | while IFS= read -r system_entry; do
             printf '%s\n' "${system_entry#*:}" 2>/dev/null >"${system_entry%%:*}" || :
         done
     done
-    system_entry=$(system_sysctl_list_unrestored "$1" | cut -d : -f 1 | paste -s -d ' ')
+    system_entry=$(system_sysctl_list_unrestored "$snapshot" | cut -d : -f 1 | paste -s -d ' ')
     # Others may set parameters before the next attempt.
-    [ -z "$system_entry" ] || rm -- "$1/kernel-wanted"
+    [ -z "$system_entry" ] || rm -- "$snapshot/kernel-wanted"
     [ -z "$system_entry" ] || rb_fail "the kernel does not accept the previous value of $system_entry"
-    rm -- "$1/kernel-before"
+    rm -- "$snapshot/kernel-before"
 }
 
 system_sysctl_undo() {
+    local number
     system_revert_snapshots
-    for system_number in $(system_list_snapshots); do
-        [ ! -e "$system_record/$system_number/kernel-before" ] || system_sysctl_restore_kernel "$system_record/$system_number"
+    for number in $(system_list_snapshots); do
+        [ ! -e "$system_record/$number/kernel-before" ] || system_sysctl_restore_kernel "$system_record/$number"
     done
 }

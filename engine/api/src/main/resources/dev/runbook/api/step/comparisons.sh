@@ -1,4 +1,5 @@
 # The queries of PathComparison.java. If one fails, the step stays in the plan.
+# Globals: rb_label_request rb_path rb_pinned
 
 compare_print_encoded_file() { # path maximum-bytes
     [ -f "$1" ] && [ "$(stat -L -c %s -- "$1")" -le "$2" ] && base64 <"$1"
@@ -25,9 +26,10 @@ compare_print_tree_attributes() { # directory
 
 # Prints the attributes of the copied paths, provided that rb_copy_entry would write none of them.
 compare_print_copy_attributes() { # source target keep|replace
-    [ -d "$2" ] || return 1
+    local source="$1" target="$2"
+    [ -d "$target" ] || return 1
     # shellcheck disable=SC2016 # expanded by the inner shell
-    compare_summarize_tree "$1" sh -c '
+    compare_summarize_tree "$source" sh -c '
         target=$1 if_exists=$2
         shift 2
         for path; do
@@ -41,28 +43,29 @@ compare_print_copy_attributes() { # source target keep|replace
                 [ -f "$path" ] && [ -f "$copy" ] && [ ! -L "$copy" ] &&
                     sum=$(sha256sum <"$path") && [ "$sum" = "$(sha256sum <"$copy")" ]
             fi && stat -c "%f %u %g" "$copy" || exit 1
-        done' compare "$2" "$3"
+        done' compare "$target" "$3"
 }
 
 # Prints "same" if a path has the requested SELinux label, and "disabled" if the host has no SELinux.
 compare_label() { # request path link|target|tree
+    local request="$1" path="$2" scope="$3" line
     if ! rb_has_selinux; then
         printf disabled
         return 0
     fi
     # shellcheck disable=SC2034 # read by labels.sh
-    rb_label_request=$1 rb_pinned=$2
-    [ "$3" = link ] || rb_pinned=$(realpath -e -- "$2")
+    rb_label_request=$request rb_pinned=$path
+    [ "$scope" = link ] || rb_pinned=$(realpath -e -- "$path")
     rb_path=$rb_pinned
     rb_exists "$rb_path" || return 1
     rb_compare_label
     [ -z "$rb_new_label" ] || return 1
-    if [ "$3" = tree ] && [ -d "$rb_path" ]; then
+    if [ "$scope" = tree ] && [ -d "$rb_path" ]; then
         # The policy may have another label for each path.
-        case :$1: in *:_default:*) return 1 ;; esac
-        compare_summarize_tree "$rb_path" stat -c %C | while IFS= read -r rb_line; do
-            rb_merge_label "$rb_line" ''
-            [ "$rb_new_label" = "$rb_line" ] || exit 1
+        case :$request: in *:_default:*) return 1 ;; esac
+        compare_summarize_tree "$rb_path" stat -c %C | while IFS= read -r line; do
+            rb_merge_label "$line" ''
+            [ "$rb_new_label" = "$line" ] || exit 1
         done
     fi
     printf same

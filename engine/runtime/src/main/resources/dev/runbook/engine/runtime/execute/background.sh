@@ -4,9 +4,9 @@
 
 # Prints the process IDs. The search itself must not have the text among its arguments.
 background_search() { # text file...
-    background_text=$1
+    local text="$1"
     shift
-    printf '%s\n' "$background_text" | grep -lszxF -f - -- "$@" | cut -d / -f 3
+    printf '%s\n' "$text" | grep -lszxF -f - -- "$@" | cut -d / -f 3
 }
 
 # Root in a container may be unable to read the environment of another user, but can read the arguments.
@@ -20,13 +20,14 @@ background_list_processes() { # id
 
 # Ends the process group, as the time limit of the command would, and prints the processes that remain. A daemon that the
 # command has started is in another group and keeps running, because it may be a service.
-background_end() { # id run epoch
-    rb_holds_lock "$2" "$3" || rb_refuse "run $2 does not hold the lock on this host"
+background_end() {
+    local id="$1" run="$2" epoch="$3" leader
+    rb_holds_lock "$run" "$epoch" || rb_refuse "run $run does not hold the lock on this host"
     set +f
-    for background_leader in $(background_search "$1" /proc/[0-9]*/cmdline); do
+    for leader in $(background_search "$id" /proc/[0-9]*/cmdline); do
         # A leader that has only just started has no group yet.
-        kill -TERM "-$background_leader" 2>/dev/null || kill -TERM "$background_leader" 2>/dev/null || :
-        rb_kill_process_group "$background_leader"
+        kill -TERM "-$leader" 2>/dev/null || kill -TERM "$leader" 2>/dev/null || :
+        rb_kill_process_group "$leader"
     done
-    background_list_processes "$1"
+    background_list_processes "$id"
 }

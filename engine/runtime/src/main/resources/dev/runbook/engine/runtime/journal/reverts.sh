@@ -1,12 +1,15 @@
 # shellcheck shell=sh disable=SC2154,SC2034,SC2086 # variables are shared with the engine; records are split into fields
 # Takes back the changes that path-actions.sh has recorded in a finished run (RevertPathAction.java). The files of that run stay
 # as they are. Each reverted change is an ordinary change of the new run, with a record of its own.
+# Globals: rb_label rb_left_version rb_members rb_record rb_staging_prefix revert_mark revert_original revert_record
+#   revert_retains revert_run
 
 # Reads a record of a finished run, and sets revert_original. Returns 1 if the action changed nothing.
-revert_read_record() { # run record
-    revert_run=$rb_root/runs/$1
-    [ -d "$revert_run" ] || rb_refuse "this host no longer has the files of run $1"
-    revert_record=$revert_run/path-$2 rb_record=$revert_run/path-$2
+revert_read_record() {
+    local run="$1" record="$2"
+    revert_run=$rb_root/runs/$run
+    [ -d "$revert_run" ] || rb_refuse "this host no longer has the files of run $run"
+    revert_record=$revert_run/path-$record rb_record=$revert_run/path-$record
     rb_read_path_record || return 1
     # The end of the record of a write is not synced, so a power failure may have lost it.
     case $rb_progress:$rb_details in :created\ * | :replaced\ *)
@@ -36,8 +39,9 @@ revert_is_secret() {
 
 # Succeeds if the original of an earlier change of rb_path was deleted, because the file ended up with the same content.
 revert_is_only_copy() {
+    local entry
     (set +f && grep -lsF -e "duplicate//$rb_path//" "$revert_run"/path-*.deleted) |
-        while IFS= read -r revert_entry; do find "$revert_record" -newer "${revert_entry%.deleted}"; done | grep -q .
+        while IFS= read -r entry; do find "$revert_record" -newer "${entry%.deleted}"; done | grep -q .
 }
 
 # Succeeds if the change added a path that is gone, as a file in /tmp is after a reboot. A path on a file system that is
@@ -75,20 +79,21 @@ revert_check_path() { # run record
 }
 
 revert_check_change() { # kind details...
+    local missing inode
     if revert_is_gone "$1"; then
         :
     elif ! revert_enter_parent; then
         # An earlier action of the revert may bring back a missing directory, for example with its package.
-        revert_missing=${rb_path%/*}
-        ! rb_exists "$revert_missing" || revert_missing=
-        rb_report_revert changed "$rb_path" "the directory of $rb_path was moved, removed, replaced or unmounted" "$revert_missing"
+        missing=${rb_path%/*}
+        ! rb_exists "$missing" || missing=
+        rb_report_revert changed "$rb_path" "the directory of $rb_path was moved, removed, replaced or unmounted" "$missing"
     else
         rb_read_version "$rb_leaf"
         if [ "$rb_version" != "$rb_left_version" ] && ! revert_is_work_of_command "$1"; then
             # A later step of the run may have changed the attributes through another name of the same inode.
-            revert_inode=${8-}
-            case $1 in created | replaced) [ ! -f "$rb_leaf" ] || revert_inode=$(stat -c %i:%.9W -- "$rb_leaf") ;; esac
-            rb_report_revert changed "$rb_path" "$rb_path was changed" "$revert_inode"
+            inode=${8-}
+            case $1 in created | replaced) [ ! -f "$rb_leaf" ] || inode=$(stat -c %i:%.9W -- "$rb_leaf") ;; esac
+            rb_report_revert changed "$rb_path" "$rb_path was changed" "$inode"
         fi
         case $1 in directories | tree) revert_check_contents "$@" ;; esac
     fi
@@ -108,37 +113,39 @@ revert_check_change() { # kind details...
 
 # Succeeds if the entry last changed before the end of a later command of the same run.
 revert_is_work_of_command() { # kind
-    revert_end=$(revert_print_newest -name 'program-*.status' -newer "$revert_record")
-    [ "$1" != removed ] && [ -n "$revert_end" ] && rb_exists "$rb_leaf" && [ -z "$(find "$rb_leaf" -maxdepth 0 -cnewer "$revert_end")" ]
+    local end
+    end=$(revert_print_newest -name 'program-*.status' -newer "$revert_record")
+    [ "$1" != removed ] && [ -n "$end" ] && rb_exists "$rb_leaf" && [ -z "$(find "$rb_leaf" -maxdepth 0 -cnewer "$end")" ]
 }
 
 # Later steps of the run may have filled a new directory, so only what is newer than the run counts.
 revert_check_contents() { # directories|tree [version]
-    revert_end=$(revert_print_newest -name 'path-*' -o -name 'system-*' -o -name 'program-*')
-    if [ "$1" = directories ]; then
-        revert_entry=$(find "$rb_leaf" ! -type d -newer "$revert_end" -print -quit)
+    local kind="$1" end entry
+    end=$(revert_print_newest -name 'path-*' -o -name 'system-*' -o -name 'program-*')
+    if [ "$kind" = directories ]; then
+        entry=$(find "$rb_leaf" ! -type d -newer "$end" -print -quit)
     elif rb_compute_tree_version "$rb_leaf" && [ "$rb_version" = "$2" ]; then
         return 0
     else
-        revert_entry=$(find "$rb_leaf" -depth -cnewer "$revert_end" -print -quit)
+        entry=$(find "$rb_leaf" -depth -cnewer "$end" -print -quit)
     fi
-    revert_entry=${revert_entry#./}
-    [ -z "$revert_entry" ] || rb_report_revert changed "$rb_path/" "${rb_parent%/}/$revert_entry was added or changed"
+    entry=${entry#./}
+    [ -z "$entry" ] || rb_report_revert changed "$rb_path/" "${rb_parent%/}/$entry was added or changed"
 }
 
 revert_path() { # record run earlier-record retain|''
-    local record="$1" run="$2" earlier_record="$3" retains="$4"
+    local record="$1" run="$2" earlier_record="$3" retains="$4" member
     revert_retains=$retains
     rb_begin_path_change "$record"
     revert_read_record "$run" "$earlier_record" || rb_exit_already_done
     rb_record=$rb_run/path-$record
     if [ "$rb_details" = group ]; then
         rb_count_members "$revert_record"
-        revert_member=$rb_members
+        member=$rb_members
         rb_begin_group "$record" "$rb_path"
-        while [ "$revert_member" -gt 0 ]; do
-            rb_change_member revert_path "$run" "$earlier_record-$revert_member" "$retains"
-            revert_member=$((revert_member - 1))
+        while [ "$member" -gt 0 ]; do
+            rb_change_member revert_path "$run" "$earlier_record-$member" "$retains"
+            member=$((member - 1))
         done
         rb_finish_group
         return 0
@@ -277,14 +284,15 @@ revert_mark() { # run-or-directory revert (empty to remove the mark)
     sync -- "${revert_mark%/*}"
 }
 
-revert_check_mark() { # run-or-directory revert
-    revert_find_mark "$1"
-    [ -n "$2" ] && [ -e "$revert_mark" ] || return 0
-    revert_by=$(cat -- "$revert_mark")
+revert_check_mark() {
+    local run_or_directory="$1" revert="$2" by
+    revert_find_mark "$run_or_directory"
+    [ -n "$revert" ] && [ -e "$revert_mark" ] || return 0
+    by=$(cat -- "$revert_mark")
     # A host adds only finished runs to a series.
-    if [ -d "$rb_root/runs/$revert_by" ] && [ ! -e "$rb_root/runs/$revert_by/series" ]; then
-        rb_report_revert changed unfinished "run $revert_by began to revert run ${1##*/} and has not finished"
+    if [ -d "$rb_root/runs/$by" ] && [ ! -e "$rb_root/runs/$by/series" ]; then
+        rb_report_revert changed unfinished "run $by began to revert run ${run_or_directory##*/} and has not finished"
     else
-        rb_report_revert changed reverted "run $revert_by has reverted run ${1##*/}"
+        rb_report_revert changed reverted "run $by has reverted run ${run_or_directory##*/}"
     fi
 }

@@ -8,23 +8,26 @@
 #   receipt/  the names of the extracted paths, and a fingerprint of their state in the destination
 # The receipt moves to $rb_root/archives, where a later plan finds out that the archive is in place without reading the
 # archive. A receipt is checked against the destination before each use, so a rollback need not remove it.
+# Globals: rb_archive_sum rb_directory rb_is_tree_member rb_listed_directories rb_name rb_old_gid rb_old_uid rb_path rb_tree_gid
+#   rb_tree_mode rb_tree_policy rb_tree_target rb_tree_uid rb_unpacker rb_version
 
 rb_extract_archive() { # record path mode uid gid source creates receipt seconds tar-arguments zip-arguments keep-newer|replace
-    rb_begin_path_change "$1"
-    if [ -n "$7" ] && [ -e "$7" ]; then rb_exit_already_done; fi
-    rb_locate_upload "$6"
-    if [ ! -f "$rb_upload" ] || [ ! -r "$rb_upload" ]; then rb_refuse "the archive $6 is not a readable file"; fi
+    local record="$1" path="$2" source="$6" creates="$7" receipt="$8" seconds="$9" tar_arguments="${10}" zip_arguments="${11}"
+    rb_begin_path_change "$record"
+    if [ -n "$creates" ] && [ -e "$creates" ]; then rb_exit_already_done; fi
+    rb_locate_upload "$source"
+    if [ ! -f "$rb_upload" ] || [ ! -r "$rb_upload" ]; then rb_refuse "the archive $source is not a readable file"; fi
     rb_open_source "$rb_upload"
-    rb_enter_parent "${2%/}/archive" || rb_refuse "$2 is not a directory that user $(id -un) can enter"
+    rb_enter_parent "${path%/}/archive" || rb_refuse "$path is not a directory that user $(id -un) can enter"
     rb_tree_target=$rb_parent
     rb_tree_mode=$3 rb_tree_uid=$4 rb_tree_gid=$5 rb_tree_policy=${12} rb_is_tree_member=yes
     rb_compute_large_sha256 "$rb_source"
     rb_archive_sum=$rb_sum
-    [ "$(rb_print_extracted_archive "$2" "$8")" != "$rb_archive_sum" ] || rb_exit_already_done
+    [ "$(rb_print_extracted_archive "$path" "$receipt")" != "$rb_archive_sum" ] || rb_exit_already_done
 
     rb_create_extraction_directory
     rb_mark_changed
-    rb_unpack_archive "$9" "${10}" "${11}"
+    rb_unpack_archive "$seconds" "$tar_arguments" "$zip_arguments"
     rb_set_extracted_attributes
     rb_check_extracted_paths
     mkdir receipt
@@ -32,12 +35,12 @@ rb_extract_archive() { # record path mode uid gid source creates receipt seconds
     rb_listed_directories=$(sed -n 's|^\(\.\{0,1\}/\)*\(.*\)/$|//\2//|p' index)
     command sync -f tree
 
-    rb_begin_group "$1" "${rb_tree_target%/}/."
+    rb_begin_group "$record" "${rb_tree_target%/}/."
     # Each member of the group opens its own holding directory as descriptor 6.
     exec 8<tree
     rb_merge_extracted_directory /proc/self/fd/8 "${rb_tree_target%/}"
     # A receipt has no times, so it could not show whether a file that was kept is still newer.
-    [ "$rb_tree_policy" = keep-newer ] || rb_store_receipt "$8"
+    [ "$rb_tree_policy" = keep-newer ] || rb_store_receipt "$receipt"
     cd /
     rb_delete_holding
     rm -- "$rb_record.holding"
@@ -46,11 +49,12 @@ rb_extract_archive() { # record path mode uid gid source creates receipt seconds
 
 # Creates "tree" and enters the holding directory. Like a staged file, the tree inherits from the destination.
 rb_create_extraction_directory() {
+    local staged
     rb_path="the extracted files"
     rb_require_removable_names
     rb_create_holding
-    rb_staged=$(mktemp -d -- "./${rb_staging_prefix##*/}.XXXXXX")
-    rb_rename "$rb_staged" "$rb_held/tree"
+    staged=$(mktemp -d -- "./${rb_staging_prefix##*/}.XXXXXX")
+    rb_rename "$staged" "$rb_held/tree"
     if [ -n "$(ls -A "$rb_held/tree")" ] || { ! rb_is_private "$rb_held/tree" && rb_is_shared_directory .; }; then
         rb_fail_because_replaced "the temporary directory in $rb_parent"
     fi
@@ -60,29 +64,29 @@ rb_create_extraction_directory() {
 
 # Both programs fail at a name with "..", and create a link that could lead outside only after all files.
 rb_unpack_archive() { # seconds tar-arguments zip-arguments
-    rb_seconds=$1
+    local seconds="$1" tar_arguments="$2" zip_arguments="$3"
     unset TAR_OPTIONS UNZIP UNZIPOPT ZIPINFO ZIPINFOOPT
     case $(od -A n -N 4 -t x1 archive) in *'50 4b 0'[357]' 0'[468]) rb_unpacker=unzip ;; *) rb_unpacker=tar ;; esac
     rb_has_command "$rb_unpacker" || rb_fail "$rb_unpacker is not installed on this host. Install it in an earlier step"
     umask "$rb_umask"
     if [ "$rb_unpacker" = tar ]; then
         case $(tar --version 2>&1) in *'GNU tar'*) ;; *) rb_fail "tar on this host is not GNU tar. Install GNU tar in an earlier step" ;; esac
-        [ "$2" != unsupported ] || rb_fail "\`extra_opts\` has an option of unzip, but the archive is not a zip file"
-        eval "set -- $2"
-        rb_try_with_timeout "$rb_seconds" tar -x -v -f archive -C tree --show-transformed-names --quoting-style=literal "$@" >index
+        [ "$tar_arguments" != unsupported ] || rb_fail "\`extra_opts\` has an option of unzip, but the archive is not a zip file"
+        eval "set -- $tar_arguments"
+        rb_try_with_timeout "$seconds" tar -x -v -f archive -C tree --show-transformed-names --quoting-style=literal "$@" >index
     else
-        [ "$3" != unsupported ] || rb_fail "\`extra_opts\` has an option of tar, but the archive is a zip file"
-        eval "set -- $3"
+        [ "$zip_arguments" != unsupported ] || rb_fail "\`extra_opts\` has an option of tar, but the archive is a zip file"
+        eval "set -- $zip_arguments"
         # In the C locale, unzip would escape every name that is not ASCII. The empty password prevents a prompt.
         # With -q, unzip would drop ".." from a name and report success.
-        rb_try_with_timeout "$rb_seconds" env LC_ALL=C.UTF-8 unzip -o -P '' -d tree "$@" >/dev/null
+        rb_try_with_timeout "$seconds" env LC_ALL=C.UTF-8 unzip -o -P '' -d tree "$@" >/dev/null
         [ "$rb_code" != 1 ] || printf '%s\n' 'unzip gave a warning, as it does for a name that is absolute or contains ".."' >&2
         [ "$rb_code" != 0 ] || LC_ALL=C.UTF-8 unzip -Z1 archive >index
     fi
     umask 077
     chmod u+rwx tree
     [ "$rb_code" = 0 ] || rb_make_tree_removable
-    rb_check_exit_status "$rb_code" "$rb_seconds" "$rb_unpacker"
+    rb_check_exit_status "$rb_code" "$seconds" "$rb_unpacker"
 }
 
 rb_make_tree_removable() {
@@ -90,32 +94,34 @@ rb_make_tree_removable() {
 }
 
 rb_set_extracted_attributes() {
+    local classes each item
     # chown clears the setuid bit even if the owner stays the same.
     [ -z "$rb_tree_uid" ] || find tree -mindepth 1 ! -uid "$rb_tree_uid" -exec chown -h "+$rb_tree_uid" {} +
     [ -z "$rb_tree_gid" ] || find tree -mindepth 1 ! -gid "$rb_tree_gid" -exec chown -h ":+$rb_tree_gid" {} +
     [ -n "$rb_tree_mode" ] || return 0
     # The result of a symbolic mode depends on the type and mode of a path. All paths are classified before any changes.
-    rb_classes=$(find tree -mindepth 1 \( -type f -o -type d \) -printf '%y%m\n')
-    rb_classes=$(printf '%s' "$rb_classes" | sort -ru)
-    for rb_each in $rb_classes; do
-        find tree -depth -mindepth 1 -type "${rb_each%%[0-7]*}" -perm "${rb_each#?}" -print0 >"class-$rb_each"
+    classes=$(find tree -mindepth 1 \( -type f -o -type d \) -printf '%y%m\n')
+    classes=$(printf '%s' "$classes" | sort -ru)
+    for each in $classes; do
+        find tree -depth -mindepth 1 -type "${each%%[0-7]*}" -perm "${each#?}" -print0 >"class-$each"
     done
-    for rb_each in $rb_classes; do
-        case $rb_each in d*) rb_item=tree ;; *) rb_item=index ;; esac
-        rb_evaluate_mode "$rb_tree_mode" "${rb_each#?}" "$rb_item"
-        xargs -0 chmod "00$rb_mode" <"class-$rb_each" || rb_reject_extracted_paths "cannot set the mode of the extracted paths"
+    for each in $classes; do
+        case $each in d*) item=tree ;; *) item=index ;; esac
+        rb_evaluate_mode "$rb_tree_mode" "${each#?}" "$item"
+        xargs -0 chmod "00$rb_mode" <"class-$each" || rb_reject_extracted_paths "cannot set the mode of the extracted paths"
     done
 }
 
 rb_check_extracted_paths() {
+    local item
     [ -n "$(ls -A tree)" ] || rb_fail "nothing was extracted. Check the archive, \`exclude\` and \`extra_opts\`"
     if [ "$rb_uid" != 0 ]; then
-        rb_item=$(find tree -type d ! -perm -700 -print -quit)
-        [ -z "$rb_item" ] || rb_reject_extracted_paths "only root could remove the read-only directory ${rb_item#tree/}" \
+        item=$(find tree -type d ! -perm -700 -print -quit)
+        [ -z "$item" ] || rb_reject_extracted_paths "only root could remove the read-only directory ${item#tree/}" \
             "in a rollback. Set \`mode: u+rwX\`"
     fi
-    rb_item=$(find tree ! -type f ! -type d ! -type l -print -quit)
-    [ -z "$rb_item" ] || rb_fail "${rb_item#tree/} in the archive is a device or a pipe. Add it to \`exclude\`"
+    item=$(find tree ! -type f ! -type d ! -type l -print -quit)
+    [ -z "$item" ] || rb_fail "${item#tree/} in the archive is a device or a pipe. Add it to \`exclude\`"
 }
 
 rb_reject_extracted_paths() { # message...
@@ -123,49 +129,52 @@ rb_reject_extracted_paths() { # message...
     rb_fail "$@"
 }
 
-rb_merge_extracted_directory() { # extracted resolved-destination
+rb_merge_extracted_directory() {
+    local extracted="$1" resolved_destination="$2" child
     set +f
-    for rb_child in "$1"/* "$1"/.[!.]* "$1"/..?*; do
+    for child in "$extracted"/* "$extracted"/.[!.]* "$extracted"/..?*; do
         set -f
-        if rb_exists "$rb_child"; then rb_merge_extracted_path "$rb_child" "$2/${rb_child##*/}"; fi
+        if rb_exists "$child"; then rb_merge_extracted_path "$child" "$resolved_destination/${child##*/}"; fi
     done
 }
 
-rb_merge_extracted_path() { # extracted destination
+rb_merge_extracted_path() {
+    local extracted="$1" destination="$2" text
     if rb_must_stop; then rb_fail "$rb_stop_reason"; fi
-    if [ -d "$1" ] && [ ! -L "$1" ]; then
-        if [ -d "$2" ]; then
-            rb_merge_into_existing_directory "$1" "$2"
+    if [ -d "$extracted" ] && [ ! -L "$extracted" ]; then
+        if [ -d "$destination" ]; then
+            rb_merge_into_existing_directory "$extracted" "$destination"
             return 0
         fi
-        if rb_exists "$2"; then rb_change_member rb_remove_path "$2"; fi
-    elif [ -d "$2" ] && [ ! -L "$2" ]; then
-        rb_text=$(ls -A -- "$2")
-        [ -z "$rb_text" ] || rb_fail "the archive has a file or link in place of directory $2, which is not empty"
-        rb_change_member rb_remove_path "$2"
-    elif rb_exists "$2" && rb_is_kept_as_newer "$1" "$2"; then
+        if rb_exists "$destination"; then rb_change_member rb_remove_path "$destination"; fi
+    elif [ -d "$destination" ] && [ ! -L "$destination" ]; then
+        text=$(ls -A -- "$destination")
+        [ -z "$text" ] || rb_fail "the archive has a file or link in place of directory $destination, which is not empty"
+        rb_change_member rb_remove_path "$destination"
+    elif rb_exists "$destination" && rb_is_kept_as_newer "$extracted" "$destination"; then
         # As in Ansible, a file that keeps its content still gets the owner and mode of the step.
-        if [ -n "$rb_tree_mode$rb_tree_uid$rb_tree_gid$rb_label_request" ] && [ ! -L "$2" ]; then
-            rb_change_member rb_set_path_attributes "$2" "$rb_tree_mode" "$rb_tree_uid" "$rb_tree_gid" file
+        if [ -n "$rb_tree_mode$rb_tree_uid$rb_tree_gid$rb_label_request" ] && [ ! -L "$destination" ]; then
+            rb_change_member rb_set_path_attributes "$destination" "$rb_tree_mode" "$rb_tree_uid" "$rb_tree_gid" file
         fi
         return 0
-    elif rb_exists "$2" && rb_is_equal_path "$1" "$2"; then
-        [ -z "$rb_label_request" ] || rb_change_member rb_set_extracted_label "$2"
+    elif rb_exists "$destination" && rb_is_equal_path "$extracted" "$destination"; then
+        [ -z "$rb_label_request" ] || rb_change_member rb_set_extracted_label "$destination"
         return 0
     fi
-    rb_change_member rb_install_extracted_path "$2" "$1"
+    rb_change_member rb_install_extracted_path "$destination" "$extracted"
 }
 
 rb_set_extracted_label() { # record path
     if [ -L "$2" ]; then rb_set_link_attributes "$1" "$2" '' '' ''; else rb_set_path_attributes "$1" "$2" '' '' '' file; fi
 }
 
-rb_merge_into_existing_directory() { # extracted destination
+rb_merge_into_existing_directory() {
+    local extracted="$1" destination="$2"
     rb_is_tree_member=
-    rb_enter_target "$2" || rb_fail_because_replaced "$2"
+    rb_enter_target "$destination" || rb_fail_because_replaced "$destination"
     rb_is_tree_member=yes
     case $rb_path/ in "${rb_tree_target%/}"/*) ;; *)
-        rb_fail "the archive would write through the symbolic link $2 to $rb_path, which is outside the destination." \
+        rb_fail "the archive would write through the symbolic link $destination to $rb_path, which is outside the destination." \
             "Remove the link in an earlier step, or add its name to \`exclude\`"
         ;;
     esac
@@ -177,8 +186,8 @@ rb_merge_into_existing_directory() { # extracted destination
         fi
         rb_find_parent "$rb_directory"
     done
-    [ -L "$2" ] || rb_update_existing_directory "$1" "$rb_path"
-    rb_merge_extracted_directory "$1" "$rb_path"
+    [ -L "$destination" ] || rb_update_existing_directory "$extracted" "$rb_path"
+    rb_merge_extracted_directory "$extracted" "$rb_path"
 }
 
 # As in Ansible, only tar changes an existing directory, and only if the archive lists it. The attributes of the step
@@ -199,39 +208,41 @@ rb_update_existing_directory() { # extracted destination
 }
 
 # As in Ansible, a file with the same time is kept for a tar archive, and replaced for a zip archive.
-rb_is_kept_as_newer() { # extracted destination
-    local lead
+rb_is_kept_as_newer() {
+    local extracted="$1" destination="$2" lead text
     [ "$rb_tree_policy" = keep-newer ] || return 1
-    rb_text=$(stat --printf ' %Y' -- "$1" "$2") || rb_fail_because_replaced "$2"
-    lead=$((${rb_text##* } - ${rb_text% *}))
+    text=$(stat --printf ' %Y' -- "$extracted" "$destination") || rb_fail_because_replaced "$destination"
+    lead=$((${text##* } - ${text% *}))
     [ "$lead" -gt 0 ] || { [ "$lead" = 0 ] && [ "$rb_unpacker" = tar ]; }
 }
 
 # Succeeds if two files or links have the same content, owner and mode.
-rb_is_equal_path() { # first second
-    rb_text=$(stat --printf '%f %u %g %s,' -- "$1" "$2") && [ "${rb_text%%,*}," = "${rb_text#*,}" ] || return 1
-    if [ -L "$1" ]; then
-        [ "$(readlink -- "$1")" = "$(readlink -- "$2")" ]
+rb_is_equal_path() {
+    local first="$1" second="$2" text
+    text=$(stat --printf '%f %u %g %s,' -- "$first" "$second") && [ "${text%%,*}," = "${text#*,}" ] || return 1
+    if [ -L "$first" ]; then
+        [ "$(readlink -- "$first")" = "$(readlink -- "$second")" ]
     else
-        [ -r "$1" ] && rb_text=$(sha256sum <"$1") && [ "$rb_text" = "$(sha256sum <"$2")" ]
+        [ -r "$first" ] && text=$(sha256sum <"$first") && [ "$text" = "$(sha256sum <"$second")" ]
     fi
 }
 
 # Installs a file, a link or a whole new directory with one rename.
-rb_install_extracted_path() { # record path extracted
-    rb_begin_path_change "$1"
-    rb_require_parent "$2"
+rb_install_extracted_path() {
+    local record="$1" path="$2" extracted="$3"
+    rb_begin_path_change "$record"
+    rb_require_parent "$path"
     rb_require_removable_names
     rb_create_holding
     # mv copies the path if another file system is mounted below the destination.
-    mv -T -- "$3" "$rb_held/new"
+    mv -T -- "$extracted" "$rb_held/new"
     if [ -L "$rb_held/new" ] || [ ! -d "$rb_held/new" ]; then
         rb_label_staged_path "$rb_held/new" "$rb_leaf"
         rb_install_staged_path public
         return 0
     fi
     rb_label_staged_tree "$rb_held/new"
-    if rb_has_selinux || ! rb_is_same_mount "${3%/*}" "$rb_held"; then command sync -f "$rb_held"; fi
+    if rb_has_selinux || ! rb_is_same_mount "${extracted%/*}" "$rb_held"; then command sync -f "$rb_held"; fi
     rb_install_staged_tree
 }
 
@@ -263,19 +274,21 @@ rb_undo_tree() { # version
 
 # The messages about missing paths are part of the fingerprint.
 rb_print_fingerprint() ( # destination receipt paths|files
-    cd -- "$1"
-    rb_format='%N %f %u %g'
-    if rb_has_selinux; then rb_format="$rb_format %C"; fi
-    case $3 in
-        paths) xargs -0 stat -c "$rb_format" ;;
+    local destination="$1" receipt="$2" part="$3" format
+    cd -- "$destination"
+    format='%N %f %u %g'
+    if rb_has_selinux; then format="$format %C"; fi
+    case $part in
+        paths) xargs -0 stat -c "$format" ;;
         files) xargs -0 -r sha256sum ;;
-    esac <"$2/$3" 2>&1 | sha256sum
+    esac <"$receipt/$part" 2>&1 | sha256sum
 )
 
 rb_store_receipt() { # name
+    local each
     printf '%s\n' "$rb_archive_sum" >"$rb_held/receipt/state"
-    for rb_each in paths files; do
-        rb_print_fingerprint "$rb_tree_target" "$rb_held/receipt" "$rb_each" >>"$rb_held/receipt/state"
+    for each in paths files; do
+        rb_print_fingerprint "$rb_tree_target" "$rb_held/receipt" "$each" >>"$rb_held/receipt/state"
     done
     mkdir -p -- "$rb_root/archives"
     rm -rf -- "$rb_root/archives/$1"
@@ -284,11 +297,11 @@ rb_store_receipt() { # name
 
 # Prints the SHA-256 of the archive in a receipt, if all its paths are still as the extraction left them.
 rb_print_extracted_archive() { # destination receipt-name
-    local destination="$1" receipt="$rb_root/archives/$2"
+    local destination="$1" receipt="$rb_root/archives/$2" sum paths_state files_state
     [ -d "$destination" ] && [ -f "$receipt/state" ] || return 0
-    { read -r rb_sum && read -r rb_paths_state && read -r rb_files_state; } <"$receipt/state" || return 0
+    { read -r sum && read -r paths_state && read -r files_state; } <"$receipt/state" || return 0
     # The types are compared first, so that only regular files are read.
-    [ "$(rb_print_fingerprint "$destination" "$receipt" paths)" = "$rb_paths_state" ] || return 0
-    [ "$(rb_print_fingerprint "$destination" "$receipt" files)" = "$rb_files_state" ] || return 0
-    printf '%s' "$rb_sum"
+    [ "$(rb_print_fingerprint "$destination" "$receipt" paths)" = "$paths_state" ] || return 0
+    [ "$(rb_print_fingerprint "$destination" "$receipt" files)" = "$files_state" ] || return 0
+    printf '%s' "$sum"
 }

@@ -1,29 +1,33 @@
 # Runs one batch of actions. Handles fencing, the node's own journal, and the order of the actions.
+# Globals: rb_attempt rb_batch rb_effect rb_entry rb_epoch rb_holder rb_holder_epoch rb_index rb_last_report rb_name
+#   rb_next_report_time rb_no_copy rb_number rb_pending rb_pending_at_note rb_position rb_positioned_run rb_result rb_result_epoch
+#   rb_run rb_run_id rb_session rb_status rb_stop_reason rb_stopped rb_text
 
 # A batch holds a lock on the file "inflight" from its first action to its last. A newer shell therefore starts only
 # after an older shell has noticed that its session is over, however late the older shell wakes up. The only process of
 # the older shell that may keep running is the command that this batch starts with, because rb_run_command reattaches to
 # that command.
 rb_open_batch() { # run epoch session batch action-to-keep seconds
+    local run="$1" epoch="$2" action_to_keep="$5" seconds="$6" entry
     rb_stopped=1
     rb_run=
-    rb_run_id=$1
-    rb_epoch=$2
+    rb_run_id=$run
+    rb_epoch=$epoch
     rb_session=$3
     rb_batch=$4
-    if [ -d "$rb_root/runs/$1" ]; then
-        rb_run=$rb_root/runs/$1
+    if [ -d "$rb_root/runs/$run" ]; then
+        rb_run=$rb_root/runs/$run
     fi
     # A controller that has lost the lock can no longer act, and must not look like a newer connection of the current
     # lock holder.
-    if rb_holds_lock "$1" "$2"; then
-        { read -r rb_entry <"$rb_run/session"; } 2>/dev/null || rb_entry=
+    if rb_holds_lock "$run" "$epoch"; then
+        { read -r entry <"$rb_run/session"; } 2>/dev/null || entry=
         printf '%s\n' "$rb_session" 1<>"$rb_run/session"
         # An earlier connection may have been lost during a transfer. The first connection of a run skips the search,
         # which would block if an unrelated process had a file on a hung mount open.
-        if [ "$rb_entry" != "$rb_session" ] && { [ "$rb_epoch" != 1 ] || [ "$rb_entry" != - ]; }; then rb_kill_receivers; fi
-        if ! { command exec 9>>"$rb_run/inflight"; } || ! rb_await_older_shell "$5" "$6"; then
-            rb_send_message blocked "an earlier action of run $1 is still running on this host"
+        if [ "$entry" != "$rb_session" ] && { [ "$rb_epoch" != 1 ] || [ "$entry" != - ]; }; then rb_kill_receivers; fi
+        if ! { command exec 9>>"$rb_run/inflight"; } || ! rb_await_older_shell "$action_to_keep" "$seconds"; then
+            rb_send_message blocked "an earlier action of run $run is still running on this host"
             return 0
         fi
         rb_find_journal_end
@@ -36,14 +40,15 @@ rb_open_batch() { # run epoch session batch action-to-keep seconds
 # shell knows both from its last batch, unless an action in that batch failed or another shell has opened a batch since
 # then.
 rb_find_journal_end() {
+    local size
     { read -r rb_entry <"$rb_run/inflight"; } 2>/dev/null || rb_entry=
     [ "$rb_entry $rb_positioned_run" != "$rb_session $$ $rb_run" ] || return 0
     rb_pending=
     rb_position=$(exec wc -l <"$rb_run/journal") || return 1
     if [ "$rb_epoch" != 1 ] || rb_has_booted_since "$rb_lock/boot"; then
         # A power failure can leave a gap among records that were written together.
-        rb_size=$(head -n -1 -- "$rb_run/journal" | wc -c)
-        [ "$rb_size" -le $((rb_position * 256)) ] || rb_position=$(((rb_size + 255) / 256))
+        size=$(head -n -1 -- "$rb_run/journal" | wc -c)
+        [ "$size" -le $((rb_position * 256)) ] || rb_position=$(((size + 255) / 256))
     fi
     if rb_read_result "$rb_run"; then
         (
@@ -71,12 +76,13 @@ rb_holds_lock() { # run epoch
 }
 
 rb_await_older_shell() { # number|any|- seconds
+    local action_to_keep="$1" seconds="$2" deadline
     rb_read_uptime
-    rb_deadline=$((rb_uptime + $2))
+    deadline=$((rb_uptime + seconds))
     until flock -n 9; do
-        if [ "$1" != any ] && rb_find_leftover "$rb_run" && [ "$rb_leftover_number" != "$1" ]; then rb_signal_leftover; fi
+        if [ "$action_to_keep" != any ] && rb_find_leftover "$rb_run" && [ "$rb_leftover_number" != "$action_to_keep" ]; then rb_signal_leftover; fi
         rb_read_uptime
-        [ "$rb_uptime" -lt "$rb_deadline" ] || return 1
+        [ "$rb_uptime" -lt "$deadline" ] || return 1
         rb_report_progress "waiting for an earlier action of this run to finish"
         sleep 0.1
     done
@@ -100,12 +106,13 @@ rb_append_with_epoch() { # epoch text
 
 # Appends the pending result and several entries with one sync, in as few records as possible.
 rb_append_entries() { # entry...
-    rb_unwritten=$#
-    while [ "$rb_unwritten" -gt 0 ]; do
-        rb_text="$rb_epoch $rb_pending$1" rb_pending='' rb_unwritten=$((rb_unwritten - 1))
+    local unwritten
+    unwritten=$#
+    while [ "$unwritten" -gt 0 ]; do
+        rb_text="$rb_epoch $rb_pending$1" rb_pending='' unwritten=$((unwritten - 1))
         shift
-        while [ "$rb_unwritten" -gt 0 ] && [ $((${#rb_text} + ${#1})) -le 250 ]; do
-            rb_text="$rb_text, $1" rb_unwritten=$((rb_unwritten - 1))
+        while [ "$unwritten" -gt 0 ] && [ $((${#rb_text} + ${#1})) -le 250 ]; do
+            rb_text="$rb_text, $1" unwritten=$((unwritten - 1))
             shift
         done
         set -- "$@" "$rb_text"
@@ -116,26 +123,29 @@ rb_append_entries() { # entry...
 }
 
 rb_is_cancelled() {
+    local entry
     [ -n "$rb_run" ] || return 1
-    { read -r rb_entry <"$rb_run/cancel"; } 2>/dev/null && [ "$rb_entry" = "$rb_batch" ]
+    { read -r entry <"$rb_run/cancel"; } 2>/dev/null && [ "$entry" = "$rb_batch" ]
 }
 
 # Succeeds if the action must stop, and sets rb_stop_reason to the reason. Every wait loop calls this function.
 rb_must_stop() {
+    local entry
     [ -n "$rb_run" ] || return 1
     rb_stop_reason=cancelled
     if rb_is_cancelled; then return 0; fi
-    { read -r rb_entry <"$rb_run/session"; } 2>/dev/null || return 1
-    [ "$rb_entry" != "$rb_session" ] || return 1
+    { read -r entry <"$rb_run/session"; } 2>/dev/null || return 1
+    [ "$entry" != "$rb_session" ] || return 1
     rb_require_lock
     rb_stop_reason="superseded by a newer connection"
 }
 
 # Prevents changes by a controller that no longer holds the lock.
 rb_require_current_session() {
+    local entry
     rb_require_lock
-    read -r rb_entry <"$rb_run/session" || exit
-    [ "$rb_entry" = "$rb_session" ] || rb_reject "this connection was replaced by a newer connection"
+    read -r entry <"$rb_run/session" || exit
+    [ "$entry" = "$rb_session" ] || rb_reject "this connection was replaced by a newer connection"
 }
 
 # Ends the action if another controller holds the lock on this node, and reports which controller. A released lock still
@@ -167,17 +177,18 @@ rb_print_end_marks() {
 
 # Runs an action in its own subshell, so that a failure ends the action but never the shell.
 rb_run_action() { # index number kind read-only|mutating|detached function argument...
+    local kind
     [ -z "$rb_stopped" ] || return 0
     rb_index=$1
     rb_number=$2
-    rb_kind=$3
+    kind=$3
     rb_effect=$4
     rb_last_report=
     rb_next_report_time=0
     shift 4
     rb_attempt=$((rb_attempt + 1))
     [ "$rb_no_copy" != unknown ] || rb_detect_no_copy
-    [ "$rb_kind" != command.run ] || rb_detect_signal_reset
+    [ "$kind" != command.run ] || rb_detect_signal_reset
     (
         set -eu
         if rb_is_cancelled; then rb_reject "cancelled before the action started"; fi
@@ -186,7 +197,7 @@ rb_run_action() { # index number kind read-only|mutating|detached function argum
             # A detached command keeps running when its connection is lost, and its action reattaches to the
             # command. For all other actions, terminate any leftover process first.
             [ "$rb_effect" = detached ] || rb_terminate_leftover "$rb_run"
-            rb_append_record "${rb_pending}started $rb_number $rb_kind"
+            rb_append_record "${rb_pending}started $rb_number $kind"
             rb_record_status begun
         fi
         # A daemon that a plugin starts must not inherit the lock. This subshell keeps its own copy of the descriptor.
@@ -212,8 +223,9 @@ rb_detect_no_copy() {
 # is written without starting a process or syncing, so the result of the last action may be unknown after a power
 # failure. An action that rb_reject rejected gets no record, because another controller may be writing to the journal.
 rb_record_result() {
-    { read -r _ rb_result _ rb_entry <"$rb_run/verdict"; } 2>/dev/null || rb_entry=
-    [ "$rb_entry" = "$$.$rb_attempt" ] || rb_result=-
+    local entry
+    { read -r _ rb_result _ entry <"$rb_run/verdict"; } 2>/dev/null || entry=
+    [ "$entry" = "$$.$rb_attempt" ] || rb_result=-
     case $rb_result in
         -)
             rb_positioned_run=
@@ -232,21 +244,21 @@ rb_record_result() {
 # Runs a query. The standard output of the query is its result. If a function with the suffix _cached exists, it is
 # tried first. It runs outside of a subshell so that it can keep state, and returns 1 if it has not answered the query.
 rb_run_query() { # index function argument...
+    local query="$2"
     rb_index=$1
-    rb_query=$2
     rb_number=-
     shift 2
     rb_status=0
-    if ! { rb_has_command "${rb_query}_cached" && "${rb_query}_cached" "$@"; }; then
+    if ! { rb_has_command "${query}_cached" && "${query}_cached" "$@"; }; then
         (
             set -eu
-            "$rb_query" "$@"
+            "$query" "$@"
         )
         rb_status=$?
     fi
     # The next batch must search for the end of the journal if a query may have moved it. That search also writes the
     # result that awaits its record. One note does not cause it, because the action that follows the note does the same.
-    case $rb_query/$rb_status in
+    case $query/$rb_status in
         rb_append_run_file/0) ;;
         rb_append_note/0)
             rb_position=$((${rb_position:-0} + 1))

@@ -1,4 +1,5 @@
 # Measures the artifacts that a finished run retained on this node, checks whether they are in use, and removes them.
+# Globals: rb_bytes rb_code rb_config_files rb_line rb_name rb_record rb_target_run rb_used_by
 
 # Sets rb_used_by to the file, link or process that still needs the directory. Returns 1 if the directory is unused. A
 # stopped member still needs its data. The directory name contains the run ID, so any occurrence of the name refers to
@@ -41,9 +42,10 @@ rb_grep_config_files() { # option...
 # Reads one path per line. Prints each path that is a file. For each directory, prints the files that have the extension
 # of a configuration file.
 rb_list_config_files() {
-    while IFS= read -r rb_path; do
-        for rb_file in "$rb_path" "$rb_path"/*.yaml "$rb_path"/*.yml "$rb_path"/*.json "$rb_path"/*.conf "$rb_path"/*.env; do
-            [ ! -f "$rb_file" ] || printf '%s\n' "$rb_file"
+    local path file
+    while IFS= read -r path; do
+        for file in "$path" "$path"/*.yaml "$path"/*.yml "$path"/*.json "$path"/*.conf "$path"/*.env; do
+            [ ! -f "$file" ] || printf '%s\n' "$file"
         done
     done
 }
@@ -60,16 +62,17 @@ rb_is_link_target() {
 # Searches all containers and the host for a process that has something in the directory open or mounted, or that has
 # the directory name in its arguments or environment.
 rb_has_process() {
+    local pid item
     rb_used_by=$({
         # Ignore the errors caused by processes that exit during the search.
         find /proc/[0-9]*/fd /proc/[0-9]*/cwd -lname "*$rb_name*" || :
         # shellcheck disable=SC2062 # the patterns are file names
         printf '%s\n' "$rb_name" | grep -lsF -f - /proc/[0-9]*/mountinfo /proc/[0-9]*/cmdline /proc/[0-9]*/environ
-    } 2>/dev/null | while IFS=/ read -r _ _ rb_pid _; do
-        { read -r rb_item <"/proc/$rb_pid/comm"; } 2>/dev/null || continue
+    } 2>/dev/null | while IFS=/ read -r _ _ pid _; do
+        { read -r item <"/proc/$pid/comm"; } 2>/dev/null || continue
         # Skip processes that belong to another search for the same directory.
-        case $rb_item in find | grep | xargs) continue ;; esac
-        printf 'process %s' "$rb_pid"
+        case $item in find | grep | xargs) continue ;; esac
+        printf 'process %s' "$pid"
         break
     done) || :
     [ -n "$rb_used_by" ]
@@ -77,16 +80,17 @@ rb_has_process() {
 
 # Succeeds only for a directory whose name contains the run ID, and that no other user has put in the place of the one
 # that the run created.
-rb_is_retained_by() { # run directory
-    case ${2##*/} in
-        "runbook-$1" | ".runbook-$1" | *".runbook-$1") ;;
-        *) rb_refuse "$2 does not belong to run $1" ;;
+rb_is_retained_by() {
+    local run="$1" directory="$2" created
+    case ${directory##*/} in
+        "runbook-$run" | ".runbook-$run" | *".runbook-$run") ;;
+        *) rb_refuse "$directory does not belong to run $run" ;;
     esac
-    rb_enter_parent "$2" && [ -d "$rb_leaf" ] && [ ! -L "$rb_leaf" ] || return 1
-    [ -f "$rb_root/runs/$1/directories" ] && rb_is_replaceable "$rb_path" || return 0
-    while read -r rb_created _; do
-        if rb_has_identity "$rb_leaf" "$rb_created"; then return 0; fi
-    done <"$rb_root/runs/$1/directories"
+    rb_enter_parent "$directory" && [ -d "$rb_leaf" ] && [ ! -L "$rb_leaf" ] || return 1
+    [ -f "$rb_root/runs/$run/directories" ] && rb_is_replaceable "$rb_path" || return 0
+    while read -r created _; do
+        if rb_has_identity "$rb_leaf" "$created"; then return 0; fi
+    done <"$rb_root/runs/$run/directories"
     return 1
 }
 
@@ -103,12 +107,13 @@ rb_holds_only_copy() { # directory named-run (whose markers are ignored; "-" for
 # Prints the paths below a directory that the plugins do not know as files of their services, without the contents of
 # such paths. See ConfigurationConventions.
 rb_list_foreign_paths() { # directory [pattern-of-the-paths-to-examine]
-    find "$1" -mindepth 1 -xdev 2>/dev/null | grep -aE -e "${2-/}" | grep -avE -e "$rb_data_files" | {
-        rb_listed=//
-        while IFS= read -r rb_line; do
-            case $rb_line in "$rb_listed"/*) continue ;; esac
-            rb_listed=$rb_line
-            printf '%s\n' "$rb_line"
+    local directory="$1" listed line
+    find "$directory" -mindepth 1 -xdev 2>/dev/null | grep -aE -e "${2-/}" | grep -avE -e "$rb_data_files" | {
+        listed=//
+        while IFS= read -r line; do
+            case $line in "$listed"/*) continue ;; esac
+            listed=$line
+            printf '%s\n' "$line"
         done
     }
 }
@@ -132,14 +137,15 @@ rb_measure_directory() { # directory (sets rb_bytes)
 }
 
 rb_list_retained() { # run directory...
+    local item
     rb_require_own_root
     rb_target_run=$1
     shift
-    for rb_item in "$@"; do
-        rb_is_retained_by "$rb_target_run" "$rb_item" || continue
-        rb_measure_directory "$rb_item"
-        rb_must_keep "$rb_item" || :
-        printf '%s\t%s\t%s\n' "$rb_bytes" "$rb_item" "$rb_used_by"
+    for item in "$@"; do
+        rb_is_retained_by "$rb_target_run" "$item" || continue
+        rb_measure_directory "$item"
+        rb_must_keep "$item" || :
+        printf '%s\t%s\t%s\n' "$rb_bytes" "$item" "$rb_used_by"
     done
     if [ -d "$rb_root/runs/$rb_target_run" ]; then
         rb_measure_directory "$rb_root/runs/$rb_target_run"
@@ -184,17 +190,18 @@ rb_holds_moved_data() { # run
 }
 
 rb_remove_unless_marked() { # run directory...
-    rb_target_run=$1
+    local target_run="$1" item
     shift
-    if rb_holds_moved_data "$rb_target_run"; then return 0; fi
-    for rb_item in "$@"; do
-        if rb_is_retained_by "$rb_target_run" "$rb_item" && rb_holds_only_copy "$rb_item" -; then return 0; fi
+    if rb_holds_moved_data "$target_run"; then return 0; fi
+    for item in "$@"; do
+        if rb_is_retained_by "$target_run" "$item" && rb_holds_only_copy "$item" -; then return 0; fi
     done
-    rb_remove_retained "$rb_target_run" "$@"
+    rb_remove_retained "$target_run" "$@"
 }
 
 # Removes the directories of a run, except for those that are in use or hold the only copy of another run's data.
 rb_remove_retained() { # run directory...
+    local removed_all item
     rb_require_own_root
     rb_target_run=$1
     shift
@@ -202,18 +209,18 @@ rb_remove_retained() { # run directory...
         rb_read_holder
         [ "$rb_holder" != "$rb_target_run" ] || rb_refuse "run $rb_target_run still holds the lock on this host"
     fi
-    rb_removed_all=yes
-    for rb_item in "$@"; do
-        rb_is_retained_by "$rb_target_run" "$rb_item" || continue
-        if rb_must_keep "$rb_item"; then
-            rb_removed_all=
+    removed_all=yes
+    for item in "$@"; do
+        rb_is_retained_by "$rb_target_run" "$item" || continue
+        if rb_must_keep "$item"; then
+            removed_all=
             continue
         fi
         rm -rf --one-file-system -- "$rb_leaf"
         sync .
     done
     # Remove the node's record of the run last, so that an interrupted cleanup can be repeated.
-    if [ -n "$rb_removed_all" ] && [ -d "$rb_root/runs/$rb_target_run" ] &&
+    if [ -n "$removed_all" ] && [ -d "$rb_root/runs/$rb_target_run" ] &&
         ! rb_holds_only_copy "$rb_root/runs/$rb_target_run" "$rb_target_run" &&
         rb_remove_holdings "$rb_root/runs/$rb_target_run"; then
         rb_keep_fence "$rb_target_run"
@@ -237,53 +244,55 @@ rb_keep_fence() { # run
 # "series" in a run's directory exists only if the run has finished. Its first line is the entry, and the other lines
 # name the run's directories.
 rb_print_retention_records() { # run series
+    local run="$1" item
     rb_require_own_root
-    rb_print_changed_paths "$rb_root/runs/$1"/path-*[0-9]
-    if rb_holds_moved_data "$1"; then printf '%s\000' moved-data -; fi
-    for rb_item in "$rb_root"/runs/*/series; do
-        { read -r rb_line <"$rb_item"; } 2>/dev/null || continue
-        rb_item=${rb_item%/series}
-        case $rb_line in "$2 "*) [ "${rb_item##*/}" = "$1" ] || printf '%s\000' "${rb_item##*/}" "$rb_line" ;; esac
+    rb_print_changed_paths "$rb_root/runs/$run"/path-*[0-9]
+    if rb_holds_moved_data "$run"; then printf '%s\000' moved-data -; fi
+    for item in "$rb_root"/runs/*/series; do
+        { read -r rb_line <"$item"; } 2>/dev/null || continue
+        item=${item%/series}
+        case $rb_line in "$2 "*) [ "${item##*/}" = "$run" ] || printf '%s\000' "${item##*/}" "$rb_line" ;; esac
     done
     # See rb_record_original.
-    [ ! -f "$rb_root/runs/$1/originals" ] || cat -- "$rb_root/runs/$1/originals"
+    [ ! -f "$rb_root/runs/$run/originals" ] || cat -- "$rb_root/runs/$run/originals"
 }
 
 # Removes the expired runs and then adds a finished run. The removal comes first, because it may free the space that the
 # new record needs.
 rb_add_to_series() { # run entry expired-runs directory...
+    local run="$1" series_file series_entry expired_runs failed_runs expired_run
     rb_require_own_root
-    [ -d "$rb_root/runs/$1" ] || return 0
-    rb_series_file=$rb_root/runs/$1/series
-    rb_series_entry=$2
-    rb_expired_runs=$3
+    [ -d "$rb_root/runs/$run" ] || return 0
+    series_file=$rb_root/runs/$run/series
+    series_entry=$2
+    expired_runs=$3
     shift 3
-    rb_failed_runs=
-    for rb_expired_run in $rb_expired_runs; do
+    failed_runs=
+    for expired_run in $expired_runs; do
         # A run that cannot be removed must not keep the other runs from being removed. `set -e` would have no effect
         # in a subshell that is part of a condition.
         set +e
         (
             set -e
-            rb_remove_expired_run "$rb_expired_run"
+            rb_remove_expired_run "$expired_run"
         )
         rb_code=$?
         set -e
-        [ "$rb_code" = 0 ] || rb_failed_runs="$rb_failed_runs $rb_expired_run"
+        [ "$rb_code" = 0 ] || failed_runs="$failed_runs $expired_run"
     done
-    printf '%s\n' "$rb_series_entry" "$@" >"$rb_series_file.new"
-    mv -T -- "$rb_series_file.new" "$rb_series_file"
-    sync "$rb_series_file" "${rb_series_file%/*}"
-    [ -z "$rb_failed_runs" ] || rb_fail "cannot remove the files of these runs:$rb_failed_runs"
+    printf '%s\n' "$series_entry" "$@" >"$series_file.new"
+    mv -T -- "$series_file.new" "$series_file"
+    sync "$series_file" "${series_file%/*}"
+    [ -z "$failed_runs" ] || rb_fail "cannot remove the files of these runs:$failed_runs"
 }
 
 rb_remove_expired_run() { # run
-    local run="$1"
+    local run="$1" item
     # Another run of the series may have ended at the same time.
     [ -e "$rb_root/runs/$run/series" ] || return 0
     {
         read -r _
-        while IFS= read -r rb_item; do set -- "$@" "$rb_item"; done
+        while IFS= read -r item; do set -- "$@" "$item"; done
     } <"$rb_root/runs/$run/series"
     rb_remove_unless_marked "$@"
 }

@@ -1,5 +1,6 @@
 # Runs commands that may take a long time or that must not run twice. These commands outlive this shell, so their output
 # and exit status are stored in files.
+# Globals: rb_code rb_ending rb_log rb_previous_status rb_resets_signals rb_seconds rb_working_directory
 
 # Fails, and tells the controller why the command has no exit status. The reason decides whether a rollback can begin.
 rb_fail_as() { # not-started|status-lost message
@@ -36,10 +37,11 @@ rb_store_status() { # status
 # Sets rb_previous_status to the exit status of the command with the current action number, or to an empty string if the
 # command has not finished.
 rb_find_status() {
+    local entry
     { read -r rb_previous_status <"$rb_run/program-$rb_number.status"; } 2>/dev/null || rb_previous_status=
     [ -z "$rb_previous_status" ] || return 0
-    { read -r rb_entry rb_previous_status <"$rb_run/result"; } 2>/dev/null || rb_entry=
-    [ "$rb_entry" = "$rb_number" ] || rb_previous_status=
+    { read -r entry rb_previous_status <"$rb_run/result"; } 2>/dev/null || entry=
+    [ "$entry" = "$rb_number" ] || rb_previous_status=
     [ -n "$rb_previous_status" ]
 }
 
@@ -134,9 +136,9 @@ rb_detect_signal_reset() {
 # Kills the rest of a process group. timeout exits together with its command, and leaves behind child processes that
 # ignore the first signal.
 rb_kill_process_group() { # number
-    rb_tries=50
-    while [ "$rb_tries" -gt 0 ] && kill -0 "-$1" 2>/dev/null; do
-        rb_tries=$((rb_tries - 1))
+    local tries=50
+    while [ "$tries" -gt 0 ] && kill -0 "-$1" 2>/dev/null; do
+        tries=$((tries - 1))
         sleep 0.1
     done
     kill -KILL "-$1" 2>/dev/null || :
@@ -168,19 +170,20 @@ rb_is_undo() {
 
 # Waits for a command that kept running after the connection was lost. The exit status is written shortly after the
 # command exits.
-rb_wait_for_leftover() { # seconds program
+rb_wait_for_leftover() {
+    local seconds="$1" program="$2" deadline tries
     rb_read_uptime
-    rb_deadline=$((rb_uptime + $1))
+    deadline=$((rb_uptime + seconds))
     while rb_find_leftover "$rb_run"; do
-        if rb_must_stop; then rb_fail "$rb_stop_reason while $2 was running"; fi
+        if rb_must_stop; then rb_fail "$rb_stop_reason while $program was running"; fi
         rb_read_uptime
-        [ "$rb_uptime" -lt "$rb_deadline" ] || rb_fail "$2 timed out after $1 s"
-        rb_report_progress "$2 is still running from the previous connection"
+        [ "$rb_uptime" -lt "$deadline" ] || rb_fail "$program timed out after $seconds s"
+        rb_report_progress "$program is still running from the previous connection"
         sleep 0.1
     done
-    rb_tries=20
-    until rb_find_status || [ "$rb_tries" = 0 ]; do
-        rb_tries=$((rb_tries - 1))
+    tries=20
+    until rb_find_status || [ "$tries" = 0 ]; do
+        tries=$((tries - 1))
         sleep 0.1
     done
 }

@@ -1,70 +1,74 @@
 # The options of the actions in path-actions.sh, and the actions that take their content from a file on the host.
+# Globals: rb_edited_sum rb_expected_sum rb_if_exists rb_is_concealed rb_mode rb_name rb_pid rb_secrecy rb_sum rb_validator
+#   rb_validator_seconds rb_work_path
 
 # Prints the ID of a user or group, or nothing if the name is unknown. Only getent knows the accounts of a directory
 # service such as LDAP, but it is not on every host.
 rb_print_account_id() { # passwd|group name
+    local text item
     if rb_has_command getent; then
-        rb_text=$(getent -- "$1" "$2") || [ $? = 2 ] || return 1
-        rb_text=${rb_text#*:*:}
-        printf '%s' "${rb_text%%:*}"
+        text=$(getent -- "$1" "$2") || [ $? = 2 ] || return 1
+        text=${text#*:*:}
+        printf '%s' "${text%%:*}"
         return 0
     fi
-    while IFS=: read -r rb_name _ rb_item _; do
+    while IFS=: read -r rb_name _ item _; do
         [ "$rb_name" = "$2" ] || continue
-        printf '%s' "$rb_item"
+        printf '%s' "$item"
         return 0
     done <"/etc/$1"
 }
 
 # Calls the function of a path action with IDs in place of the names of the owner and group.
 rb_with_account_ids() { # function number path mode owner group argument...
-    rb_owner_id=$5 rb_group_id=$6
-    case $5 in *[!0-9]*)
-        rb_owner_id=$(rb_print_account_id passwd "$5")
-        [ -n "$rb_owner_id" ] || rb_fail "user $5 does not exist"
+    local path_function="$1" change_number="$2" wanted="$3" owner_id="$5" owner="$5" group_id="$6" group="$6"
+    case $owner in *[!0-9]*)
+        owner_id=$(rb_print_account_id passwd "$owner")
+        [ -n "$owner_id" ] || rb_fail "user $owner does not exist"
         ;;
     esac
-    case $6 in *[!0-9]*)
-        rb_group_id=$(rb_print_account_id group "$6")
-        [ -n "$rb_group_id" ] || rb_fail "group $6 does not exist"
+    case $group in *[!0-9]*)
+        group_id=$(rb_print_account_id group "$group")
+        [ -n "$group_id" ] || rb_fail "group $group does not exist"
         ;;
     esac
-    rb_path_function=$1 rb_change_number=$2 rb_wanted=$3 rb_mode=$4
+    rb_mode=$4
     shift 6
-    "$rb_path_function" "$rb_change_number" "$rb_wanted" "$rb_mode" "$rb_owner_id" "$rb_group_id" "$@"
+    "$path_function" "$change_number" "$wanted" "$rb_mode" "$owner_id" "$group_id" "$@"
 }
 
 # Sets rb_mode to the octal result of clauses such as "u=rw,g+X". Each clause is an octal mode, or has one class and one
 # operator (FileMode.java). chmod cannot do this work, because it treats the setgid bit of a directory unlike Ansible.
 rb_evaluate_mode() { # clauses current-mode path
-    rb_mode=$((0$2))
-    rb_clauses=$1,
-    while [ -n "$rb_clauses" ]; do
-        rb_clause=${rb_clauses%%,*}
-        rb_clauses=${rb_clauses#*,}
-        case $rb_clause in
-            u*) rb_class=04700 ;;
-            g*) rb_class=02070 ;;
-            o*) rb_class=01007 ;;
+    local current_mode="$2" path="$3" clauses clause class bits
+    rb_mode=$((0$current_mode))
+    clauses=$1,
+    while [ -n "$clauses" ]; do
+        clause=${clauses%%,*}
+        clauses=${clauses#*,}
+        case $clause in
+            u*) class=04700 ;;
+            g*) class=02070 ;;
+            o*) class=01007 ;;
             *)
-                rb_mode=$((0$rb_clause))
+                rb_mode=$((0$clause))
                 continue
                 ;;
         esac
-        rb_bits=0
-        case $rb_clause in *r*) rb_bits=$((rb_bits | 0444)) ;; esac
-        case $rb_clause in *w*) rb_bits=$((rb_bits | 0222)) ;; esac
-        case $rb_clause in *x*) rb_bits=$((rb_bits | 0111)) ;; esac
-        case $rb_clause in *X*) if [ -d "$3" ] || [ $((rb_mode & 0111)) != 0 ]; then rb_bits=$((rb_bits | 0111)); fi ;; esac
-        case $rb_clause in *s*) rb_bits=$((rb_bits | 06000)) ;; esac
-        case $rb_clause in *t*) rb_bits=$((rb_bits | 01000)) ;; esac
-        case $rb_clause in ?*u*) rb_bits=$((rb_bits | (rb_mode >> 6 & 7) * 0111)) ;; esac
-        case $rb_clause in ?*g*) rb_bits=$((rb_bits | (rb_mode >> 3 & 7) * 0111)) ;; esac
-        case $rb_clause in ?*o*) rb_bits=$((rb_bits | (rb_mode & 7) * 0111)) ;; esac
-        case $rb_clause in
-            ?+*) rb_mode=$((rb_mode | rb_bits & rb_class)) ;;
-            ?-*) rb_mode=$((rb_mode & ~(rb_bits & rb_class))) ;;
-            *) rb_mode=$((rb_mode & ~rb_class | rb_bits & rb_class)) ;;
+        bits=0
+        case $clause in *r*) bits=$((bits | 0444)) ;; esac
+        case $clause in *w*) bits=$((bits | 0222)) ;; esac
+        case $clause in *x*) bits=$((bits | 0111)) ;; esac
+        case $clause in *X*) if [ -d "$path" ] || [ $((rb_mode & 0111)) != 0 ]; then bits=$((bits | 0111)); fi ;; esac
+        case $clause in *s*) bits=$((bits | 06000)) ;; esac
+        case $clause in *t*) bits=$((bits | 01000)) ;; esac
+        case $clause in ?*u*) bits=$((bits | (rb_mode >> 6 & 7) * 0111)) ;; esac
+        case $clause in ?*g*) bits=$((bits | (rb_mode >> 3 & 7) * 0111)) ;; esac
+        case $clause in ?*o*) bits=$((bits | (rb_mode & 7) * 0111)) ;; esac
+        case $clause in
+            ?+*) rb_mode=$((rb_mode | bits & class)) ;;
+            ?-*) rb_mode=$((rb_mode & ~(bits & class))) ;;
+            *) rb_mode=$((rb_mode & ~class | bits & class)) ;;
         esac
     done
     rb_mode=$((rb_mode >> 9))$((rb_mode >> 6 & 7))$((rb_mode >> 3 & 7))$((rb_mode & 7))
@@ -138,34 +142,35 @@ rb_remove_second_name() { # second-name
 }
 
 rb_validate_staged_file() {
+    local candidate error
     # Some programs take the format of a file from its extension.
-    rb_candidate=$rb_held/candidate
+    candidate=$rb_held/candidate
     if [ "$rb_held" != "$rb_holding" ]; then
         # The validator may close the descriptors that it inherits.
         read -r rb_pid _ </proc/self/stat
-        rb_candidate=/proc/$rb_pid/fd/6/candidate
+        candidate=/proc/$rb_pid/fd/6/candidate
     fi
-    case ${rb_path##*/} in ?*.*) rb_candidate=$rb_candidate.${rb_path##*.} ;; esac
-    rb_rename "$rb_held/new" "$rb_candidate"
-    rb_try_with_timeout "$rb_validator_seconds" sh -c "umask $rb_umask; exec $rb_validator" validate "$rb_candidate" \
+    case ${rb_path##*/} in ?*.*) candidate=$candidate.${rb_path##*.} ;; esac
+    rb_rename "$rb_held/new" "$candidate"
+    rb_try_with_timeout "$rb_validator_seconds" sh -c "umask $rb_umask; exec $rb_validator" validate "$candidate" \
         >"$rb_held/output" 2>&1
     case $rb_code in
         0)
             rm -- "$rb_held/output"
-            rb_rename "$rb_candidate" "$rb_held/new"
+            rb_rename "$candidate" "$rb_held/new"
             return 0
             ;;
         124 | 125 | 126 | 127 | 137) rb_check_exit_status "$rb_code" "$rb_validator_seconds" "${rb_validator%% *}" ;;
     esac
-    rb_error="the new content of $rb_path failed validation: ${rb_validator%% *} exited with status $rb_code"
+    error="the new content of $rb_path failed validation: ${rb_validator%% *} exited with status $rb_code"
     # A validator often quotes the file, and the controller cannot mask the secrets in a file of the host.
-    case $rb_is_concealed:$(stat -c %a -- "$rb_candidate") in yes:* | *[0-3])
+    case $rb_is_concealed:$(stat -c %a -- "$candidate") in yes:* | *[0-3])
         cat -- "$rb_held/output" >"$rb_record.validation"
-        rb_fail "$rb_error. The file is private, so the output stays on the host, in $rb_record.validation"
+        rb_fail "$error. The file is private, so the output stays on the host, in $rb_record.validation"
         ;;
     esac
     cat -- "$rb_held/output" >&2
-    rb_fail "$rb_error"
+    rb_fail "$error"
 }
 
 # Prints the file that the controller edits.
@@ -181,28 +186,30 @@ rb_read_editable_file() { # path maximum-bytes
 
 # Replaces a file with its edited content, provided that the file is still the one that the controller has read.
 rb_edit_file() { # record path mode uid gid public|secret old-sha256|missing base64 size sha256
-    rb_begin_path_change "$1"
-    rb_require_target "$2"
+    local record="$1" path="$2" mode="$3" uid="$4" gid="$5" base64="$8" size="$9" sha256="${10}"
+    rb_begin_path_change "$record"
+    rb_require_target "$path"
     rb_secrecy=$6 rb_edited_sum=$7
     [ -f "$rb_leaf" ] || rb_require_edited_version "$rb_leaf"
-    rb_write_file "$1" "$rb_path" "$3" "$4" "$5" '' base64 "$8" "$9" "${10}"
+    rb_write_file "$record" "$rb_path" "$mode" "$uid" "$gid" '' base64 "$base64" "$size" "$sha256"
 }
 
 # Edits a file without the controller. The content stays inside the shell and is never an argument of another process.
 rb_replace_text() { # record path mode uid gid text replacement
-    rb_begin_path_change "$1"
-    rb_open_source "$2"
-    rb_text=$(cat -- "$rb_source" && echo .)
-    rb_text=${rb_text%.}
-    case $rb_text in
-        *"$6"*) rb_new_text=${rb_text%%"$6"*}$7${rb_text#*"$6"} ;;
-        *"$7"*) rb_new_text=$rb_text ;;
-        *) rb_refuse "$2 has changed since the plan was created" ;;
+    local record="$1" path="$2" mode="$3" uid="$4" gid="$5" current="$6" replacement="$7" text new_text old_sum new_sum
+    rb_begin_path_change "$record"
+    rb_open_source "$path"
+    text=$(cat -- "$rb_source" && echo .)
+    text=${text%.}
+    case $text in
+        *"$current"*) new_text=${text%%"$current"*}$replacement${text#*"$current"} ;;
+        *"$replacement"*) new_text=$text ;;
+        *) rb_refuse "$path has changed since the plan was created" ;;
     esac
-    rb_old_sum=$(printf '%s' "$rb_text" | sha256sum)
-    rb_new_sum=$(printf '%s' "$rb_new_text" | sha256sum)
-    rb_edit_file "$1" "$2" "$3" "$4" "$5" public "${rb_old_sum%% *}" "$(printf '%s' "$rb_new_text" | base64)" \
-        "$(printf '%s' "$rb_new_text" | wc -c)" "${rb_new_sum%% *}"
+    old_sum=$(printf '%s' "$text" | sha256sum)
+    new_sum=$(printf '%s' "$new_text" | sha256sum)
+    rb_edit_file "$record" "$path" "$mode" "$uid" "$gid" public "${old_sum%% *}" "$(printf '%s' "$new_text" | base64)" \
+        "$(printf '%s' "$new_text" | wc -c)" "${new_sum%% *}"
 }
 
 # Undoes an edit and asks the controller to repeat it, if another program has changed the file.
@@ -217,27 +224,29 @@ rb_require_edited_version() { # file
 }
 
 rb_copy_host_path() { # record path mode|preserve uid gid name-in-directory source public|secret [sha256]
-    rb_begin_path_change "$1"
-    rb_locate_upload "$7"
+    local record="$1" path="$2" mode="$3" uid="$4" gid="$5" name="$6" source="$7"
+    rb_begin_path_change "$record"
+    rb_locate_upload "$source"
     rb_secrecy=$8
-    [ -e "$rb_upload" ] || rb_refuse "the source $7 does not exist"
+    [ -e "$rb_upload" ] || rb_refuse "the source $source does not exist"
     if [ -d "$rb_upload" ]; then
-        [ -z "$rb_validator" ] || rb_refuse "\`validate\` requires a file as the source, but $7 is a directory"
-        rb_copy_tree "$1" "$2${6:+/$6}" "${3#preserve}" "$4" "$5" "$rb_upload"
+        [ -z "$rb_validator" ] || rb_refuse "\`validate\` requires a file as the source, but $source is a directory"
+        rb_copy_tree "$record" "$path${name:+/$name}" "${mode#preserve}" "$uid" "$gid" "$rb_upload"
     else
-        [ -n "$6" ] || rb_refuse "the source $7 is not a directory"
-        rb_copy_host_file "$1" "$2" "$3" "$4" "$5" "$6" "$rb_upload" "${9:-}"
+        [ -n "$name" ] || rb_refuse "the source $source is not a directory"
+        rb_copy_host_file "$record" "$path" "$mode" "$uid" "$gid" "$name" "$rb_upload" "${9:-}"
     fi
 }
 
 rb_copy_host_file() { # record path mode|preserve uid gid name-in-directory source [sha256]
-    [ -f "$7" ] || rb_refuse "the source $7 is not a regular file"
-    rb_open_source "$7"
+    local record="$1" path="$2" mode="$3" uid="$4" gid="$5" name="$6" source="$7" source_details
+    [ -f "$source" ] || rb_refuse "the source $source is not a regular file"
+    rb_open_source "$source"
     rb_require_user_can_read "$rb_source"
-    rb_source_details=$(rb_stat_entry '%a %s' "$rb_source")
-    rb_mode=$3
-    [ "$3" != preserve ] || rb_mode=${rb_source_details% *}
+    source_details=$(rb_stat_entry '%a %s' "$rb_source")
+    rb_mode=$mode
+    [ "$mode" != preserve ] || rb_mode=${source_details% *}
     rb_compute_sha256 "$rb_source"
-    [ "$rb_sum" = "${8:-$rb_sum}" ] || rb_refuse "the source $7 does not have the expected SHA-256 $8"
-    rb_write_file "$1" "$2" "$rb_mode" "$4" "$5" "$6" file "$rb_source" "${rb_source_details#* }" "$rb_sum"
+    [ "$rb_sum" = "${8:-$rb_sum}" ] || rb_refuse "the source $source does not have the expected SHA-256 $8"
+    rb_write_file "$record" "$path" "$rb_mode" "$uid" "$gid" "$name" file "$rb_source" "${source_details#* }" "$rb_sum"
 }

@@ -1,5 +1,7 @@
 # Protocol marks, error reporting, and running commands with a timeout. File descriptor 3 is the shell's own standard
 # input. Marks are written to file descriptor 4.
+# Globals: rb_centiseconds rb_code rb_directory rb_fields rb_first_report_time rb_has_changed rb_last_report rb_leftover_number
+#   rb_leftover_pid rb_limit rb_line rb_next_report_time rb_pid rb_poll_count rb_script rb_start_time rb_uptime
 
 # Reads a short script into rb_script without starting a process. Fails if the input ends early.
 rb_read_script_lines() { # count
@@ -23,11 +25,11 @@ rb_print_mark() { # word...
 # Prints a message for the user, followed by a mark that gives the type of the message. The message may contain any
 # bytes.
 rb_send_message() { # type text...
+    local message_type="$1"
     rb_print_mark text
-    rb_message_type=$1
     shift
     printf '%s' "$*" >&4
-    rb_print_mark "$rb_message_type"
+    rb_print_mark "$message_type"
 }
 
 # Records the status of the current action, which the journal needs in addition to the start record. The file is
@@ -99,14 +101,14 @@ rb_has_command() { # name
 # Runs a command with one line as its input. A here-document saves a process, but some shells store it in a file, which
 # would fail on a full disk.
 rb_run_with_line() { # line command...
-    rb_input_line=$1
+    local input_line="$1"
     shift
     if [ -n "${rb_pipes_here_documents:-}" ]; then
         "$@" <<END
-$rb_input_line
+$input_line
 END
     else
-        printf '%s\n' "$rb_input_line" | "$@"
+        printf '%s\n' "$input_line" | "$@"
     fi
 }
 
@@ -149,10 +151,11 @@ rb_clear_process_record() {
 # Succeeds if a process that an action started is still running. Sets rb_leftover_pid to the PID and rb_leftover_number
 # to the action number.
 rb_find_leftover() { # run-directory
+    local recorded_start
     rb_leftover_pid=
     rb_leftover_number=
-    { read -r rb_leftover_number rb_pid rb_recorded_start _ <"$1/running"; } 2>/dev/null || return 1
-    [ "$rb_pid" != - ] && rb_read_start_time "$rb_pid" && [ "$rb_start_time" = "$rb_recorded_start" ] || return 1
+    { read -r rb_leftover_number rb_pid recorded_start _ <"$1/running"; } 2>/dev/null || return 1
+    [ "$rb_pid" != - ] && rb_read_start_time "$rb_pid" && [ "$rb_start_time" = "$recorded_start" ] || return 1
     rb_leftover_pid=$rb_pid
 }
 
@@ -183,14 +186,15 @@ rb_terminate_leftover() { # run-directory
 # may need for the awaited operation, so the interval grows after 2 s and again after 20 s. The pause is also at least
 # twice as long as the previous poll took, up to a limit of 1 s.
 rb_backoff() {
+    local pause_length poll_length
     rb_poll_count=$((rb_poll_count + 1))
-    if [ "$rb_poll_count" -le 20 ]; then rb_pause_length=10; elif [ "$rb_poll_count" -le 80 ]; then rb_pause_length=30; else rb_pause_length=100; fi
-    rb_poll_length=$rb_centiseconds
+    if [ "$rb_poll_count" -le 20 ]; then pause_length=10; elif [ "$rb_poll_count" -le 80 ]; then pause_length=30; else pause_length=100; fi
+    poll_length=$rb_centiseconds
     rb_read_centiseconds
-    rb_poll_length=$(((rb_centiseconds - rb_poll_length) * 2))
-    [ "$rb_poll_length" -le "$rb_pause_length" ] || rb_pause_length=$rb_poll_length
-    [ "$rb_pause_length" -le 100 ] || rb_pause_length=100
-    sleep "$((rb_pause_length / 100)).$((rb_pause_length % 100 / 10))$((rb_pause_length % 10))"
+    poll_length=$(((rb_centiseconds - poll_length) * 2))
+    [ "$poll_length" -le "$pause_length" ] || pause_length=$poll_length
+    [ "$pause_length" -le 100 ] || pause_length=100
+    sleep "$((pause_length / 100)).$((pause_length % 100 / 10))$((pause_length % 10))"
     rb_read_centiseconds
 }
 
@@ -240,24 +244,25 @@ rb_run_with_timeout() { # seconds command...
 
 # Runs a command as rb_run_with_timeout does, and sets rb_code to its exit status instead of failing.
 rb_try_with_timeout() { # seconds command...
-    rb_limit=$1
+    local limit="$1"
     shift
-    timeout -k 5 "$rb_limit" "$@" </dev/null 3<&- 4>&- 9>&- &
+    timeout -k 5 "$limit" "$@" </dev/null 3<&- 4>&- 9>&- &
     rb_record_process $!
     rb_code=0
     wait $! || rb_code=$?
     rb_clear_process_record
 }
 
-rb_check_exit_status() { # code seconds program
-    [ "$1" != 0 ] || return 0
+rb_check_exit_status() {
+    local code="$1" seconds="$2" program="$3"
+    [ "$code" != 0 ] || return 0
     # A cancelled command that ignores SIGTERM is killed, and then has the same exit status as after a timeout.
-    if rb_is_cancelled; then rb_fail "cancelled while $3 was running"; fi
-    case $1 in
-        124 | 137) rb_fail "$3 timed out after $2 s" ;;
-        125 | 126 | 127) rb_fail "$3, or a program that it starts, could not be executed (is it installed?)" ;;
+    if rb_is_cancelled; then rb_fail "cancelled while $program was running"; fi
+    case $code in
+        124 | 137) rb_fail "$program timed out after $seconds s" ;;
+        125 | 126 | 127) rb_fail "$program, or a program that it starts, could not be executed (is it installed?)" ;;
     esac
-    rb_exit_with_program_status "$1" "$3"
+    rb_exit_with_program_status "$code" "$program"
 }
 
 rb_exit_with_program_status() { # code program

@@ -3,34 +3,36 @@
 # rejected.
 # Only the validity dates of the key are not checked, because the key exists only during the transfer and the clocks of
 # the hosts may differ by seconds.
+# Globals: rb_compression rb_first_report_time rb_key rb_name rb_server
 
 # Serves a file to other hosts, and reports the port, the compression, the file name and the key. If this host is still
 # receiving the file, the data is forwarded as it arrives. The server stops when the controller's connection closes.
-rb_serve_file() { # path seconds
+rb_serve_file() {
+    local path="$1" seconds="$2" deadline follower label value
     rb_key=$(openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -days 2 -subj /CN=runbook \
         -keyout - 2>/dev/null) || rb_fail "openssl is not installed on this host or failed to generate a key"
     rb_read_uptime
-    rb_deadline=$((rb_uptime + 10))
-    until rb_open_compressed_copy "$1" || [ -f "$1" ]; do
+    deadline=$((rb_uptime + 10))
+    until rb_open_compressed_copy "$path" || [ -f "$path" ]; do
         rb_read_uptime
-        [ "$rb_uptime" -lt "$rb_deadline" ] || rb_fail "$1 does not exist"
+        [ "$rb_uptime" -lt "$deadline" ] || rb_fail "$path does not exist"
         sleep 0.1
     done
-    rb_require_private_parent "$1"
-    rb_name=${1##*/}
-    rb_follower=
+    rb_require_private_parent "$path"
+    rb_name=${path##*/}
+    follower=
     if [ "$rb_compression" != none ]; then
         rb_name=$rb_name.part.pipe$$
         mkfifo -m 600 "$rb_name"
-        rb_follow "$1.part.$rb_compression" <&5 >"$rb_name" 3<&- 4>&- &
-        rb_follower=$!
+        rb_follow "$path.part.$rb_compression" <&5 >"$rb_name" 3<&- 4>&- &
+        follower=$!
     fi
-    rb_start_tls_server "$2" 2>/dev/null | {
-        while read -r rb_label rb_value; do
-            case $rb_label in
-                PROCESS) rb_server=$rb_value ;;
+    rb_start_tls_server "$seconds" 2>/dev/null | {
+        while read -r label value; do
+            case $label in
+                PROCESS) rb_server=$value ;;
                 ACCEPT)
-                    rb_send_message offered "${rb_value##*:} $rb_compression $rb_name $rb_key"
+                    rb_send_message offered "${value##*:} $rb_compression $rb_name $rb_key"
                     cat <&3 >/dev/null
                     break
                     ;;
@@ -38,8 +40,8 @@ rb_serve_file() { # path seconds
         done
         kill "$rb_server" 2>/dev/null || :
     }
-    if [ -n "$rb_follower" ]; then
-        kill "$rb_follower" 2>/dev/null || :
+    if [ -n "$follower" ]; then
+        kill "$follower" 2>/dev/null || :
         rm -f -- "$rb_name"
     fi
 }
@@ -96,10 +98,10 @@ rb_download_from_peer() { # path seconds address compression name size key
 
 # Downloads a zstd-compressed file from a store into the .part file. Anyone who knows the URL can read the file, so the
 # URL is passed to curl through a pipe and curl's messages are never shown.
-rb_download_from_store() { # path seconds size url ca-certificate
-    local path="$1" seconds="$2" size="$3" url="$4" ca_certificate="$5" file
-    for rb_item in curl zstd; do
-        rb_has_command "$rb_item" || rb_fail "$rb_item is not installed on this host"
+rb_download_from_store() {
+    local path="$1" seconds="$2" size="$3" url="$4" ca_certificate="$5" file item
+    for item in curl zstd; do
+        rb_has_command "$item" || rb_fail "$item is not installed on this host"
     done
     rb_require_private_parent "$path"
     file=$rb_leaf
@@ -123,55 +125,57 @@ rb_reject_oversized() { # path size
     rb_fail "the download expands to more than the expected $2 bytes, and was stopped"
 }
 
-rb_download() { # seconds url ca-certificate
-    printf 'url = "%s"\n' "$2" |
-        curl -q --config - --fail --silent --connect-timeout 5 --speed-limit 1 --speed-time 30 --max-time "$1" \
-            ${3:+--cacert /dev/fd/5} 5<<CA
-$3
+rb_download() {
+    local seconds="$1" url="$2" ca_certificate="$3"
+    printf 'url = "%s"\n' "$url" |
+        curl -q --config - --fail --silent --connect-timeout 5 --speed-limit 1 --speed-time 30 --max-time "$seconds" \
+            ${ca_certificate:+--cacert /dev/fd/5} 5<<CA
+$ca_certificate
 CA
 }
 
 # Waits for the process that writes the .part file, and reports its progress. Terminates the process if no data arrives.
 rb_await_download() { # path process seconds connected-pattern
+    local path="$1" process="$2" idle_timeout="$3" size last_data_time previous_size
     # On a busy host, the process may not have created the file by the first check.
-    : >>"$1.part"
-    rb_size=0
-    rb_idle_timeout=$3
+    : >>"$path.part"
+    size=0
     rb_read_uptime
-    rb_last_data_time=$rb_uptime
-    while [ -e "/proc/$2/cwd" ]; do
+    last_data_time=$rb_uptime
+    while [ -e "/proc/$process/cwd" ]; do
         sleep 0.3
         rb_read_uptime
-        if [ "$rb_idle_timeout" = 5 ] && grep -q "$4" "$1.part.stderr"; then
+        if [ "$idle_timeout" = 5 ] && grep -q "$4" "$path.part.stderr"; then
             rb_print_mark reached
-            rb_idle_timeout=30
-            rb_last_data_time=$rb_uptime
+            idle_timeout=30
+            last_data_time=$rb_uptime
         fi
-        rb_previous_size=$rb_size
-        rb_size=$(stat -c %s -- "$1.part")
+        previous_size=$size
+        size=$(stat -c %s -- "$path.part")
         # Keep reporting every 2 s, however long the transfer takes, because the transfer rate is calculated from the
         # reports.
         rb_first_report_time=$rb_uptime
-        rb_report_progress "$rb_size"
-        [ "$rb_size" = "$rb_previous_size" ] || rb_last_data_time=$rb_uptime
-        if [ $((rb_uptime - rb_last_data_time)) -gt "$rb_idle_timeout" ]; then
-            kill "$2" 2>/dev/null || :
+        rb_report_progress "$size"
+        [ "$size" = "$previous_size" ] || last_data_time=$rb_uptime
+        if [ $((rb_uptime - last_data_time)) -gt "$idle_timeout" ]; then
+            kill "$process" 2>/dev/null || :
             break
         fi
     done
-    rm -f -- "$1.part.stderr"
+    rm -f -- "$path.part.stderr"
 }
 
 rb_fetch_from_peer() { # path seconds address compression name size key
-    timeout "$2" openssl s_client -quiet -connect "$3" -verify_return_error -no_check_time \
+    local seconds="$2" address="$3" name="$5" key="$7"
+    timeout "$seconds" openssl s_client -quiet -connect "$address" -verify_return_error -no_check_time \
         -cert /dev/fd/5 -key /dev/fd/6 -CAfile /dev/fd/7 <<REQUEST 5<<CERTIFICATE 6<<KEY 7<<CA
-GET /$5 HTTP/1.0
+GET /$name HTTP/1.0
 
 REQUEST
-$7
+$key
 CERTIFICATE
-$7
+$key
 KEY
-$7
+$key
 CA
 }

@@ -9,6 +9,8 @@
 # Descriptor 6 is a private directory, 7 is a pinned entry, and 8 is a source or a second directory.
 #
 # Callers test the result of these functions, which disables `set -e`. Every command here is therefore checked.
+# Globals: rb_access rb_directory rb_identity rb_leaf rb_link_count rb_link_state rb_link_text rb_other rb_other_parent
+#   rb_own_mount rb_parent rb_path rb_pin_directory rb_pinned rb_source rb_unwalked rb_version
 
 # The connecting user can become root anyway.
 rb_is_trusted_user() { # uid
@@ -90,19 +92,20 @@ rb_enter_target() { # path
 }
 
 rb_enter() { # path follow|keep
-    rb_link_count=0 rb_unwalked='' rb_entered=yes
-    rb_find_parent "$1"
-    if rb_enter_physical_directory "$rb_directory"; then rb_walk "${1##*/}" "$2"; else rb_walk "$1" "$2"; fi || rb_entered=
-    case $rb_entered$rb_leaf in yes./. | yes./..)
-        rb_descend || rb_refuse "cannot enter directory $1: permission denied"
-        [ "$PWD" != / ] || rb_refuse "$1 is the root directory"
+    local path="$1" last_link="$2" entered=yes
+    rb_link_count=0 rb_unwalked=''
+    rb_find_parent "$path"
+    if rb_enter_physical_directory "$rb_directory"; then rb_walk "${path##*/}" "$last_link"; else rb_walk "$path" "$last_link"; fi || entered=
+    case $entered$rb_leaf in yes./. | yes./..)
+        rb_descend || rb_refuse "cannot enter directory $path: permission denied"
+        [ "$PWD" != / ] || rb_refuse "$path is the root directory"
         rb_leaf=./${PWD##*/}
-        cd -P .. || rb_fail_because_replaced "$1"
+        cd -P .. || rb_fail_because_replaced "$path"
         ;;
     esac
     rb_parent=$PWD
     rb_path=${PWD%/}/${rb_leaf#./}
-    [ -n "$rb_entered" ]
+    [ -n "$entered" ]
 }
 
 # Walks from the working directory to the last name of a path.
@@ -265,24 +268,25 @@ rb_open_entry() {
 
 # Without fs.protected_hardlinks, any user can give the file of another user a second name. See proc_sys_fs(5).
 rb_reject_planted_hard_link() {
-    { read -r rb_entry </proc/sys/fs/protected_hardlinks; } 2>/dev/null && [ "$rb_entry" = 0 ] || return 0
-    rb_entry=$(rb_stat_entry '%h %u' "$rb_pinned") || rb_fail_because_replaced "$rb_path"
-    [ "${rb_entry% *}" != 1 ] && rb_is_shared_directory . || return 0
-    { [ "${rb_access% *}" = "${rb_entry#* }" ] && [ $((0${rb_access#* } & 022)) = 0 ]; } ||
+    local entry
+    { read -r entry </proc/sys/fs/protected_hardlinks; } 2>/dev/null && [ "$entry" = 0 ] || return 0
+    entry=$(rb_stat_entry '%h %u' "$rb_pinned") || rb_fail_because_replaced "$rb_path"
+    [ "${entry% *}" != 1 ] && rb_is_shared_directory . || return 0
+    { [ "${rb_access% *}" = "${entry#* }" ] && [ $((0${rb_access#* } & 022)) = 0 ]; } ||
         rb_refuse "$rb_path has another name, and another user may have linked it into $rb_parent. Remove the link," \
             "or check it and run \`sysctl fs.protected_hardlinks=1\`"
 }
 
 # A link, a socket, a pipe or a device cannot be opened safely, so it gets a second name in a private directory.
 rb_with_hard_link() { # function argument...
-    local status
+    local status access
     rb_pin_directory=$(mktemp -d "./.runbook-$rb_run_id.pin.XXXXXX") || rb_fail "cannot create a directory in $rb_parent"
     { command exec 7<"$rb_pin_directory/." && rb_is_open_at 7 "${rb_parent%/}/${rb_pin_directory#./}"; } ||
         rb_fail_because_replaced "$rb_parent/${rb_pin_directory#./}"
     if ! rb_is_private /proc/self/fd/7/.; then
-        rb_access=$(rb_describe_access /proc/self/fd/7/.)
+        access=$(rb_describe_access /proc/self/fd/7/.)
         rmdir -- "$rb_pin_directory"
-        rb_fail_without_private_directory "$rb_access"
+        rb_fail_without_private_directory "$access"
     fi
     rb_pinned=/proc/self/fd/7/entry
     trap rb_remove_hard_link EXIT
@@ -318,13 +322,14 @@ rb_open_source() { # path
 # Like rb_enter_parent, for a path that may be in a working directory of this run. Such a directory can be inside the
 # directory of a service, whose account could put a directory of its own in that place.
 rb_enter_work_parent() { # path
+    local work_name below upward
     rb_enter_parent "$1" || return 1
-    for rb_work_name in "runbook-$rb_run_id" "runbook-scratch-$rb_run_id"; do
-        case $1 in *"$rb_work_name"/*) ;; *) continue ;; esac
-        rb_below=${rb_path#*"$rb_work_name"/} rb_upward=.
-        while [ "$rb_below" != "${rb_below#*/}" ]; do rb_below=${rb_below#*/} rb_upward=$rb_upward/..; done
-        if [ "$rb_path" = "${rb_path#*"$rb_work_name"/}" ] || rb_is_shared_directory "$rb_upward"; then
-            rb_refuse "${1%%"$rb_work_name"/*}$rb_work_name is not the directory that this run created, or another user" \
+    for work_name in "runbook-$rb_run_id" "runbook-scratch-$rb_run_id"; do
+        case $1 in *"$work_name"/*) ;; *) continue ;; esac
+        below=${rb_path#*"$work_name"/} upward=.
+        while [ "$below" != "${below#*/}" ]; do below=${below#*/} upward=$upward/..; done
+        if [ "$rb_path" = "${rb_path#*"$work_name"/}" ] || rb_is_shared_directory "$upward"; then
+            rb_refuse "${1%%"$work_name"/*}$work_name is not the directory that this run created, or another user" \
                 "can write to it"
         fi
     done

@@ -1,5 +1,6 @@
 # File and directory operations. Changes are durable, because the file is synced first and then its directory. Every
 # path is reached as entries.sh describes.
+# Globals: rb_mount rb_path rb_sum rb_used_by
 
 rb_compute_sha256() { # file
     rb_sum=$(sha256sum <"$1")
@@ -17,34 +18,37 @@ rb_compute_large_sha256() { # file
 
 # Sets rb_mount to the kernel's ID of the mount that contains a directory or regular file, without starting a process.
 rb_find_mount() { # path
+    local field
     rb_mount=
     [ -d "$1" ] || [ -f "$1" ] || return 1
-    { while read -r rb_field rb_mount && [ "$rb_field" != mnt_id: ]; do :; done </proc/self/fdinfo/5; } 2>/dev/null 5<"$1" ||
+    { while read -r field rb_mount && [ "$field" != mnt_id: ]; do :; done </proc/self/fdinfo/5; } 2>/dev/null 5<"$1" ||
         return 1
     [ -n "$rb_mount" ]
 }
 
 # Succeeds if both paths are on the same mount. rename(2) fails across mounts, even on the same device, and mv would
 # then copy and delete.
-rb_is_same_mount() { # path other-path
-    if rb_find_mount "$1"; then
-        rb_first=$rb_mount
-        if rb_find_mount "$2"; then
-            [ "$rb_first" = "$rb_mount" ]
+rb_is_same_mount() {
+    local path="$1" other_path="$2" first
+    if rb_find_mount "$path"; then
+        first=$rb_mount
+        if rb_find_mount "$other_path"; then
+            [ "$first" = "$rb_mount" ]
             return
         fi
     fi
-    rb_mount=$(findmnt -n -o TARGET -T "$1") && [ -n "$rb_mount" ] &&
-        [ "$rb_mount" = "$(findmnt -n -o TARGET -T "$2")" ]
+    rb_mount=$(findmnt -n -o TARGET -T "$path") && [ -n "$rb_mount" ] &&
+        [ "$rb_mount" = "$(findmnt -n -o TARGET -T "$other_path")" ]
 }
 
 rb_is_mount() { # directory
+    local first
     # shellcheck disable=SC3013 # -ef is in dash, bash and busybox, and in POSIX since 2024
     if [ "$1" -ef "$1/.." ]; then return 0; fi
     if rb_find_mount "$1"; then
-        rb_first=$rb_mount
+        first=$rb_mount
         if rb_find_mount "$1/.."; then
-            [ "$rb_first" != "$rb_mount" ]
+            [ "$first" != "$rb_mount" ]
             return
         fi
     fi
@@ -56,18 +60,19 @@ rb_rename() { # source destination
     mv $rb_no_copy -T -- "$1" "$2"
 }
 
-rb_create_directory() { # path mode uid gid
-    [ "$1" != / ] || rb_exit_already_done
-    rb_require_work_parent "$1"
+rb_create_directory() {
+    local path="$1" mode="$2" uid="$3" gid="$4"
+    [ "$path" != / ] || rb_exit_already_done
+    rb_require_work_parent "$path"
     if [ -d "$rb_leaf" ] && [ ! -L "$rb_leaf" ]; then rb_exit_already_done; fi
-    if rb_exists "$rb_leaf"; then rb_refuse "$1 exists but is not a directory"; fi
+    if rb_exists "$rb_leaf"; then rb_refuse "$path exists but is not a directory"; fi
     # A working directory inherits its label, so that the programs that may use its parent may use it too.
-    case $1 in *"runbook-$rb_run_id"*) mkdir -- "$rb_leaf" ;; *) rb_make_directory "$rb_leaf" ;; esac
-    rb_with_pinned_entry rb_set_up_new_directory "$2" "$3" "$4"
-    case $1 in *"runbook-$rb_run_id")
+    case $path in *"runbook-$rb_run_id"*) mkdir -- "$rb_leaf" ;; *) rb_make_directory "$rb_leaf" ;; esac
+    rb_with_pinned_entry rb_set_up_new_directory "$mode" "$uid" "$gid"
+    case $path in *"runbook-$rb_run_id")
         # The cleanup must not delete another directory that has been given this name.
         rb_read_identity "$rb_pinned"
-        printf '%s\n' "$rb_identity $1" >>"$rb_run/directories"
+        printf '%s\n' "$rb_identity $path" >>"$rb_run/directories"
         ;;
     esac
     sync "$rb_pinned" .
@@ -83,17 +88,18 @@ rb_remove_empty_directory() { # path
 
 # Sets rb_used_by to a process that has a file below a directory open for writing. A container has its own path to the
 # file, so the end of that path selects the candidates, and the inode decides. No other file system is touched.
-rb_has_writer() { # directory
+rb_has_writer() {
+    local directory="$1" descriptor name pid
     rb_used_by=$(
         set +f
         find /proc/[0-9]*/fd -lname '/*' ! -lname /dev/null -perm -200 -printf '%p %l\n' 2>/dev/null |
-            while read -r rb_descriptor rb_name; do
-                while [ "$rb_name" != "${rb_name#*/}" ]; do
-                    rb_name=${rb_name#*/}
+            while read -r descriptor name; do
+                while [ "$name" != "${name#*/}" ]; do
+                    name=${name#*/}
                     # shellcheck disable=SC3013 # -ef is in dash, bash and busybox
-                    [ "$1/$rb_name" -ef "$rb_descriptor" ] || continue
-                    rb_pid=${rb_descriptor#/proc/}
-                    printf 'process %s' "${rb_pid%%/*}"
+                    [ "$directory/$name" -ef "$descriptor" ] || continue
+                    pid=${descriptor#/proc/}
+                    printf 'process %s' "${pid%%/*}"
                     exit 0
                 done
             done
@@ -128,12 +134,13 @@ rb_is_same_inode() { # path other-path
     [ "$(stat -c %d:%i -- "$1")" = "$(stat -c %d:%i -- "$2")" ]
 }
 
-rb_set_attributes() { # path mode owner selinux-reference
-    { rb_enter_work_parent "$1" && rb_exists "$rb_leaf"; } || rb_refuse "$1 does not exist"
-    rb_open_entry || rb_refuse "$1 is not a directory or a regular file"
-    chown -R -h -- "$3" "$rb_leaf"
-    chmod -- "$2" "$rb_pinned"
-    [ -z "$4" ] || rb_copy_label "$4/." "$rb_leaf" -R
+rb_set_attributes() {
+    local path="$1" mode="$2" owner="$3" selinux_reference="$4"
+    { rb_enter_work_parent "$path" && rb_exists "$rb_leaf"; } || rb_refuse "$path does not exist"
+    rb_open_entry || rb_refuse "$path is not a directory or a regular file"
+    chown -R -h -- "$owner" "$rb_leaf"
+    chmod -- "$mode" "$rb_pinned"
+    [ -z "$selinux_reference" ] || rb_copy_label "$selinux_reference/." "$rb_leaf" -R
     sync "$rb_pinned"
 }
 
@@ -153,33 +160,32 @@ rb_extract_directory() { # archive path
 }
 
 rb_extract_files() { # archive destination path...
-    rb_archive=$1
-    rb_destination=$2
+    local archive="$1" destination="$2" depth
     shift 2
-    if rb_exists "$rb_destination"; then rb_exit_already_done; fi
-    [ -f "$rb_archive" ] || rb_refuse "$rb_archive does not exist"
-    rb_require_private_parent "$rb_archive"
+    if rb_exists "$destination"; then rb_exit_already_done; fi
+    [ -f "$archive" ] || rb_refuse "$archive does not exist"
+    rb_require_private_parent "$archive"
     exec 8<"$rb_leaf"
-    rb_require_private_parent "$rb_destination"
-    rb_destination=$rb_leaf
+    rb_require_private_parent "$destination"
+    destination=$rb_leaf
     # The number of path components to strip is the number of parent directories of the files.
     rb_find_parent "$1"
-    rb_depth=$(printf %s "$rb_directory" | tr -cd / | wc -c)
-    rm -rf -- "$rb_destination.part"
-    mkdir -m 700 -- "$rb_destination.part"
+    depth=$(printf %s "$rb_directory" | tr -cd / | wc -c)
+    rm -rf -- "$destination.part"
+    mkdir -m 700 -- "$destination.part"
     for rb_path; do
         shift
         set -- "$@" "${rb_path#/}"
     done
-    tar --extract --file=- --directory="$rb_destination.part" --strip-components="$rb_depth" -- "$@" <&8 || {
-        rm -rf -- "$rb_destination.part"
+    tar --extract --file=- --directory="$destination.part" --strip-components="$depth" -- "$@" <&8 || {
+        rm -rf -- "$destination.part"
         exit 1
     }
     # A backup must not create setuid or setgid files. Up to this point, only root can enter the directory.
-    find "$rb_destination.part" -type f -exec chmod ug-s {} +
-    sync "$rb_destination.part"
+    find "$destination.part" -type f -exec chmod ug-s {} +
+    sync "$destination.part"
     # shellcheck disable=SC2033,SC2086 # calls the binary; the option may be empty
-    find "$rb_destination.part" -type f -exec sync $rb_datasync {} +
-    rb_rename "$rb_destination.part" "$rb_destination"
+    find "$destination.part" -type f -exec sync $rb_datasync {} +
+    rb_rename "$destination.part" "$destination"
     sync .
 }

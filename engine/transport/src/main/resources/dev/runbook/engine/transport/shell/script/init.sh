@@ -1,4 +1,9 @@
 # Initializes the shell. This script is sent once, after the functions and the settings.
+# Globals: rb_attempt rb_datasync rb_edited_sum rb_expected_sum rb_field rb_follows_links rb_has_changed rb_if_exists
+#   rb_is_concealed rb_is_tree_member rb_label_request rb_lock rb_no_copy rb_no_label rb_number rb_ok_codes rb_own_mount
+#   rb_pending rb_pipes_here_documents rb_positioned_run rb_resets_signals rb_run rb_run_id rb_secrecy rb_shared_root
+#   rb_system_root rb_terminal rb_uid rb_umask rb_user rb_validator rb_work_path
+
 # The umask with which the shell started. The shell itself uses 077, but the files of the user get this one.
 rb_umask=${rb_umask:-0022}
 rb_run=

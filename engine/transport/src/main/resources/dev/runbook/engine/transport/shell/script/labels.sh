@@ -3,6 +3,8 @@
 #
 # rb_label_request is "USER:ROLE:TYPE:LEVEL" if the step asks for a label (SelinuxLabel.java), and is otherwise empty. An
 # empty part stays as it is, and the part "_default" comes from the policy.
+# Globals: rb_enforcing rb_inherited_label rb_label rb_label_class rb_label_error rb_label_request rb_lists rb_new_label
+#   rb_old_label rb_policy_label
 
 rb_has_selinux() {
     [ -e /sys/fs/selinux/enforce ]
@@ -87,19 +89,20 @@ rb_plan_new_label() { # physical-path class path-with-inherited-label
 }
 
 # Fails for the file systems on which Ansible sets no labels, and for any mount that has one label for all its files.
-rb_supports_labels() { # path
-    local path="$1"
+rb_supports_labels() {
+    local path="$1" mount_details
     if rb_is_link "$path"; then path=${path%/*}/.; fi
-    rb_mount_details=$(findmnt -n -f -d backward -o FSTYPE,OPTIONS -T "$path") || return 0
-    case $rb_mount_details, in fuse* | nfs* | vboxsf* | ramfs* | 9p* | vfat*) return 1 ;; *[\ ,]seclabel,*) ;; *) return 1 ;; esac
+    mount_details=$(findmnt -n -f -d backward -o FSTYPE,OPTIONS -T "$path") || return 0
+    case $mount_details, in fuse* | nfs* | vboxsf* | ramfs* | 9p* | vfat*) return 1 ;; *[\ ,]seclabel,*) ;; *) return 1 ;; esac
 }
 
 rb_set_label() { # path label [option-of-chcon]
-    [ -n "$2" ] || return 0
-    rb_read_label "$1"
-    [ "$rb_label" != "$2" ] || [ $# = 3 ] || return 0
-    case $1 in /proc/self/fd/[78]) rb_dereference=--dereference ;; *) rb_dereference=-h ;; esac
-    rb_label_error=$(chcon "$rb_dereference" ${3:+"$3"} -- "$2" "$1" 2>&1) || rb_reject_label "$1" "$2"
+    local path="$1" label="$2" dereference
+    [ -n "$label" ] || return 0
+    rb_read_label "$path"
+    [ "$rb_label" != "$label" ] || [ $# = 3 ] || return 0
+    case $path in /proc/self/fd/[78]) dereference=--dereference ;; *) dereference=-h ;; esac
+    rb_label_error=$(chcon "$dereference" ${3:+"$3"} -- "$label" "$path" 2>&1) || rb_reject_label "$path" "$label"
 }
 
 rb_reject_label() { # path label
@@ -115,14 +118,15 @@ rb_copy_label() { # from to [option-of-chcon]
 
 # Labels a path that is to become rb_path. The original need not exist, and counts only if it has the same type.
 rb_label_staged_path() { # staged [original]
+    local original_class
     rb_has_selinux || return 0
-    rb_original_class=
+    original_class=
     if [ $# = 2 ] && rb_exists "$2"; then
         rb_find_label_class "$2"
-        rb_original_class=$rb_label_class
+        original_class=$rb_label_class
     fi
     rb_find_label_class "$1"
-    if [ "$rb_label_class" = "$rb_original_class" ]; then
+    if [ "$rb_label_class" = "$original_class" ]; then
         rb_plan_kept_label "$2"
     else
         rb_plan_new_label "$rb_path" "$rb_label_class" "$1"
@@ -132,23 +136,23 @@ rb_label_staged_path() { # staged [original]
 
 # Creates a directory in the working directory. The kernel gives it its name and its label together.
 rb_make_directory() { # ./name [option-of-mkdir...]
+    local new_directory="$1"
     rb_new_label=
-    if rb_has_selinux && rb_supports_labels .; then rb_plan_new_label "${PWD%/}/${1#./}" dir .; fi
-    rb_new_directory=$1
+    if rb_has_selinux && rb_supports_labels .; then rb_plan_new_label "${PWD%/}/${new_directory#./}" dir .; fi
     shift
-    mkdir ${rb_new_label:+"--context=$rb_new_label"} "$@" -- "$rb_new_directory"
+    mkdir ${rb_new_label:+"--context=$rb_new_label"} "$@" -- "$new_directory"
 }
 
 # Labels a private directory that is to become rb_path, and everything in it. Paths with one label share their processes.
 rb_label_staged_tree() { # directory
-    local directory="$1"
+    local directory="$1" name_format label_class
     rb_has_selinux || return 0
     rb_read_label "$directory"
     rb_inherited_label=$rb_label rb_lists=$rb_run/labels
-    rb_name_format=$(printf '%s/' "$rb_path" | sed 's/[%\\]/&&/g')%P
-    for rb_label_class in dir file lnk_file; do
-        find "$directory" -type "${rb_label_class%"${rb_label_class#?}"}" -fprint0 "$rb_lists.staged" -printf "$rb_name_format\\0" >"$rb_lists.paths"
-        if rb_can_read_policy; then set -- matchpathcon -n -m "$rb_label_class"; else set -- printf '<<none>>\n%.0s'; fi
+    name_format=$(printf '%s/' "$rb_path" | sed 's/[%\\]/&&/g')%P
+    for label_class in dir file lnk_file; do
+        find "$directory" -type "${label_class%"${label_class#?}"}" -fprint0 "$rb_lists.staged" -printf "$name_format\\0" >"$rb_lists.paths"
+        if rb_can_read_policy; then set -- matchpathcon -n -m "$label_class"; else set -- printf '<<none>>\n%.0s'; fi
         xargs -0 -r "$@" <"$rb_lists.paths" >"$rb_lists.policy" ||
             rb_fail "matchpathcon did not report the SELinux labels for $rb_path"
         tr '\n' '\000' <"$rb_lists.policy" | paste -z - "$rb_lists.staged" >"$rb_lists.pairs"
@@ -204,19 +208,20 @@ rb_record_label() {
 
 # Gives a retained path its recorded label. The policy labels the contents of a relabeled directory, and a path that was
 # retained before the host had SELinux.
-rb_restore_recorded_label() { # retained-path record
+rb_restore_recorded_label() {
+    local retained_path="$1" record="$2" recorded_label
     rb_has_selinux || return 0
-    rb_recorded_label=
-    if [ -e "$2.label" ]; then
+    recorded_label=
+    if [ -e "$record.label" ]; then
         # Only the name of the file is synced, so a power failure may have emptied it.
-        read -r rb_recorded_label <"$2.label" || return 0
-        rb_read_label "$1"
-        [ "$rb_label" != "$rb_recorded_label" ] || return 0
+        read -r recorded_label <"$record.label" || return 0
+        rb_read_label "$retained_path"
+        [ "$rb_label" != "$recorded_label" ] || return 0
     fi
-    rb_label_by_policy "$1"
+    rb_label_by_policy "$retained_path"
     # The policy may no longer have the type, which must not stop a rollback.
-    [ -z "$rb_recorded_label" ] || chcon -h -- "$rb_recorded_label" "$1" 2>/dev/null ||
-        rb_send_message note "$rb_path could not get its earlier SELinux label $rb_recorded_label back."
+    [ -z "$recorded_label" ] || chcon -h -- "$recorded_label" "$retained_path" 2>/dev/null ||
+        rb_send_message note "$rb_path could not get its earlier SELinux label $recorded_label back."
 }
 
 # For a copy in the run's directory that has no recorded label. A relabeling gives such copies the type of /var/lib.

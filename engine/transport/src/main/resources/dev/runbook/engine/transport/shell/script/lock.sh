@@ -1,4 +1,6 @@
 # The node lock. The lock is a directory that contains the name of its owner, and is acquired with a single rename.
+# Globals: rb_boot_id rb_directory rb_epoch rb_holder rb_holder_epoch rb_holder_owner rb_holder_since rb_inventory_name rb_name
+#   rb_root rb_run rb_run_id rb_shared_root
 
 # Chooses rb_root, the directory for the lock and the runs, for a user who cannot write to the configured directory. The
 # path in the home directory includes the host name, because hosts may share home directories. Nothing is created yet.
@@ -63,17 +65,18 @@ rb_read_boot_id() {
 
 # Creates and preallocates all files that must remain writable if the disk fills up later. The journal is blank, and is
 # large enough for all records of the plan, with extra space for retries.
-rb_create_run_files() { # run records
-    rb_run_directory=$rb_root/runs/$1
+rb_create_run_files() {
+    local run="$1" records="$2" run_directory
+    run_directory=$rb_root/runs/$run
     # shellcheck disable=SC2059 # the format string contains the width
-    printf "%$((($2 + 1024) * 256))s" '' >"$rb_run_directory/journal" &&
-        rb_print_login_directory >"$rb_run_directory/directory" &&
-        rb_print_with_reserve '- - -' >"$rb_run_directory/running" &&
-        rb_print_with_reserve - >"$rb_run_directory/session" &&
-        rb_print_with_reserve '- -' >"$rb_run_directory/verdict" &&
-        rb_print_with_reserve - >"$rb_run_directory/cancel" &&
-        rb_print_with_reserve '- -' >"$rb_run_directory/result" &&
-        rb_print_with_reserve - >"$rb_run_directory/inflight"
+    printf "%$(((records + 1024) * 256))s" '' >"$run_directory/journal" &&
+        rb_print_login_directory >"$run_directory/directory" &&
+        rb_print_with_reserve '- - -' >"$run_directory/running" &&
+        rb_print_with_reserve - >"$run_directory/session" &&
+        rb_print_with_reserve '- -' >"$run_directory/verdict" &&
+        rb_print_with_reserve - >"$run_directory/cancel" &&
+        rb_print_with_reserve '- -' >"$run_directory/result" &&
+        rb_print_with_reserve - >"$run_directory/inflight"
 }
 
 # The reserve follows the line break, because `read` makes a system call for each byte of the first line.
@@ -83,30 +86,32 @@ rb_print_with_reserve() { # line
 
 # Acquires the lock on an unlocked node. Each step runs only if the previous step succeeded.
 rb_acquire_free_lock() { # run epoch owner since records [name text]
+    local new_lock text
     [ ! -e "$rb_lock/owner" ] || return 1
-    rb_new_lock=$rb_root/runs/$1/lock
-    rb_text=$rb_root/runs/$1/${6:-journal}
+    new_lock=$rb_root/runs/$1/lock
+    text=$rb_root/runs/$1/${6:-journal}
     # "inflight" is the last file that is created for a run. A single sync process flushes everything that must exist
     # once the lock exists. If two runs rename at the same time, the second rename fails because the target directory is
     # not empty.
-    mkdir -p -- "$rb_new_lock" &&
+    mkdir -p -- "$new_lock" &&
         rb_claim_run_directory "$1" "$2" &&
         { [ -e "$rb_root/runs/$1/inflight" ] || rb_create_run_files "$1" "$5"; } &&
-        rb_write_holder "$rb_new_lock/owner" "$@" &&
-        rb_write_shell "$rb_new_lock" &&
-        rb_read_boot_id && printf '%s\n' "$rb_boot_id" >"$rb_new_lock/boot" &&
-        { [ $# -lt 7 ] || printf '%s' "$7" >"$rb_text"; } &&
-        sync "$rb_new_lock/owner" "$rb_new_lock/boot" "$rb_text" "$rb_root/runs/$1/journal" "$rb_root/runs/$1/directory" \
+        rb_write_holder "$new_lock/owner" "$@" &&
+        rb_write_shell "$new_lock" &&
+        rb_read_boot_id && printf '%s\n' "$rb_boot_id" >"$new_lock/boot" &&
+        { [ $# -lt 7 ] || printf '%s' "$7" >"$text"; } &&
+        sync "$new_lock/owner" "$new_lock/boot" "$text" "$rb_root/runs/$1/journal" "$rb_root/runs/$1/directory" \
             "$rb_root/runs/$1" "$rb_root/runs" "$rb_root" &&
-        mv -T -- "$rb_new_lock" "$rb_lock"
+        mv -T -- "$new_lock" "$rb_lock"
 }
 
 # Refuses the action if the disk is not writable. The test writes through cat, because the shell's built-in printf
 # reports a full disk as an I/O error.
 rb_require_space() {
-    rb_error=$({ printf '%4096s' '' | cat >"$rb_root/space-check"; } 2>&1) || {
+    local error
+    error=$({ printf '%4096s' '' | cat >"$rb_root/space-check"; } 2>&1) || {
         rm -f -- "$rb_root/space-check"
-        rb_refuse "cannot write to $rb_root: ${rb_error##*: }"
+        rb_refuse "cannot write to $rb_root: ${error##*: }"
     }
     rm -f -- "$rb_root/space-check"
 }
@@ -119,12 +124,13 @@ rb_report_lock_holder() {
 }
 
 # Two inventory names for one machine would share the journal of a run, and replace each other's undo records.
-rb_claim_run_directory() { # run epoch
-    [ "$2" = 1 ] || return 0
-    ! ln -sT -- "$rb_inventory_name" "$rb_root/runs/$1/name" 2>/dev/null || return 0
-    rb_other_name=$(readlink -- "$rb_root/runs/$1/name") || return 0
-    [ "$rb_other_name" != "$rb_inventory_name" ] || return 0
-    rb_send_message alias "$rb_other_name"
+rb_claim_run_directory() {
+    local run="$1" epoch="$2" other_name
+    [ "$epoch" = 1 ] || return 0
+    ! ln -sT -- "$rb_inventory_name" "$rb_root/runs/$run/name" 2>/dev/null || return 0
+    other_name=$(readlink -- "$rb_root/runs/$run/name") || return 0
+    [ "$other_name" != "$rb_inventory_name" ] || return 0
+    rb_send_message alias "$other_name"
     exit 0
 }
 
@@ -207,47 +213,51 @@ rb_append_note() { # line
 # A run with `serial` writes many notes to every host, so the usual case avoids the subshell of a query. If anything is
 # wrong, rb_append_note runs next and reports the cause.
 rb_append_note_cached() { # line
+    local entry
     [ -n "$rb_run" ] && [ -z "$rb_stopped" ] || return 1
     {
         rb_holds_lock "$rb_run_id" "$rb_epoch" &&
-            read -r rb_entry <"$rb_run/session" && [ "$rb_entry" = "$rb_session" ] &&
+            read -r entry <"$rb_run/session" && [ "$entry" = "$rb_session" ] &&
             rb_append_record "note $1"
     } 2>/dev/null
 }
 
-rb_append_run_file() { # name text records
+rb_append_run_file() {
+    local name="$1" text="$2" records="$3"
     rb_require_current_session
     [ -z "$rb_stopped" ] || rb_reject "an earlier action of run $rb_run_id is still running on this host"
-    [ -f "$rb_run/$1" ] || rb_refuse "$rb_run/$1 is missing"
-    rb_extend_journal "$3"
-    printf '%s' "$2" >>"$rb_run/$1" || rb_fail "cannot write to $rb_run/$1"
-    sync "$rb_run/$1"
+    [ -f "$rb_run/$name" ] || rb_refuse "$rb_run/$name is missing"
+    rb_extend_journal "$records"
+    printf '%s' "$text" >>"$rb_run/$name" || rb_fail "cannot write to $rb_run/$name"
+    sync "$rb_run/$name"
 }
 
 # Keeps 1,024 records spare. The journal grows by more than it needs, so that most stages only read the file "capacity".
 rb_extend_journal() { # records
-    { read -r rb_capacity <"$rb_run/capacity"; } 2>/dev/null || rb_capacity=0
-    [ "$rb_capacity" -lt $(($1 + 1024)) ] || return 0
-    rb_capacity=$(($1 + 1024 + 256))
-    rb_size=$(stat -c %s -- "$rb_run/journal")
-    if [ "$rb_size" -lt $((rb_capacity * 256)) ]; then
+    local capacity size
+    { read -r capacity <"$rb_run/capacity"; } 2>/dev/null || capacity=0
+    [ "$capacity" -lt $(($1 + 1024)) ] || return 0
+    capacity=$(($1 + 1024 + 256))
+    size=$(stat -c %s -- "$rb_run/journal")
+    if [ "$size" -lt $((capacity * 256)) ]; then
         # shellcheck disable=SC2059 # the format string contains the width
-        printf "%$((rb_capacity * 256 - rb_size))s" '' >>"$rb_run/journal" || rb_refuse "cannot extend $rb_run/journal"
+        printf "%$((capacity * 256 - size))s" '' >>"$rb_run/journal" || rb_refuse "cannot extend $rb_run/journal"
     fi
     sync "$rb_run/journal"
-    printf '%s\n' "$rb_capacity" >"$rb_run/capacity"
+    printf '%s\n' "$capacity" >"$rb_run/capacity"
 }
 
 # Stores a text atomically in a file next to the journal. Like all files that this shell creates, the file is readable
 # only by its owner.
 rb_write_run_file() { # run epoch name text
-    rb_run_id=$1
+    local run="$1" name="$3" text="$4"
+    rb_run_id=$run
     rb_epoch=$2
     rb_require_lock
-    printf '%s' "$4" >"$rb_root/runs/$1/$3.new"
-    sync "$rb_root/runs/$1/$3.new"
-    mv -T -- "$rb_root/runs/$1/$3.new" "$rb_root/runs/$1/$3"
-    sync "$rb_root/runs/$1"
+    printf '%s' "$text" >"$rb_root/runs/$run/$name.new"
+    sync "$rb_root/runs/$run/$name.new"
+    mv -T -- "$rb_root/runs/$run/$name.new" "$rb_root/runs/$run/$name"
+    sync "$rb_root/runs/$run"
 }
 
 # Cancels a running batch. This function is called from a second shell.

@@ -1,5 +1,7 @@
 # Reads, compares, records and changes the mode, the owner and the other attributes of a path.
 # docs/maintainers/hosts.md explains the "Reads" and "Sets" comments.
+# Globals: rb_mode rb_new_mode rb_new_owner rb_old_accessed rb_old_gid rb_old_identity rb_old_links rb_old_mode rb_old_modified
+#   rb_old_size rb_old_uid rb_sum rb_text
 
 # Reads: nothing
 # Sets: rb_old_accessed, rb_old_gid, rb_old_identity, rb_old_links, rb_old_mode, rb_old_modified, rb_old_size,
@@ -18,7 +20,7 @@ rb_read_attributes() { # path
 # Reads: rb_old_gid, rb_old_mode, rb_old_uid
 # Sets: rb_new_mode, rb_new_owner
 rb_compare_attributes() { # path mode uid gid
-    rb_compared=$1
+    local compared="$1"
     shift
     rb_new_owner=
     rb_new_mode=
@@ -26,7 +28,7 @@ rb_compare_attributes() { # path mode uid gid
         rb_new_owner=+${2:-$rb_old_uid}:+${3:-$rb_old_gid}
     fi
     [ -n "$1" ] || return 0
-    rb_evaluate_mode "$1" "$rb_old_mode" "$rb_compared"
+    rb_evaluate_mode "$1" "$rb_old_mode" "$compared"
     # Some file systems refuse every chmod, so an equal mode is set again only if chown clears some of its bits.
     if [ "$((0$rb_mode))" != "$((0$rb_old_mode))" ] || { [ -n "$rb_new_owner" ] && [ $((0$rb_old_mode & 06000)) != 0 ]; }; then
         rb_new_mode=$1
@@ -62,9 +64,10 @@ rb_apply_attributes_to_new_path() { # path mode uid gid
 # Reads: rb_leaf, rb_parent, rb_path, rb_pinned, rb_record
 # Sets: nothing
 rb_change_in_place() { # mode uid gid touch|keep [accessed modified]
-    if [ -n "$1" ] || [ "$4" = touch ]; then ! rb_is_link "$rb_pinned" || rb_fail_because_replaced "$rb_path"; fi
+    local mode="$1" uid="$2" gid="$3"
+    if [ -n "$mode" ] || [ "$4" = touch ]; then ! rb_is_link "$rb_pinned" || rb_fail_because_replaced "$rb_path"; fi
     rb_read_attributes "$rb_pinned"
-    rb_compare_attributes "$rb_pinned" "$1" "$2" "$3"
+    rb_compare_attributes "$rb_pinned" "$mode" "$uid" "$gid"
     rb_compare_label
     [ -n "$rb_new_owner$rb_new_mode$rb_new_label" ] || [ "$4" = touch ] || rb_exit_already_done
     # Anyone who may write to a file can set its times to the present, but only its owner can set them back.
@@ -76,7 +79,7 @@ rb_change_in_place() { # mode uid gid touch|keep [accessed modified]
             *) rb_refuse "only a member of group $rb_old_gid or root could restore the group and setgid bit of $rb_path" ;;
         esac
     fi
-    rb_require_user_can_change "$2" "$3" "${5:-now}" "${6:-now}"
+    rb_require_user_can_change "$uid" "$gid" "${5:-now}" "${6:-now}"
     rb_record_attributes "$4" ${rb_new_label:+"$rb_old_label $rb_new_label"}
     rb_set_label "$rb_pinned" "$rb_new_label"
     rb_apply_attributes "$rb_pinned"
@@ -104,29 +107,30 @@ rb_has_time() { # path stat-format now|preserve|local-time
 #   rb_old_uid, rb_parent, rb_path, rb_pinned, rb_record
 # Sets: nothing
 rb_record_attributes() { # touch|keep ["old-label new-label"]
-    rb_details="attributes $rb_old_mode $rb_old_uid $rb_old_gid $1 $rb_old_accessed $rb_old_modified $rb_old_identity${2:+ $2}"
-    rb_sum=- rb_saved=
+    local saved='' details
+    details="attributes $rb_old_mode $rb_old_uid $rb_old_gid $1 $rb_old_accessed $rb_old_modified $rb_old_identity${2:+ $2}"
+    rb_sum=-
     if [ -f "$rb_pinned" ] && ! rb_is_link "$rb_pinned"; then
         if [ -n "$rb_new_owner" ] && [ "$rb_uid" = 0 ]; then
             # chown clears the capabilities, and cp is the only tool on every host that can save them.
-            rb_saved=$rb_record.attributes
-            rb_copy_attributes from "$rb_saved" all
-            [ $((0$rb_old_mode & 06000)) = 0 ] || chmod ug-s -- "$rb_saved"
+            saved=$rb_record.attributes
+            rb_copy_attributes from "$saved" all
+            [ $((0$rb_old_mode & 06000)) = 0 ] || chmod ug-s -- "$saved"
         fi
         # The undo must notice other content, above all in a program with privileges. The owner can forge size and time.
         if [ -r "$rb_pinned" ] && { [ $((0$rb_old_mode & 06000)) != 0 ] ||
-            { [ -n "$rb_saved" ] && { [ -x "$rb_pinned" ] || [ "$rb_old_size" -le 1048576 ]; }; }; }; then
+            { [ -n "$saved" ] && { [ -x "$rb_pinned" ] || [ "$rb_old_size" -le 1048576 ]; }; }; }; then
             rb_compute_sha256 "$rb_pinned"
         fi
     elif [ -n "$rb_new_owner" ] && [ -d "$rb_pinned" ] && ! rb_is_link "$rb_pinned"; then
         if ! rb_has_acl "$rb_pinned"; then
             rb_sum=no-acl
         elif rb_has_command getfacl; then
-            rb_sum=acl rb_saved=$rb_record.attributes
-            getfacl -cnpE -- "$rb_pinned" >"$rb_saved"
+            rb_sum=acl saved=$rb_record.attributes
+            getfacl -cnpE -- "$rb_pinned" >"$saved"
         fi
     fi
-    rb_write_path_record "$rb_details" "$rb_sum" ${rb_saved:+"$rb_saved"}
+    rb_write_path_record "$details" "$rb_sum" ${saved:+"$saved"}
 }
 
 # Copies attributes from or to the pinned file. The cp of the Rust coreutils takes the name of a descriptor for a link,

@@ -1,6 +1,8 @@
 # Creates, finds and deletes holding directories. A holding directory is private, is on the file system of the changed
 # path, and holds the staged file and the retained original of one change (path-records.sh).
 # docs/maintainers/hosts.md explains the "Reads" and "Sets" comments.
+# Globals: rb_directory rb_exposed_access rb_held rb_holding rb_holding_identity rb_holding_record rb_identity rb_name rb_record
+#   rb_slot rb_staging_prefix rb_text
 
 # Sets rb_holding to the holding directory of rb_record, which need not exist. For a member of a group, rb_holding_record
 # is the record that owns the directory, and rb_slot is the "/NAME" that follows "new" and "original".
@@ -52,10 +54,11 @@ rb_discard_unused_holding() {
 # because some file systems number their inodes again at every mount. A directory without an identity was never used.
 # Sets rb_identity, and returns 1 if the directory cannot be trusted.
 rb_open_holding() {
+    local access
     if [ -d "$rb_holding" ] && command exec 6<"$rb_holding/." && rb_is_open_at 6 "$rb_holding" &&
-        rb_access=$(stat -c '%i:%.9W %u %A' -- "$rb_held/."); then
-        rb_identity=${rb_access%% *}
-        if rb_is_private_access "${rb_access#* }"; then
+        access=$(stat -c '%i:%.9W %u %A' -- "$rb_held/."); then
+        rb_identity=${access%% *}
+        if rb_is_private_access "${access#* }"; then
             if [ -n "$rb_holding_identity" ]; then rb_matches_identity "$rb_holding_identity"; else rb_is_empty "$rb_held"; fi && return 0
         fi
         if ! rb_is_shared_directory "$rb_held/.." && ! rb_is_shared_directory "$rb_held"; then return 0; fi
@@ -87,9 +90,10 @@ rb_create_holding() {
 # Reads: rb_parent, rb_record
 # Sets: rb_exposed_access, rb_held, rb_holding, rb_staging_prefix
 rb_try_to_create_holding() {
+    local top devices run_device device item
     rb_exposed_access=
     rb_staging_prefix=${rb_parent%/}/.runbook-$rb_run_id.$$.new
-    rb_top=$rb_parent
+    top=$rb_parent
     rb_directory=$rb_parent
     set -- "$rb_parent"
     while [ "$rb_directory" != / ]; do
@@ -97,21 +101,21 @@ rb_try_to_create_holding() {
         set -- "$@" "$rb_directory"
     done
     # The subvolumes of Btrfs share a mount, but have different device numbers.
-    rb_devices=$(stat --printf '%d ' -- "$rb_run" "$@") || return
-    rb_run_device=${rb_devices%% *}
-    rb_devices=${rb_devices#* }
-    rb_device=${rb_devices%% *}
-    if [ "$rb_device" = "$rb_run_device" ] && rb_is_same_mount "$1" "$rb_run"; then
+    devices=$(stat --printf '%d ' -- "$rb_run" "$@") || return
+    run_device=${devices%% *}
+    devices=${devices#* }
+    device=${devices%% *}
+    if [ "$device" = "$run_device" ] && rb_is_same_mount "$1" "$rb_run"; then
         rb_holding=$rb_record.files
     else
-        for rb_item; do
-            if [ "${rb_devices%% *}" != "$rb_device" ] || ! rb_is_same_mount "$1" "$rb_item"; then break; fi
-            if [ -w "$rb_item" ]; then rb_top=$rb_item; fi
-            rb_devices=${rb_devices#* }
+        for item; do
+            if [ "${devices%% *}" != "$device" ] || ! rb_is_same_mount "$1" "$item"; then break; fi
+            if [ -w "$item" ]; then top=$item; fi
+            devices=${devices#* }
         done
         # Another user must not be able to take the name first.
         { read -r rb_name </proc/sys/kernel/random/uuid; } 2>/dev/null || rb_name=$$
-        rb_holding=${rb_top%/}/.runbook-$rb_run_id.${rb_name%%-*}.${rb_record##*/}
+        rb_holding=${top%/}/.runbook-$rb_run_id.${rb_name%%-*}.${rb_record##*/}
     fi
     printf '%s' "$rb_holding//$rb_staging_prefix//" >"$rb_record.holding" || return
     if [ "$rb_holding" = "$rb_record.files" ]; then
@@ -119,7 +123,7 @@ rb_try_to_create_holding() {
         mkdir -m 700 -- "$rb_holding"
         return
     fi
-    (rb_enter_physical_directory "$rb_top" || rb_fail_because_replaced "$rb_top"; mkdir -m 700 -- "./${rb_holding##*/}") || return
+    (rb_enter_physical_directory "$top" || rb_fail_because_replaced "$top"; mkdir -m 700 -- "./${rb_holding##*/}") || return
     rb_held=/proc/self/fd/6 rb_holding_identity=
     if rb_open_holding; then
         printf '%s' "$rb_identity" >>"$rb_record.holding"
@@ -143,17 +147,18 @@ rb_release_shared_holding() { # shared-record leaving-member|-
     (rb_delete_shared_holding "$1")
 }
 
-rb_delete_shared_holding() { # shared-record
-    rb_record=$1 rb_staging_prefix=
+rb_delete_shared_holding() {
+    local shared_record="$1" directory
+    rb_record=$shared_record rb_staging_prefix=
     # A directory that another user has put in its place is not the run's to delete.
     (rb_find_holding) 4>/dev/null || return 0
     rb_find_holding
-    if [ -e "$1" ] && [ -n "$rb_staging_prefix" ]; then
-        while read -r _ rb_directory; do
-            [ -n "$rb_directory" ] || continue
-            rb_staging_prefix=$rb_directory${rb_staging_prefix##*/}
+    if [ -e "$shared_record" ] && [ -n "$rb_staging_prefix" ]; then
+        while read -r _ directory; do
+            [ -n "$directory" ] || continue
+            rb_staging_prefix=$directory${rb_staging_prefix##*/}
             rb_delete_staged_paths
-        done <"$1"
+        done <"$shared_record"
     fi
     rb_delete_record
 }

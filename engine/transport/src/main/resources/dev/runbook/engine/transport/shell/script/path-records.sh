@@ -18,6 +18,8 @@
 # If a write has a work path, that path is EXTRA, and the original has the second name EXTRA.before.
 # A resolved path never contains two adjacent slashes, so "//" can separate names that contain any other bytes.
 # docs/maintainers/hosts.md explains the "Reads" and "Sets" comments.
+# Globals: rb_details rb_directory rb_extra rb_left_version rb_line rb_mount_point rb_path rb_progress rb_record rb_recorded_mount
+#   rb_recorded_parent rb_text
 
 # Sets rb_text to the content of a file, without starting a process.
 # Reads: nothing
@@ -61,10 +63,11 @@ rb_read_path_record() {
 # Reads: nothing
 # Sets: nothing
 rb_print_changed_paths() { # record...
+    local text
     # `read` makes a system call for each byte, so a process is faster for more than a few records.
     if [ $# -gt 4 ] &&
-        rb_text=$(exec sed -En 's|^[^ ]+ [^ ]+ ([a-z]+)[^/]*//((/[^/]+)+)//.*//.*|\1 \2|p' -- "$@" 2>/dev/null) &&
-        [ -n "$rb_text" ] && rb_call_with_lines "$rb_text" rb_print_changes_if_complete $#; then
+        text=$(exec sed -En 's|^[^ ]+ [^ ]+ ([a-z]+)[^/]*//((/[^/]+)+)//.*//.*|\1 \2|p' -- "$@" 2>/dev/null) &&
+        [ -n "$text" ] && rb_call_with_lines "$text" rb_print_changes_if_complete $#; then
         return 0
     fi
     for rb_record; do
@@ -136,9 +139,10 @@ rb_is_on_recorded_mount() {
 # Reads: rb_path, rb_record
 # Sets: nothing
 rb_write_path_record() { # details extra file...
-    rb_find_mount_point "$1"
-    rb_recorded_parent=$(stat -c %i:%.9W:%u .)
-    printf '%s' "${#rb_mount_point} $rb_recorded_parent $1//$rb_path//$2//" >"$rb_record"
+    local details="$1" extra="$2" recorded_parent
+    rb_find_mount_point "$details"
+    recorded_parent=$(stat -c %i:%.9W:%u .)
+    printf '%s' "${#rb_mount_point} $recorded_parent $details//$rb_path//$extra//" >"$rb_record"
     shift 2
     if [ -f "$rb_record.holding" ]; then set -- "$@" "$rb_record.holding"; fi
     sync "$rb_record" "$rb_run" "$@"
@@ -167,13 +171,14 @@ rb_finish_path_change() { # version path-to-sync...
 # Reads: rb_staging_prefix
 # Sets: nothing
 rb_delete_staged_paths() {
+    local item
     rb_enter_recorded_parent "$rb_staging_prefix" || return 0
     set +f
-    for rb_item in "$rb_leaf".*; do
-        if [ -d "$rb_item" ] && [ ! -L "$rb_item" ]; then
-            rmdir --ignore-fail-on-non-empty -- "$rb_item"
-        elif rb_exists "$rb_item"; then
-            rm -f -- "$rb_item"
+    for item in "$rb_leaf".*; do
+        if [ -d "$item" ] && [ ! -L "$item" ]; then
+            rmdir --ignore-fail-on-non-empty -- "$item"
+        elif rb_exists "$item"; then
+            rm -f -- "$item"
         fi
     done
 }

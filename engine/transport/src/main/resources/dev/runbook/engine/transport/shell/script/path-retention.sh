@@ -1,6 +1,7 @@
 # Handles retained originals once no rollback needs them: moves them to the run's directory, deletes those with secrets,
 # and deletes the holding directories of a run that is cleaned up.
 # docs/maintainers/hosts.md explains the "Reads" and "Sets" comments.
+# Globals: rb_copy rb_holding_record rb_left rb_name rb_record rb_staging_prefix
 
 # Archives holding directories together, or else one by one. Adds those that remain in place to rb_left.
 rb_archive_what_fits() { # record...
@@ -22,9 +23,10 @@ rb_after_freeing_space() { # function argument...
 
 # An original that does not fit or cannot be moved is safe where it is, and the end of the run reports it.
 rb_archive_removed_paths() {
+    local each
     rb_read_whole_file "$rb_run/removed-elsewhere" || return 0
-    for rb_each in $rb_text; do
-        rb_record=$rb_run/$rb_each
+    for each in $rb_text; do
+        rb_record=$rb_run/$each
         rb_read_path_record || continue
         if [ "$rb_details:$rb_progress" != removed:done ] || ! rb_is_on_recorded_mount; then continue; fi
         rb_read_holding_record
@@ -89,15 +91,17 @@ rb_delete_holdings() { # record...
 # Reads: nothing
 # Sets: nothing
 rb_fits_in_run_directory() { # path...
-    rb_bytes=$(du -csx -B1 -- "$@") && rb_free=$(stat -f -c '%a * %S' -- "$rb_run") || return 1
-    rb_bytes=${rb_bytes%?total}
-    rb_bytes=${rb_bytes##*[!0-9]}
+    local bytes free
+    bytes=$(du -csx -B1 -- "$@") && free=$(stat -f -c '%a * %S' -- "$rb_run") || return 1
+    bytes=${bytes%?total}
+    bytes=${bytes##*[!0-9]}
     # shellcheck disable=SC2004 # the variable holds an expression
-    [ "$rb_bytes" -le 1073741824 ] && [ "$rb_bytes" -le $(($rb_free / 4)) ]
+    [ "$bytes" -le 1073741824 ] && [ "$bytes" -le $(($free / 4)) ]
 }
 
 # Copies holding directories by way of the directory rb_copy.
 rb_copy_holdings() { # record...
+    local item
     for rb_record; do
         shift
         rb_find_holding
@@ -108,27 +112,28 @@ rb_copy_holdings() { # record...
         mkdir -- "$rb_copy" && cp -a -t "$rb_copy" -- "$@" && rb_sync_copies "$@" || return 1
     fi
     # The name of a holding directory ends with the name of its record.
-    for rb_item; do
+    for item; do
         # Another user may have replaced the holding directory since it was checked.
         # shellcheck disable=SC3067 # -O is in dash, bash and busybox
-        [ ! -L "$rb_copy/${rb_item##*/}" ] && [ -O "$rb_copy/${rb_item##*/}" ] || return 1
-        rb_rename "$rb_copy/${rb_item##*/}" "$rb_run/path-${rb_item##*.path-}.files" || return 1
+        [ ! -L "$rb_copy/${item##*/}" ] && [ -O "$rb_copy/${item##*/}" ] || return 1
+        rb_rename "$rb_copy/${item##*/}" "$rb_run/path-${item##*.path-}.files" || return 1
     done
     sync "$rb_run"
 }
 
 # Syncs the copies in rb_copy. Only a tree is worth syncing the whole file system for.
 rb_sync_copies() { # holding-directory...
-    for rb_item; do
+    local item
+    for item; do
         shift
-        rb_item=$rb_copy/${rb_item##*/}
-        if [ -L "$rb_item/original" ]; then
-            set -- "$@" "$rb_item"
-        elif [ -f "$rb_item/original" ] && [ -r "$rb_item/original" ]; then
-            set -- "$@" "$rb_item/original" "$rb_item"
-        elif [ "$rb_item" != "${rb_item%.shared}" ]; then
+        item=$rb_copy/${item##*/}
+        if [ -L "$item/original" ]; then
+            set -- "$@" "$item"
+        elif [ -f "$item/original" ] && [ -r "$item/original" ]; then
+            set -- "$@" "$item/original" "$item"
+        elif [ "$item" != "${item%.shared}" ]; then
             # shellcheck disable=SC2033,SC2086 # find calls the binary, with one option or none
-            find "$rb_item" -exec sync $rb_datasync {} + || return 1
+            find "$item" -exec sync $rb_datasync {} + || return 1
             set -- "$@" "$rb_copy"
         else
             command sync -f "$rb_copy"
@@ -140,22 +145,22 @@ rb_sync_copies() { # holding-directory...
 
 # Deletes the retained copy of a file with secrets if the change in rb_record replaced or removed that file.
 rb_delete_retained_secrets() { # secret-path...
-    local name
-    for rb_item; do
-        case $rb_item/ in "$rb_path"/*) ;; *) continue ;; esac
+    local name item upward below
+    for item; do
+        case $item/ in "$rb_path"/*) ;; *) continue ;; esac
         rb_find_holding
         cd -P -- "$rb_holding" 2>/dev/null || return 0
         # A full disk must not keep the secret. Without this file, a revert refuses.
         printf intermediate >"$rb_record.deleted" || :
         (
-            name=original$rb_slot${rb_item#"$rb_path"}
+            name=original$rb_slot${item#"$rb_path"}
             rb_enter_recorded_parent "$PWD/$name" && [ -f "$rb_leaf" ] || exit 0
             # Another user may have given the name of the holding directory to another one. Compare upwards, because the
             # way down may lead through a retained link.
-            rb_upward=. rb_below=$name
-            while [ "$rb_below" != "${rb_below#*/}" ]; do rb_below=${rb_below#*/} rb_upward=$rb_upward/..; done
+            upward=. below=$name
+            while [ "$below" != "${below#*/}" ]; do below=${below#*/} upward=$upward/..; done
             # shellcheck disable=SC3013 # -ef is in dash, bash and busybox
-            [ "$rb_upward" -ef "$rb_held" ] || rb_fail_because_replaced "$rb_holding"
+            [ "$upward" -ef "$rb_held" ] || rb_fail_because_replaced "$rb_holding"
             rm -f -- "$rb_leaf"
         )
         cd /
@@ -164,15 +169,16 @@ rb_delete_retained_secrets() { # secret-path...
 
 # Deletes the retained file if rb_path has ended up with the same content, because that content is secret.
 rb_delete_duplicate_original() {
+    local copy first
     rb_find_holding
-    rb_copy=$rb_held/original$rb_slot
-    if [ -L "$rb_copy" ] || [ ! -f "$rb_copy" ] || [ ! -f "$rb_path" ]; then return 0; fi
+    copy=$rb_held/original$rb_slot
+    if [ -L "$copy" ] || [ ! -f "$copy" ] || [ ! -f "$rb_path" ]; then return 0; fi
     rb_compute_sha256 "$rb_path"
-    rb_first=$rb_sum
-    rb_compute_sha256 "$rb_copy"
-    [ "$rb_sum" = "$rb_first" ] || return 0
+    first=$rb_sum
+    rb_compute_sha256 "$copy"
+    [ "$rb_sum" = "$first" ] || return 0
     printf '%s' "duplicate//$rb_path//" >"$rb_record.deleted" || :
-    rm -f -- "$rb_copy"
+    rm -f -- "$copy"
 }
 
 # Succeeds if the change in rb_record is a member of the group that rb_read_holding_record has found last.
@@ -184,26 +190,27 @@ rb_shares_last_holding() {
 # Reads: nothing
 # Sets: nothing
 rb_archive_retained_paths() { # record...
+    local elsewhere secret_members unsynced_records each to_move
     rb_expand_groups "$@"
     find "$rb_run" -maxdepth 1 -name 'upload-*' -type f -delete
     rb_left=
     set --
-    rb_elsewhere='' rb_holding_record='' rb_secret_members=0 rb_unsynced_records=
+    elsewhere='' rb_holding_record='' secret_members=0 unsynced_records=
     # grep exits with status 1 if it counts no line.
-    [ ! -e "$rb_run/path-log" ] || rb_secret_members=$(exec grep -acF ' secret//' "$rb_run/path-log") || [ $? = 1 ]
-    for rb_each in $rb_numbers; do
-        rb_record=$rb_run/path-$rb_each
+    [ ! -e "$rb_run/path-log" ] || secret_members=$(exec grep -acF ' secret//' "$rb_run/path-log") || [ $? = 1 ]
+    for each in $rb_numbers; do
+        rb_record=$rb_run/path-$each
         # Without secrets, the first member of a group has done all the work.
-        if [ $# = 0 ] && [ "$rb_secret_members" = 0 ] && rb_shares_last_holding; then continue; fi
+        if [ $# = 0 ] && [ "$secret_members" = 0 ] && rb_shares_last_holding; then continue; fi
         rb_read_path_record || continue
         # A revert needs the version at the end of a record, unless the details have it too.
-        case ${rb_details%% *} in created | replaced) ;; *) rb_unsynced_records=$rb_unsynced_records$rb_record$rb_newline ;; esac
+        case ${rb_details%% *} in created | replaced) ;; *) unsynced_records=$unsynced_records$rb_record$rb_newline ;; esac
         rb_read_holding_record
         # The members of a group share one holding directory and one mount.
-        rb_to_move=${rb_holding_record##*/path-}
-        case "$rb_elsewhere " in *" $rb_to_move "*) rb_to_move= ;; esac
-        [ "$rb_holding" != "$rb_holding_record.files" ] || rb_to_move=
-        if [ -n "$rb_to_move" ] && ! rb_is_on_recorded_mount; then
+        to_move=${rb_holding_record##*/path-}
+        case "$elsewhere " in *" $to_move "*) to_move= ;; esac
+        [ "$rb_holding" != "$rb_holding_record.files" ] || to_move=
+        if [ -n "$to_move" ] && ! rb_is_on_recorded_mount; then
             case $rb_left in *", $rb_holding") ;; *) rb_left="$rb_left, $rb_holding" ;; esac
             continue
         fi
@@ -222,13 +229,13 @@ rb_archive_retained_paths() { # record...
             rb_delete_duplicate_original
             ;;
         esac
-        [ -z "$rb_to_move" ] || rb_elsewhere="$rb_elsewhere $rb_to_move"
+        [ -z "$to_move" ] || elsewhere="$elsewhere $to_move"
     done
     # shellcheck disable=SC2033,SC2086 # xargs calls the binary, with one option or none
-    [ -z "$rb_unsynced_records" ] || printf '%s' "$rb_unsynced_records" | tr '\n' '\000' | xargs -0 sync $rb_datasync
+    [ -z "$unsynced_records" ] || printf '%s' "$unsynced_records" | tr '\n' '\000' | xargs -0 sync $rb_datasync
     set --
-    for rb_each in $rb_elsewhere; do
-        set -- "$@" "$rb_run/path-$rb_each"
+    for each in $elsewhere; do
+        set -- "$@" "$rb_run/path-$each"
         [ $# -lt 100 ] || {
             rb_archive_what_fits "$@"
             set --

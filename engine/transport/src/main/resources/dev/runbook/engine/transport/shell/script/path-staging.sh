@@ -5,6 +5,8 @@
 #   INDEX,CHANGE,OWNER,MODE   a write that write-groups.sh has admitted, because only trusted users can change those
 #                             names. It has a slot in a shared holding directory (path-records.sh)
 # docs/maintainers/hosts.md explains the "Reads" and "Sets" comments.
+# Globals: rb_change rb_checked_parent rb_details rb_install_count rb_mode rb_name rb_new_mode rb_new_owner rb_old_mode rb_record
+#   rb_slot rb_staged_members rb_staged_versions rb_text rb_write_index rb_write_source
 
 # Sets the variables of a member. rb_leaf and rb_pinned are safe names of its entry and of its original.
 # Reads: nothing
@@ -44,18 +46,19 @@ rb_plan_new_file() { # private|default
 # the place of the umask there. Others can open the file that shows that mode, so it is not used for anything else.
 # Reads: rb_parent, rb_path, rb_staging_prefix
 # Sets: rb_new_mode
-rb_plan_mode_from_default() { # symbolic-mode
+rb_plan_mode_from_default() {
+    local symbolic_mode="$1" staged
     rb_require_removable_names
-    rb_staged=./${rb_staging_prefix##*/}.file
-    rb_create_with_default_mode "$rb_staged"
-    rb_mode=$(stat -c '%u %A %a' -- "$rb_staged")
-    rm -- "$rb_staged"
+    staged=./${rb_staging_prefix##*/}.file
+    rb_create_with_default_mode "$staged"
+    rb_mode=$(stat -c '%u %A %a' -- "$staged")
+    rm -- "$staged"
     # A user who can write to the directory must not choose the mode by replacing the file.
     case $rb_mode in
         "$rb_uid -"*) rb_mode=${rb_mode##* } ;;
         *) rb_fail_because_replaced "the temporary file for $rb_path" ;;
     esac
-    rb_evaluate_mode "$1" "$(printf %03o $((0$rb_mode & 0666)))" /dev/null
+    rb_evaluate_mode "$symbolic_mode" "$(printf %03o $((0$rb_mode & 0666)))" /dev/null
     rb_new_mode=$rb_mode
 }
 
@@ -71,10 +74,11 @@ rb_create_with_default_mode() ( # path
 #   rb_write_source
 # Sets: nothing
 rb_stage_files() { # members
+    local planned
     rb_staged_members=$1 rb_checked_parent=
     set --
-    for rb_planned in $rb_staged_members; do
-        rb_select_member "$rb_planned"
+    for planned in $rb_staged_members; do
+        rb_select_member "$planned"
         # Two slots are one file if the file system ignores case.
         [ ! -e "$rb_held/new$rb_slot" ]
         if [ "$rb_change" = replaced ]; then set -- "$@" "$rb_pinned"; else rb_stage_new_file; fi
@@ -123,12 +127,13 @@ rb_takes_file_from_other_user() {
 
 # Succeeds if the ACL of the pinned file names its owner or one of that user's groups, or cannot be read.
 rb_has_acl_for_old_owner() {
+    local item
     rb_has_acl "$rb_pinned" || return 1
     rb_text=$(getfacl -cnpE -- "$rb_pinned" 2>/dev/null) || return 0
     case $rb_text in *"user:$rb_old_uid:"*) return 0 ;; esac
     # id fails for a user ID without an account, which has no groups.
-    for rb_item in $(id -G "$rb_old_uid" 2>/dev/null); do
-        case $rb_text in *"group:$rb_item:"*) return 0 ;; esac
+    for item in $(id -G "$rb_old_uid" 2>/dev/null); do
+        case $rb_text in *"group:$item:"*) return 0 ;; esac
     done
     return 1
 }
@@ -142,12 +147,13 @@ rb_take_mode_without_acl() {
 
 # Sets the labels, owners and modes. Consecutive files with the same owner and mode share their processes.
 rb_set_staged_attributes() {
-    for rb_planned in $rb_staged_members; do
-        if [ $# != 0 ] && [ "${rb_planned#*,*,}" != "$rb_new_owner,$rb_new_mode" ]; then
+    local planned
+    for planned in $rb_staged_members; do
+        if [ $# != 0 ] && [ "${planned#*,*,}" != "$rb_new_owner,$rb_new_mode" ]; then
             rb_apply_attributes "$@"
             set --
         fi
-        rb_select_member "$rb_planned"
+        rb_select_member "$planned"
         [ "$rb_write_size" = 0 ] || [ "$rb_change" = created ] || [ -s "$rb_held/new$rb_slot" ] ||
             rb_fail "cp --attributes-only truncates files on this host"
         if [ "$rb_change" = created ]; then
@@ -176,15 +182,16 @@ rb_require_removable_names() {
 # inherits that directory's group, default ACL and SELinux label. Other users can open it there, so only a file without
 # a planned mode may start with the default mode.
 rb_stage_new_file() {
+    local staged
     [ -z "$rb_slot" ] || cd -- "$rb_parent" || exit 1
     [ "$rb_checked_parent" = "$rb_parent" ] || rb_require_removable_names
-    rb_checked_parent=$rb_parent rb_staged=./${rb_staging_prefix##*/}.file
+    rb_checked_parent=$rb_parent staged=./${rb_staging_prefix##*/}.file
     if [ -n "$rb_new_mode" ]; then
-        rb_staged=$(exec mktemp -- "$rb_staged.XXXXXX")
+        staged=$(exec mktemp -- "$staged.XXXXXX")
     else
-        rb_create_with_default_mode "$rb_staged"
+        rb_create_with_default_mode "$staged"
     fi
-    rb_rename "$rb_staged" "$rb_held/new$rb_slot"
+    rb_rename "$staged" "$rb_held/new$rb_slot"
     [ -z "$rb_slot" ] || return 0
     # shellcheck disable=SC3067 # -O is in dash, bash and busybox
     if [ -L "$rb_held/new" ] || [ ! -f "$rb_held/new" ] || [ -s "$rb_held/new" ] || [ ! -O "$rb_held/new" ] ||
@@ -220,18 +227,18 @@ rb_install_staged_path() { # secret|other-source
 # Reads: rb_change, rb_held, rb_leaf, rb_path, rb_record, rb_secrecy, rb_work_path, rb_write_source
 # Sets: rb_staged_versions
 rb_record_members() { # members
-    rb_staged_members=$1 rb_replaced_paths=
+    local staged_members="$1" replaced_paths='' planned
     set --
-    for rb_planned in $rb_staged_members; do
-        rb_select_member "$rb_planned"
+    for planned in $staged_members; do
+        rb_select_member "$planned"
         set -- "$@" "$rb_held/new$rb_slot"
         [ "$rb_change" != created ] || continue
-        rb_replaced_paths=$rb_replaced_paths$rb_leaf$rb_newline
+        replaced_paths=$replaced_paths$rb_leaf$rb_newline
         rb_record_label
     done
     rb_staged_versions=$(exec stat -c %a:%u:%g:%s:%.9Y -- "$@")
     if [ -n "$rb_slot" ]; then
-        rb_call_with_lines "$rb_replaced_paths" ln -P -t "$rb_held/original" --
+        rb_call_with_lines "$replaced_paths" ln -P -t "$rb_held/original" --
         rb_write_group_records "$rb_held" "$@"
     else
         [ "$rb_change" = created ] || rb_link_original
@@ -254,10 +261,11 @@ rb_describe_installation() { # version
 #   rb_staged_versions, rb_work_path
 # Sets: rb_install_count
 rb_install_members() { # members
-    rb_staged_members=$1 rb_installed_records='' rb_changed_parents=$rb_newline rb_install_count=0
+    local staged_members="$1" installed_records='' changed_parents planned
+    changed_parents=$rb_newline rb_install_count=0
     set -- ${rb_work_path:+"$rb_other_parent"}
-    for rb_planned in $rb_staged_members; do
-        rb_select_member "$rb_planned"
+    for planned in $staged_members; do
+        rb_select_member "$planned"
         rb_require_edited_version "$rb_leaf"
         if [ -z "$rb_slot" ]; then rb_retain_concurrent_file; else rb_may_continue_group || break; fi
         if ! rb_replace_path_with "$rb_held/new$rb_slot" rb_rename; then
@@ -266,15 +274,15 @@ rb_install_members() { # members
         fi
         # A write between the check and the rename has gone to the retained file.
         rb_require_edited_version "$rb_held/original$rb_slot"
-        rb_installed_records="$rb_installed_records ${rb_record##*/}" rb_install_count=$((rb_install_count + 1))
-        case $rb_changed_parents in *"$rb_newline$rb_parent$rb_newline"*) continue ;; esac
-        rb_changed_parents=$rb_changed_parents$rb_parent$rb_newline
+        installed_records="$installed_records ${rb_record##*/}" rb_install_count=$((rb_install_count + 1))
+        case $changed_parents in *"$rb_newline$rb_parent$rb_newline"*) continue ;; esac
+        changed_parents=$changed_parents$rb_parent$rb_newline
         set -- "$@" "${rb_leaf%/*}/"
     done
     [ $# = 0 ] || sync "$@"
     # shellcheck disable=SC2086 # split into fields on purpose
     set -- $rb_staged_versions
-    for rb_name in $rb_installed_records; do
+    for rb_name in $installed_records; do
         rb_record=$rb_run/$rb_name
         rb_finish_path_change "$1"
         shift
@@ -293,13 +301,13 @@ rb_retain_concurrent_file() {
 # Reads: rb_leaf
 # Sets: nothing
 rb_replace_path_with() { # source rename-command...
-    rb_replacement=$1
+    local replacement="$1"
     shift
-    if [ -L "$rb_replacement" ] && [ -e "$rb_replacement" ] && [ -e "$rb_leaf" ] &&
-        [ "$(stat -L -c %d:%i -- "$rb_replacement")" = "$(stat -c %d:%i -- "$rb_leaf")" ]; then
-        ln -f -P -T -- "$rb_replacement" "$rb_leaf" || return
-        rm -f -- "$rb_replacement"
+    if [ -L "$replacement" ] && [ -e "$replacement" ] && [ -e "$rb_leaf" ] &&
+        [ "$(stat -L -c %d:%i -- "$replacement")" = "$(stat -c %d:%i -- "$rb_leaf")" ]; then
+        ln -f -P -T -- "$replacement" "$rb_leaf" || return
+        rm -f -- "$replacement"
     else
-        "$@" "$rb_replacement" "$rb_leaf"
+        "$@" "$replacement" "$rb_leaf"
     fi
 }

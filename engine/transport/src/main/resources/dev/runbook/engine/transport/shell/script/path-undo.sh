@@ -1,5 +1,7 @@
 # Undoes a path change from its record, and retains the data that other programs have put at the path since the change.
 # docs/maintainers/hosts.md explains the "Reads" and "Sets" comments.
+# Globals: rb_displaced rb_holding rb_keeps_used_directory rb_path rb_record rb_retains_own_version rb_skip_file rb_staging_prefix
+#   rb_text rb_undone
 
 # Reads: nothing
 # Sets: nothing
@@ -80,13 +82,13 @@ rb_keep_undone_entry() {
 
 # Enters the directory of the change in rb_record. Returns 1 if nothing is left to undo there, and fails if the
 # directory is not the one that the step changed.
-rb_enter_changed_directory() { # kind
-    rb_entered=0
-    rb_enter_recorded_parent "$rb_path" || rb_entered=$?
-    [ "$rb_entered" = 2 ] || rb_is_on_recorded_mount ||
+rb_enter_changed_directory() {
+    local kind="$1" entered=0
+    rb_enter_recorded_parent "$rb_path" || entered=$?
+    [ "$entered" = 2 ] || rb_is_on_recorded_mount ||
         rb_fail "cannot restore $rb_path, because a file system has been mounted or unmounted above it since the" \
             "change, and the path now leads to the mount on $rb_mount_point. Return the mounts to their earlier state"
-    case $rb_entered:$1 in
+    case $entered:$kind in
         0:*) if rb_has_identity . "${rb_recorded_parent%:*}" || rb_is_restored_directory; then return 0; fi ;;
         2:* | 1:replaced | 1:removed) ;;
         *)
@@ -149,9 +151,9 @@ rb_keep_holding() {
 }
 
 rb_displace_holding() {
-    local record="$rb_record"
+    local record="$rb_record" item
     rb_choose_displaced_record
-    for rb_item in .files .holding; do [ ! -e "$record$rb_item" ] || mv -T -- "$record$rb_item" "$rb_record$rb_item"; done
+    for item in .files .holding; do [ ! -e "$record$item" ] || mv -T -- "$record$item" "$rb_record$item"; done
     rb_holding=$rb_record.files
     if rb_read_whole_file "$rb_record.holding"; then
         case $rb_text in "$record.files//"*) rm -- "$rb_record.holding" ;; *) rb_holding=${rb_text%%//*} ;; esac
@@ -169,7 +171,8 @@ rb_require_holding() {
 }
 
 rb_undo_installation() { # created|replaced version
-    if [ "$1" = replaced ]; then
+    local change="$1" version="$2"
+    if [ "$change" = replaced ]; then
         rb_require_holding
         rb_exists "$rb_held/original$rb_slot" || return 0
     fi
@@ -178,19 +181,19 @@ rb_undo_installation() { # created|replaced version
             rb_retain_foreign_data move
         else
             rb_read_version "$rb_leaf"
-            if [ "$2" = "$rb_version" ]; then
+            if [ "$version" = "$rb_version" ]; then
                 rb_retain_own_version
             else
                 # The operator may have moved the original back from its second name.
-                { [ "$1" = replaced ] && rb_is_same_inode "$rb_leaf" "$rb_held/original$rb_slot"; } || rb_retain_foreign_data link
+                { [ "$change" = replaced ] && rb_is_same_inode "$rb_leaf" "$rb_held/original$rb_slot"; } || rb_retain_foreign_data link
             fi
         fi
-    elif [ "$1" = replaced ]; then
+    elif [ "$change" = replaced ]; then
         rb_send_message note "$rb_path was moved or removed after this run had written it. The rollback has put the original back."
     else
         rb_send_message note "$rb_path was moved or removed after this run had written it, so the rollback has not deleted it."
     fi
-    if [ "$1" = created ]; then
+    if [ "$change" = created ]; then
         rb_exists "$rb_leaf" || return 0
         rm -f -- "$rb_leaf"
     elif ! rb_exists "$rb_leaf" || ! rb_is_same_inode "$rb_leaf" "$rb_held/original$rb_slot"; then
@@ -262,11 +265,11 @@ rb_retain_foreign_data() { # move|link
 # Reads: rb_record
 # Sets: rb_record
 rb_choose_displaced_record() {
-    rb_count=1
-    while rb_exists "$rb_record.displaced-$rb_count.holding" || rb_exists "$rb_record.displaced-$rb_count.files"; do
-        rb_count=$((rb_count + 1))
+    local count=1
+    while rb_exists "$rb_record.displaced-$count.holding" || rb_exists "$rb_record.displaced-$count.files"; do
+        count=$((count + 1))
     done
-    rb_record=$rb_record.displaced-$rb_count
+    rb_record=$rb_record.displaced-$count
 }
 
 # Sets rb_displaced to the new location.

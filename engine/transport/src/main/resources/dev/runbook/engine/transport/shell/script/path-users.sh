@@ -2,6 +2,7 @@
 # out of that user's reach, so no process runs as the user. These functions instead check the user's permissions on the
 # entered directory and the pinned entry, and give new paths to the user. They do nothing if rb_user is empty.
 # docs/maintainers/hosts.md explains the "Reads" and "Sets" comments.
+# Globals: rb_user rb_user_gid rb_user_groups rb_user_uid
 
 # Reads: nothing
 # Sets: rb_user, rb_user_gid, rb_user_groups, rb_user_uid
@@ -24,10 +25,10 @@ rb_deny_user() { # what
 
 # Succeeds if the mode grants all bits of an octal digit to the user. An ACL can change the access of all but the owner.
 rb_user_has_access() { # pinned-path bits
-    local path="$1" bits="$2" uid gid mode
-    rb_user_access=$(rb_stat_entry '%u %g %a' "$path") || return 1
+    local path="$1" bits="$2" uid gid mode user_access
+    user_access=$(rb_stat_entry '%u %g %a' "$path") || return 1
     # shellcheck disable=SC2086 # split into fields on purpose
-    set -- $rb_user_access
+    set -- $user_access
     uid=$1 gid=$2 mode=$3
     if [ "$uid" = "$rb_user_uid" ]; then
         [ $((0$mode >> 6 & bits)) = "$bits" ]
@@ -89,15 +90,16 @@ rb_require_user_can_replace() { # uid gid
 # Reads: rb_new_label, rb_new_mode, rb_new_owner, rb_old_gid, rb_old_mode, rb_old_uid, rb_parent, rb_path, rb_pinned,
 #   rb_user, rb_user_groups, rb_user_uid
 # Sets: nothing
-rb_require_user_can_change() { # uid gid accessed modified
+rb_require_user_can_change() {
+    local uid="$1" gid="$2" accessed="$3" modified="$4"
     [ -n "$rb_user" ] || return 0
     rb_require_user_can_enter
-    if [ -z "$rb_new_owner$rb_new_mode$rb_new_label" ] && [ "$3 $4" = 'now now' ] && rb_user_has_access "$rb_pinned" 2; then return 0; fi
+    if [ -z "$rb_new_owner$rb_new_mode$rb_new_label" ] && [ "$accessed $modified" = 'now now' ] && rb_user_has_access "$rb_pinned" 2; then return 0; fi
     [ "$rb_old_uid" = "$rb_user_uid" ] || rb_deny_user "change the attributes of $rb_path"
-    [ -z "$rb_new_owner" ] || rb_require_user_can_assign "$1" "$2"
+    [ -z "$rb_new_owner" ] || rb_require_user_can_assign "$uid" "$gid"
     [ -n "$rb_new_mode" ] || return 0
     rb_evaluate_mode "$rb_new_mode" "$rb_old_mode" "$rb_pinned"
-    [ $((0$rb_mode & 02000)) = 0 ] || rb_is_group_of_user "${2:-$rb_old_gid}" || rb_deny_user "set the setgid bit of $rb_path"
+    [ $((0$rb_mode & 02000)) = 0 ] || rb_is_group_of_user "${gid:-$rb_old_gid}" || rb_deny_user "set the setgid bit of $rb_path"
 }
 
 # Prints the group that a new path of the user gets in the working directory.
@@ -111,10 +113,10 @@ rb_print_default_group() {
 # Reads: rb_change, rb_held, rb_user, rb_user_gid, rb_user_groups, rb_user_uid, rb_write_group, rb_write_mode
 # Sets: nothing
 rb_give_staged_file_to_user() {
-    local mode gid
+    local mode gid user_access
     [ -n "$rb_user" ] || return 0
-    rb_user_access=$(stat -c '%a %g' -- "$rb_held/new")
-    mode=${rb_user_access% *} gid=${rb_user_access#* }
+    user_access=$(stat -c '%a %g' -- "$rb_held/new")
+    mode=${user_access% *} gid=${user_access#* }
     if [ "$rb_change$rb_write_group" = created ] || ! rb_is_group_of_user "$gid"; then gid=$(rb_print_default_group); fi
     chown -- "+$rb_user_uid:+$gid" "$rb_held/new"
     if [ -n "$rb_write_mode" ] && rb_is_group_of_user "$gid"; then chmod -- "00$mode" "$rb_held/new"; fi

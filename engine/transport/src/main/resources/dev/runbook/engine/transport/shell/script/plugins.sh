@@ -1,4 +1,5 @@
 # Loads the shell scripts of plugins, and provides functions that only plugins use.
+# Globals: rb_load_error rb_pinned rb_record
 
 # Defines the functions of a script. A syntax error ends the shell that evaluates it, so a subshell tries the script first.
 rb_load_script() { # number text
@@ -42,15 +43,15 @@ rb_retain_path() { # path
 # Gives a file that the run has created, and has now written again, the time in its record. Otherwise, the undo would take
 # the file for somebody else's version (see rb_undo_installation).
 rb_restore_recorded_time() ( # path
-    local physical_path
+    local physical_path version
     set +f
     rb_enter_parent "$1" || exit 0
     physical_path=$rb_path
     for rb_record in "$rb_run"/path-*[0-9]; do
         if rb_read_path_record && [ "$rb_path" = "$physical_path" ] && [ "${rb_details%% *}" = created ]; then
-            rb_version=${rb_details#* }
-            rb_version=${rb_version%% *}
-            touch -h -d "@${rb_version##*:}" -- "$rb_leaf"
+            version=${rb_details#* }
+            version=${version%% *}
+            touch -h -d "@${version##*:}" -- "$rb_leaf"
         fi
     done
 )
@@ -69,16 +70,17 @@ rb_install_copy() { # source
 
 # Fails if the file system would keep an undo action from putting a copy back with rb_install_copy.
 rb_require_installable_copy() ( # source
-    rb_record=$rb_run/path-0.copy rb_error=''
+    local error=''
+    rb_record=$rb_run/path-0.copy
     (rb_undo_recorded_change)
     # Where no directory can be created, as in /proc, a program cannot replace the file either.
     if rb_try_to_create_holding 2>/dev/null; then
         [ -z "$rb_exposed_access" ] || rb_fail_without_private_directory "$rb_exposed_access"
-        if [ -L "$1" ] || rb_error=$(cp -a --attributes-only -T -- "$1" "$rb_held/new" 2>&1); then rb_error=; fi
+        if [ -L "$1" ] || error=$(cp -a --attributes-only -T -- "$1" "$rb_held/new" 2>&1); then error=; fi
     fi
     (rb_undo_recorded_change)
-    [ -z "$rb_error" ] ||
-        rb_fail "a rollback could not restore the owner and mode of $rb_path on that file system: ${rb_error##*: }." \
+    [ -z "$error" ] ||
+        rb_fail "a rollback could not restore the owner and mode of $rb_path on that file system: ${error##*: }." \
             "Run the step as the owner of the file"
 )
 
@@ -106,13 +108,13 @@ rb_report_revert() { # type key [text [text]]
 
 # Reports how a file will change, unless a version is private, binary or large. A missing file is an empty text.
 rb_report_revert_diff() ( # physical-path retained-copy
-    local path="$1" copy="$2"
+    local path="$1" copy="$2" item
     rb_pinned=/dev/null
     if rb_enter_recorded_parent "$path" && rb_exists "$rb_leaf"; then rb_open_entry && rb_is_public_text "$rb_pinned" || return 0; fi
     if rb_exists "$copy"; then [ ! -L "$copy" ] && rb_is_public_text "$copy" || return 0; else copy=/dev/null; fi
     printf '%s\000' diff "$path"
-    for rb_item in "$rb_pinned" "$copy"; do
-        head -c 65536 -- "$rb_item" | tr -d '\000'
+    for item in "$rb_pinned" "$copy"; do
+        head -c 65536 -- "$item" | tr -d '\000'
         printf '\000'
     done
 )

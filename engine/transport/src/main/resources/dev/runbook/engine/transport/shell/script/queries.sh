@@ -1,5 +1,6 @@
 # Queries. Each query prints its result as raw bytes. The results "missing" and "refused" are reported as separate
 # marks.
+# Globals: rb_all_mount_points rb_ancestor rb_executable rb_file rb_group rb_line rb_name rb_read_only_reason rb_resolved rb_unit
 
 rb_exit_not_found() {
     rb_print_mark missing
@@ -8,10 +9,11 @@ rb_exit_not_found() {
 
 # Sets rb_executable to the path of an executable.
 rb_locate() { # binary
-    rb_remaining=$PATH:
-    while [ -n "$rb_remaining" ]; do
-        rb_executable=${rb_remaining%%:*}/$1
-        rb_remaining=${rb_remaining#*:}
+    local remaining
+    remaining=$PATH:
+    while [ -n "$remaining" ]; do
+        rb_executable=${remaining%%:*}/$1
+        remaining=${remaining#*:}
         # Skip relative PATH entries, because their meaning depends on the working directory.
         case $rb_executable in /*/*) if [ -f "$rb_executable" ] && [ -x "$rb_executable" ]; then return 0; fi ;; esac
     done
@@ -19,12 +21,13 @@ rb_locate() { # binary
 }
 
 rb_stat() { # path
+    local label mounted
     rb_exists "$1" || rb_exit_not_found
-    rb_label=
-    if rb_has_selinux; then rb_label=$(stat -c %C -- "$1" 2>/dev/null) || :; fi
-    rb_mounted=no
-    if [ -d "$1" ] && [ ! -L "$1" ] && rb_is_mount "$1"; then rb_mounted=yes; fi
-    exec stat -c "%f %u %g %s %.9Y %d $rb_mounted %h %i ${rb_label:-?}" -- "$1"
+    label=
+    if rb_has_selinux; then label=$(stat -c %C -- "$1" 2>/dev/null) || :; fi
+    mounted=no
+    if [ -d "$1" ] && [ ! -L "$1" ] && rb_is_mount "$1"; then mounted=yes; fi
+    exec stat -c "%f %u %g %s %.9Y %d $mounted %h %i ${label:-?}" -- "$1"
 }
 
 # The functions whose names end in _each answer a query for many paths (QueryExecution.java). They print each path and
@@ -35,58 +38,60 @@ rb_print_answer() { # path answer [path answer]...
 }
 
 rb_stat_each() { # path...
-    rb_label='?'
-    if rb_has_selinux; then rb_label=%C; fi
+    local label missing_arguments existing_arguments argument_number item
+    label='?'
+    if rb_has_selinux; then label=%C; fi
     # The two lists hold references such as "${12}", so eval never parses a path.
-    rb_missing_arguments='' rb_existing_arguments='' rb_argument_number=0
-    for rb_item; do
-        rb_argument_number=$((rb_argument_number + 1))
-        if ! rb_exists "$rb_item"; then
-            rb_missing_arguments="$rb_missing_arguments \"\${$rb_argument_number}\" ''"
-        elif [ -d "$rb_item" ] && [ ! -L "$rb_item" ] && rb_is_mount "$rb_item"; then
-            stat --printf "%n\\000%f %u %g %s %.9Y %d yes %h %i $rb_label\\000" -- "$rb_item"
+    missing_arguments='' existing_arguments='' argument_number=0
+    for item; do
+        argument_number=$((argument_number + 1))
+        if ! rb_exists "$item"; then
+            missing_arguments="$missing_arguments \"\${$argument_number}\" ''"
+        elif [ -d "$item" ] && [ ! -L "$item" ] && rb_is_mount "$item"; then
+            stat --printf "%n\\000%f %u %g %s %.9Y %d yes %h %i $label\\000" -- "$item"
         else
-            rb_existing_arguments="$rb_existing_arguments \"\${$rb_argument_number}\""
+            existing_arguments="$existing_arguments \"\${$argument_number}\""
         fi
     done
-    [ -z "$rb_missing_arguments" ] || eval "rb_print_answer $rb_missing_arguments"
-    eval "set -- $rb_existing_arguments"
-    [ $# = 0 ] || exec stat --printf "%n\\000%f %u %g %s %.9Y %d no %h %i $rb_label\\000" -- "$@"
+    [ -z "$missing_arguments" ] || eval "rb_print_answer $missing_arguments"
+    eval "set -- $existing_arguments"
+    [ $# = 0 ] || exec stat --printf "%n\\000%f %u %g %s %.9Y %d no %h %i $label\\000" -- "$@"
 }
 
 rb_resolve_each() { # path...
+    local item
     # For a few paths, the process costs more than it saves.
     [ $# -lt 8 ] || rb_all_mount_points=$(exec cut -d ' ' -f 5 /proc/self/mountinfo 2>/dev/null) || rb_all_mount_points=
-    for rb_item; do
+    for item; do
         shift
-        if rb_exists "$rb_item"; then
-            rb_find_resolved_path "$rb_item"
-            set -- "$@" "$rb_item" "$rb_read_only_reason:$rb_resolved"
+        if rb_exists "$item"; then
+            rb_find_resolved_path "$item"
+            set -- "$@" "$item" "$rb_read_only_reason:$rb_resolved"
         else
-            set -- "$@" "$rb_item" ''
+            set -- "$@" "$item" ''
         fi
     done
     rb_print_answer "$@"
 }
 
 rb_hash_each() { # seconds path...
-    rb_seconds=$1
+    local seconds="$1" item sums
     shift
-    for rb_item; do
+    for item; do
         shift
-        if ! rb_exists "$rb_item"; then
-            rb_print_answer "$rb_item" ''
-        elif [ -f "$rb_item" ] && [ -r "$rb_item" ]; then
-            set -- "$@" "$rb_item"
+        if ! rb_exists "$item"; then
+            rb_print_answer "$item" ''
+        elif [ -f "$item" ] && [ -r "$item" ]; then
+            set -- "$@" "$item"
         fi
     done
     [ $# != 0 ] || return 0
     # sha256sum prints one line for each file. The line starts with a backslash if the name had to be escaped.
-    rb_sums=$(exec timeout "$rb_seconds" sha256sum -- "$@")
+    sums=$(exec timeout "$seconds" sha256sum -- "$@")
     set -f
     IFS='
 '
-    for rb_line in $rb_sums; do
+    for rb_line in $sums; do
         rb_line=${rb_line#\\}
         set -- "$@" "$1" "${rb_line%% *}"
         shift
@@ -97,21 +102,22 @@ rb_hash_each() { # seconds path...
 # Reads many files with one process. The first line has a character for each path: "+" if its content follows, "-" if it
 # is missing, and "?" if it is left out. QueryResultParser.parseTexts splits the rest at the headers that head prints.
 rb_read_texts() { # bytes path...
-    rb_limit=$1 rb_line=
+    local limit="$1" item
+    rb_line=
     shift
-    for rb_item; do
+    for item; do
         shift
-        if [ -f "$rb_item" ] && [ -r "$rb_item" ]; then
+        if [ -f "$item" ] && [ -r "$item" ]; then
             rb_line=$rb_line+
-            set -- "$@" "$rb_item"
-        elif [ -e "$rb_item" ]; then
+            set -- "$@" "$item"
+        elif [ -e "$item" ]; then
             rb_line="$rb_line?"
         else
             rb_line=$rb_line-
         fi
     done
     printf '%s\n' "$rb_line"
-    [ $# = 0 ] || exec head -v -c "$rb_limit" -- "$@"
+    [ $# = 0 ] || exec head -v -c "$limit" -- "$@"
 }
 
 # Prints the reason, if any, why the path cannot be modified, and the resolved path. The kernel reports a file as not
@@ -123,14 +129,14 @@ rb_resolve_path() { # path
 }
 
 rb_find_resolved_path() { # path
-    rb_resolved=$1
-    rb_remaining=$1
-    while [ -n "$rb_remaining" ]; do
-        if [ -L "$rb_remaining" ]; then
-            rb_resolved=$(readlink -f -- "$1") || rb_resolved=$1
+    local remaining="$1" path="$1"
+    rb_resolved=$path
+    while [ -n "$remaining" ]; do
+        if [ -L "$remaining" ]; then
+            rb_resolved=$(readlink -f -- "$path") || rb_resolved=$path
             break
         fi
-        rb_remaining=${rb_remaining%/*}
+        remaining=${remaining%/*}
     done
     rb_read_only_reason=
     if [ "$rb_uid" != 0 ] && [ -d "$rb_resolved" ] && [ ! -x "$rb_resolved" ]; then
@@ -168,15 +174,16 @@ rb_read_text() { # path bytes
 
 # Prints blocks of a file. The output is compressed if gzip is installed, because the data is mostly text or zeros. The
 # first byte indicates whether the output is compressed.
-rb_read_blocks() { # path first count
-    [ -e "$1" ] || rb_exit_not_found
-    [ -f "$1" ] || rb_refuse "$1 is not a regular file"
+rb_read_blocks() {
+    local path="$1" first="$2" count="$3"
+    [ -e "$path" ] || rb_exit_not_found
+    [ -f "$path" ] || rb_refuse "$path is not a regular file"
     if rb_has_command gzip; then
         printf z
-        dd if="$1" bs=4096 skip="$2" count="$3" 2>/dev/null | gzip -1 -c
+        dd if="$path" bs=4096 skip="$first" count="$count" 2>/dev/null | gzip -1 -c
     else
         printf p
-        dd if="$1" bs=4096 skip="$2" count="$3" 2>/dev/null
+        dd if="$path" bs=4096 skip="$first" count="$count" 2>/dev/null
     fi
 }
 
@@ -194,26 +201,27 @@ rb_list_directory() { # path
 
 # Prints the units that start this executable, and the cgroups of other processes that run the executable.
 rb_find_services_for_binary() { # binary
+    local unit starts process
     if rb_has_systemd; then
         timeout 10 systemctl show --no-pager --property=Id,ExecStart -- '*.service' | {
-            rb_unit='' rb_starts=''
-            while IFS= read -r rb_line || [ -n "$rb_unit" ]; do
+            unit='' starts=''
+            while IFS= read -r rb_line || [ -n "$unit" ]; do
                 case $rb_line in
-                    Id=*) rb_unit=${rb_line#Id=} ;;
-                    "ExecStart={ path="*"/$1 ; "*) rb_starts=yes ;;
+                    Id=*) unit=${rb_line#Id=} ;;
+                    "ExecStart={ path="*"/$1 ; "*) starts=yes ;;
                     '')
-                        [ -z "$rb_starts" ] || printf '%s\000' "$rb_unit"
-                        rb_unit='' rb_starts=''
+                        [ -z "$starts" ] || printf '%s\000' "$unit"
+                        unit='' starts=''
                         ;;
                 esac
             done
         }
     fi
-    for rb_process in /proc/[0-9]*; do
+    for process in /proc/[0-9]*; do
         rb_name=
-        { read -r rb_name <"$rb_process/comm"; } 2>/dev/null || :
+        { read -r rb_name <"$process/comm"; } 2>/dev/null || :
         [ "$rb_name" = "$1" ] || continue
-        { while IFS= read -r rb_line; do rb_group=${rb_line##*:}; done <"$rb_process/cgroup"; } 2>/dev/null || continue
+        { while IFS= read -r rb_line; do rb_group=${rb_line##*:}; done <"$process/cgroup"; } 2>/dev/null || continue
         printf '%s\000' "${rb_group##*/}"
     done
 }
@@ -243,17 +251,18 @@ rb_print_file_system() { # path
 # Prints the type of the path's file system, the outermost mount point on the way to the path that is configured but not
 # mounted, and the file that configures it.
 rb_print_mount_state() { # path
-    rb_remaining=$(readlink -m -- "$1")
-    rb_find_existing_ancestor "$rb_remaining"
-    rb_type=$(stat -f -c %T -- "$rb_ancestor")
-    rb_missing='' rb_source=''
-    while [ -n "${rb_remaining#/}" ]; do
-        if ! { [ -d "$rb_remaining" ] && rb_is_mount "$rb_remaining"; } && rb_find_mount_configuration "$rb_remaining"; then
-            rb_missing=$rb_remaining rb_source=$rb_file
+    local remaining type missing source
+    remaining=$(readlink -m -- "$1")
+    rb_find_existing_ancestor "$remaining"
+    type=$(stat -f -c %T -- "$rb_ancestor")
+    missing='' source=''
+    while [ -n "${remaining#/}" ]; do
+        if ! { [ -d "$remaining" ] && rb_is_mount "$remaining"; } && rb_find_mount_configuration "$remaining"; then
+            missing=$remaining source=$rb_file
         fi
-        rb_remaining=${rb_remaining%/*}
+        remaining=${remaining%/*}
     done
-    printf '%s\000%s\000%s' "$rb_type" "$rb_missing" "$rb_source"
+    printf '%s\000%s\000%s' "$type" "$missing" "$source"
 }
 
 # Sets rb_file to the file that configures a mount on the directory. Entries with the option noauto and disabled units
@@ -285,14 +294,15 @@ rb_find_mount_configuration() { # directory
 
 # Prints what the unit's processes and systemd have logged about the last start, and nothing about earlier starts.
 rb_read_unit_log() { # unit
+    local invocation
     rb_has_systemd || rb_exit_not_found
-    rb_invocation=$(timeout 5 systemctl show --property=InvocationID -- "$1")
-    rb_invocation=${rb_invocation#*=}
-    [ -n "$rb_invocation" ] || rb_exit_not_found
+    invocation=$(timeout 5 systemctl show --property=InvocationID -- "$1")
+    invocation=${invocation#*=}
+    [ -n "$invocation" ] || rb_exit_not_found
     # If a service writes directly to the journal, only the priority of an entry shows that the message is fatal.
-    timeout 5 journalctl -q --no-pager -o cat -p crit -n 1 "_SYSTEMD_INVOCATION_ID=$rb_invocation" | sed 's/^[^{]/critical: &/' |
+    timeout 5 journalctl -q --no-pager -o cat -p crit -n 1 "_SYSTEMD_INVOCATION_ID=$invocation" | sed 's/^[^{]/critical: &/' |
         tail -c 500000
-    timeout 5 journalctl -q --no-pager -o cat -n 500 "_SYSTEMD_INVOCATION_ID=$rb_invocation" + "INVOCATION_ID=$rb_invocation" |
+    timeout 5 journalctl -q --no-pager -o cat -n 500 "_SYSTEMD_INVOCATION_ID=$invocation" + "INVOCATION_ID=$invocation" |
         tail -c 500000
 }
 
@@ -315,26 +325,26 @@ rb_print_unit_properties() { # unit names
 # systemctl separates the units with an empty line. If a value has such a line too, the count is wrong and no unit gets
 # an answer. The same holds for a pattern, which may match any number of units.
 rb_show_each() { # names unit...
-    rb_names=$1
+    local names="$1" item output separator
     shift
     if ! rb_has_systemd; then
-        for rb_item; do rb_print_answer "$rb_item" ''; done
+        for item; do rb_print_answer "$item" ''; done
         return 0
     fi
     case $* in *[*?[]*) return 0 ;; esac
-    rb_output=$(exec timeout 10 systemctl show --no-pager --property="$rb_names" -- "$@") || return 1
-    rb_separator='
+    output=$(exec timeout 10 systemctl show --no-pager --property="$names" -- "$@") || return 1
+    separator='
 
 '
-    rb_output=$rb_output$rb_separator
-    for rb_item; do
+    output=$output$separator
+    for item; do
         shift
-        rb_line=${rb_output%%"$rb_separator"*}
+        rb_line=${output%%"$separator"*}
         case $rb_line in [A-Z]*=*) ;; *) return 0 ;; esac
-        set -- "$@" "$rb_item" "$rb_line"
-        rb_output=${rb_output#"$rb_line$rb_separator"}
+        set -- "$@" "$item" "$rb_line"
+        output=${output#"$rb_line$separator"}
     done
-    [ -n "$rb_output" ] || rb_print_answer "$@"
+    [ -n "$output" ] || rb_print_answer "$@"
 }
 
 rb_find_tool() { # binary version-argument...
@@ -349,25 +359,26 @@ rb_find_tool() { # binary version-argument...
 # Prints how long the threads of a program have waited for a CPU. The value is the sum of the second field of schedstat,
 # which includes the time during which the cgroup was throttled.
 rb_print_cpu_wait() { # binary
-    rb_total=
+    local total='' process thread waited
     set +f
-    for rb_process in /proc/[0-9]*; do
-        { read -r rb_name <"$rb_process/comm"; } 2>/dev/null || continue
+    for process in /proc/[0-9]*; do
+        { read -r rb_name <"$process/comm"; } 2>/dev/null || continue
         [ "$rb_name" = "$1" ] || continue
-        for rb_thread in "$rb_process"/task/*/schedstat; do
-            if { read -r _ rb_waited _ <"$rb_thread"; } 2>/dev/null; then rb_total=$((${rb_total:-0} + rb_waited)); fi
+        for thread in "$process"/task/*/schedstat; do
+            if { read -r _ waited _ <"$thread"; } 2>/dev/null; then total=$((${total:-0} + waited)); fi
         done
     done
-    [ -n "$rb_total" ] || rb_exit_not_found
-    echo "$rb_total"
+    [ -n "$total" ] || rb_exit_not_found
+    echo "$total"
 }
 
 # Queries all servers in parallel, because most of them are not expected to respond.
 rb_print_served_certificates() { # host:port...
+    local server
     rb_has_command openssl || rb_exit_not_found
     (
-        for rb_server; do
-            printf '%s %s\n' "$rb_server" "$(timeout 2 openssl s_client -connect "$rb_server" </dev/null 2>/dev/null |
+        for server; do
+            printf '%s %s\n' "$server" "$(timeout 2 openssl s_client -connect "$server" </dev/null 2>/dev/null |
                 sed -n '/^-----END/q; /^-----BEGIN/,$p' | sed 1d | tr -d '\n')" &
         done
         wait

@@ -1,19 +1,21 @@
 # Reboots the host. The controller sends the action twice: once to request the reboot, and again when the host is back.
+# Globals: rb_code rb_epoch rb_recorded_boot rb_run_id
 
 # Requests a reboot, or completes the action if the host has rebooted since the request. The request is repeated only
 # within the boot that first made it, so one action never causes two reboots.
 rb_reboot() { # command...
-    rb_request=$rb_run/reboot-$rb_number
-    if rb_has_booted_since "$rb_request"; then
+    local request
+    request=$rb_run/reboot-$rb_number
+    if rb_has_booted_since "$request"; then
         rb_accept_boot
         return 0
     fi
     rb_has_command "$1" || rb_refuse "$1 is not installed"
     [ -n "$rb_boot_id" ] || rb_refuse "cannot read the boot ID of this host, so a reboot could not be detected"
     rb_require_space
-    rb_write_boot_id "$rb_request"
+    rb_write_boot_id "$request"
     rb_write_boot_id "$rb_lock/reboot"
-    rm -f -- "$rb_request.status"
+    rm -f -- "$request.status"
     # The delay lets this shell report back before the shutdown ends it. A command that was ended by a signal has not
     # failed, because the shutdown may have sent the signal.
     # shellcheck disable=SC2016 # the inner shell expands the variables
@@ -27,19 +29,20 @@ rb_reboot() { # command...
             rm -f -- "$expected" "$request"
             echo "$status" >"$request.status"
         fi
-    ' sh "$rb_request" "$rb_lock/reboot" "$@" </dev/null >"$rb_request.log" 2>&1 3<&- 4>&- 9>&- &
+    ' sh "$request" "$rb_lock/reboot" "$@" </dev/null >"$request.log" 2>&1 3<&- 4>&- 9>&- &
     # The action is not done yet, so the journal keeps its start record without a result.
     printf '%s\n' '- -' 1<>"$rb_run/verdict"
     rb_print_mark rebooting
 }
 
 # Reports whether the reboot that an action requested has happened or has failed. This function is read-only.
-rb_check_reboot() { # run number
-    rb_request=$rb_root/runs/$1/reboot-$2
-    if rb_has_booted_since "$rb_request"; then
+rb_check_reboot() {
+    local run="$1" number="$2" request
+    request=$rb_root/runs/$run/reboot-$number
+    if rb_has_booted_since "$request"; then
         rb_print_mark rebooted
-    elif { read -r rb_code <"$rb_request.status"; } 2>/dev/null; then
-        rb_fail "the reboot command exited with status $rb_code: $(tail -c 1024 -- "$rb_request.log")"
+    elif { read -r rb_code <"$request.status"; } 2>/dev/null; then
+        rb_fail "the reboot command exited with status $rb_code: $(tail -c 1024 -- "$request.log")"
     fi
 }
 

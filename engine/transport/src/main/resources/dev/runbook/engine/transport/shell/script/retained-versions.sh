@@ -3,6 +3,7 @@
 #
 # The version of PATH that the undo of step N finds is stored as retained/step-N/PATH in the run's directory. Only files
 # and links are stored there, so every directory on the way is private. A run with that directory never expires.
+# Globals: rb_retained
 
 # Retains a file or link, as a hard link if possible. Returns 1 if the run's directory has no room for it.
 rb_retain_version() ( # file physical-path
@@ -19,11 +20,12 @@ rb_is_file_or_link() { # path
 
 # Sets rb_retained to an unused name. A step that is undone again, as after a retry, gets the directory step-N.2.
 rb_choose_version_path() { # physical-path
-    rb_step_directory=$rb_run/retained/step-$((rb_number % 1000000000000 / 100000 + 1)) rb_count=1
-    rb_retained=$rb_step_directory$1
+    local count=1 step_directory
+    step_directory=$rb_run/retained/step-$((rb_number % 1000000000000 / 100000 + 1))
+    rb_retained=$step_directory$1
     until rb_is_unused_version_path "$rb_retained"; do
-        rb_count=$((rb_count + 1))
-        rb_retained=$rb_step_directory.$rb_count$1
+        count=$((count + 1))
+        rb_retained=$step_directory.$count$1
     done
 }
 
@@ -39,12 +41,13 @@ rb_is_unused_version_path() { # path
 
 # Copies a file to rb_retained. Another user may replace the file with a directory at any moment.
 rb_copy_version() { # file
-    rb_copy=$rb_run/retained.part
-    if rm -rf --one-file-system -- "$rb_copy" && rb_fits_in_run_directory "$1" && cp -a -T -- "$1" "$rb_copy" &&
-        { [ -L "$rb_copy" ] || { [ -f "$rb_copy" ] && sync "$rb_copy"; }; } && rb_rename "$rb_copy" "$rb_retained"; then
+    local copy
+    copy=$rb_run/retained.part
+    if rm -rf --one-file-system -- "$copy" && rb_fits_in_run_directory "$1" && cp -a -T -- "$1" "$copy" &&
+        { [ -L "$copy" ] || { [ -f "$copy" ] && sync "$copy"; }; } && rb_rename "$copy" "$rb_retained"; then
         return 0
     fi 2>/dev/null
-    rm -rf --one-file-system -- "$rb_copy"
+    rm -rf --one-file-system -- "$copy"
     return 1
 }
 

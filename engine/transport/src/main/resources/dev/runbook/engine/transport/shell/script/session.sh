@@ -1,4 +1,5 @@
 # Reports the security settings that affect this shell. SessionLimitsParser reads the output.
+# Globals: rb_limit rb_line
 
 # sudo puts a pipe of its own in the place of each stream that it records, whichever rule or plugin has asked for that.
 # The controller compares these names with those from before sudo.
@@ -19,9 +20,9 @@ rb_report_sudo_rules() {
 
 # logind can end only the processes in the scope of a session.
 rb_report_logind_settings() {
-    rb_entry=
-    { while read -r rb_line; do case $rb_line in */session-*.scope) rb_entry=yes ;; esac done </proc/self/cgroup; } 2>/dev/null
-    [ -n "$rb_entry" ] || return 0
+    local entry=''
+    { while read -r rb_line; do case $rb_line in */session-*.scope) entry=yes ;; esac done </proc/self/cgroup; } 2>/dev/null
+    [ -n "$entry" ] || return 0
     rb_print_mark text
     grep -hs '^ *Kill' /usr/lib/systemd/logind.conf /etc/systemd/logind.conf /usr/lib/systemd/logind.conf.d/*.conf \
         /run/systemd/logind.conf.d/*.conf /etc/systemd/logind.conf.d/*.conf >&4
@@ -31,21 +32,23 @@ rb_report_logind_settings() {
 # Prints each path whose content must not enter a log: a file that other users cannot read, a large file, or a
 # file with a private key.
 rb_list_confidential_files() { # maximum-bytes path...
+    local item
     rb_limit=$1
     shift
-    for rb_item; do
-        if rb_is_confidential_file "$rb_item"; then printf '%s\000' "$rb_item"; fi
+    for item; do
+        if rb_is_confidential_file "$item"; then printf '%s\000' "$item"; fi
     done
 }
 
 rb_is_confidential_file() { # path
+    local text directory
     [ -f "$1" ] || return 1
-    rb_text=$(stat -L -c '%a %s' -- "$1") || return 0
-    case ${rb_text% *} in *[0-3]) return 0 ;; esac
-    [ "${rb_text#* }" -le "$rb_limit" ] || return 0
-    rb_directory=$(readlink -f -- "$1") || return 0
-    while rb_directory=${rb_directory%/*} && [ -n "$rb_directory" ]; do
-        case $(stat -c %a -- "$rb_directory" 2>/dev/null) in *[0246]) return 0 ;; esac
+    text=$(stat -L -c '%a %s' -- "$1") || return 0
+    case ${text% *} in *[0-3]) return 0 ;; esac
+    [ "${text#* }" -le "$rb_limit" ] || return 0
+    directory=$(readlink -f -- "$1") || return 0
+    while directory=${directory%/*} && [ -n "$directory" ]; do
+        case $(stat -c %a -- "$directory" 2>/dev/null) in *[0246]) return 0 ;; esac
     done
     grep -qs -e 'PRIVATE KEY-----' -e client-key-data -- "$1"
 }

@@ -1,4 +1,5 @@
 # Transfers files to and from the node. The file content is sent over a separate connection.
+# Globals: rb_archive rb_dereference rb_path rb_removed rb_seconds rb_sum rb_upload
 
 # Sets rb_upload to the real location of an upload. The controller does not know the directory of a run on this host,
 # and writes /<runbook-RUN>/NAME for a file in that directory.
@@ -27,15 +28,16 @@ rb_mark_receiver() { # run
 # Kills the receivers of the run in rb_run. The search is repeated, because a receiver may just have started a process.
 # A process that waits for a hung disk does not exit, so the repetitions are limited.
 rb_kill_receivers() {
+    local receiver item
     for _ in 1 2 3 4 5 6 7 8 9 10; do
-        rb_receiver=
-        for rb_item in /proc/[0-9]*; do
+        receiver=
+        for item in /proc/[0-9]*; do
             # shellcheck disable=SC3013 # POSIX has -ef since 2024, and dash and BusyBox had it long before
-            [ "$rb_item/fd/9" -ef "$rb_run/session" ] || continue
-            rb_receiver=${rb_item#/proc/}
-            kill -KILL "$rb_receiver" 2>/dev/null || :
+            [ "$item/fd/9" -ef "$rb_run/session" ] || continue
+            receiver=${item#/proc/}
+            kill -KILL "$receiver" 2>/dev/null || :
         done
-        [ -n "$rb_receiver" ] || return 0
+        [ -n "$receiver" ] || return 0
         sleep 0.1
     done
 }
@@ -58,22 +60,22 @@ rb_begin_upload() { # path sha256
 
 # Reports the compression format that this node can decompress, the number of MiB that an interrupted transfer left
 # behind, and the SHA-256 of that partial data.
-rb_inspect_partial_file() { # path
-    local file
-    rb_enter_upload_directory "$1"
+rb_inspect_partial_file() {
+    local path="$1" file compression received_mib
+    rb_enter_upload_directory "$path"
     file=$rb_leaf
-    rb_compression=none
-    if rb_has_command zstd; then rb_compression=zstd; elif rb_has_command gzip; then rb_compression=gzip; fi
-    rb_received_mib=0
+    compression=none
+    if rb_has_command zstd; then compression=zstd; elif rb_has_command gzip; then compression=gzip; fi
+    received_mib=0
     rb_sum=-
     if [ -f "$file.part" ] && [ ! -L "$file.part" ]; then
-        rb_received_mib=$(($(stat -c %s -- "$file.part") / 1048576))
+        received_mib=$(($(stat -c %s -- "$file.part") / 1048576))
     fi
-    if [ "$rb_received_mib" -gt 0 ]; then
-        dd of="$file.part" bs=1048576 seek="$rb_received_mib" count=0 status=none </dev/null
+    if [ "$received_mib" -gt 0 ]; then
+        dd of="$file.part" bs=1048576 seek="$received_mib" count=0 status=none </dev/null
         rb_compute_large_sha256 "$file.part"
     fi
-    rb_send_message measured "$rb_compression $rb_received_mib $rb_sum"
+    rb_send_message measured "$compression $received_mib $rb_sum"
 }
 
 # Receives a file. Receiving uses at most one CPU and runs at normal priority, because a lower priority would stall the
@@ -109,15 +111,16 @@ rb_sync_and_hash() { # file
     wait $!
 }
 
-rb_finish_upload() { # path sha256 mode owner
-    rb_enter_upload_directory "$1"
+rb_finish_upload() {
+    local path="$1" sha256="$2" mode="$3" owner="$4"
+    rb_enter_upload_directory "$path"
     rb_report_progress_now "syncing the received file and verifying its SHA-256"
     rb_sync_and_hash "$rb_leaf.part"
-    [ "$rb_sum" = "$2" ] || rb_fail "$rb_upload was corrupted in transit: its SHA-256 is $rb_sum, expected $2"
+    [ "$rb_sum" = "$sha256" ] || rb_fail "$rb_upload was corrupted in transit: its SHA-256 is $rb_sum, expected $sha256"
     # A file in the run's directory stays private to the user of this shell, who may not be root.
-    if [ "$rb_upload" = "$1" ]; then
-        chown "$4" "$rb_leaf.part"
-        chmod "$3" "$rb_leaf.part"
+    if [ "$rb_upload" = "$path" ]; then
+        chown "$owner" "$rb_leaf.part"
+        chmod "$mode" "$rb_leaf.part"
     fi
     rb_rename "$rb_leaf.part" "$rb_leaf"
     sync .
@@ -125,15 +128,16 @@ rb_finish_upload() { # path sha256 mode owner
 
 # Completes several small uploads into the run's directory (UploadGroup.java).
 rb_store_uploads() { # (path text)...
+    local unwritten
     rb_require_current_session
-    rb_unwritten=$(($# / 2))
-    while [ "$rb_unwritten" -gt 0 ]; do
+    unwritten=$(($# / 2))
+    while [ "$unwritten" -gt 0 ]; do
         rb_require_run_path "$1"
         rb_locate_upload "$1"
         printf '%s' "$2" >"$rb_upload.part"
         shift 2
         set -- "$@" "$rb_upload.part"
-        rb_unwritten=$((rb_unwritten - 1))
+        unwritten=$((unwritten - 1))
     done
     sync "$@"
     for rb_upload; do mv -fT -- "$rb_upload" "${rb_upload%.part}"; done
@@ -141,10 +145,11 @@ rb_store_uploads() { # (path text)...
 }
 
 rb_discard_uploads() { # path...
+    local item
     rb_require_current_session
-    for rb_item; do
-        rb_require_run_path "$rb_item"
-        rb_locate_upload "$rb_item"
+    for item; do
+        rb_require_run_path "$item"
+        rb_locate_upload "$item"
         rm -f -- "$rb_upload" "$rb_upload.part"
     done
 }
@@ -168,9 +173,10 @@ rb_remove_uploaded_file() { # path
 # Removes the partial files of all attempts: <path>.part, and <path>.part.<number>.<time> for an attempt that was
 # followed by another attempt.
 rb_remove_partial_files() { # name-in-working-directory
-    for rb_item in "$1".part "$1".part.*; do
-        rb_exists "$rb_item" || continue
-        rm -rf --one-file-system -- "$rb_item"
+    local item
+    for item in "$1".part "$1".part.*; do
+        rb_exists "$item" || continue
+        rm -rf --one-file-system -- "$item"
         rb_removed=yes
     done
     sync .
@@ -187,11 +193,12 @@ rb_require_run_path() { # path
 }
 
 rb_measure_file() { # path
+    local size
     rb_open_source "$1"
     rb_report_progress_now "computing the SHA-256 of the file"
     rb_compute_large_sha256 "$rb_source"
-    rb_size=$(rb_stat_entry %s "$rb_source")
-    rb_send_message measured "$rb_sum $rb_size"
+    size=$(rb_stat_entry %s "$rb_source")
+    rb_send_message measured "$rb_sum $size"
 }
 
 # Streams a file of any size, compressed with zstd if possible. Otherwise, the file is sent uncompressed, and the
@@ -220,11 +227,11 @@ rb_stream_with_gzip() { # path offset
 # missing. If a file disappears while tar is reading, the files are listed again, because a service can renew
 # certificates at any time.
 rb_archive_files() { # required-count path...
-    rb_required_count=$1
+    local required_count="$1" errors size
     shift
     for rb_path; do
-        rb_required_count=$((rb_required_count - 1))
-        if [ "$rb_required_count" -ge 0 ] && [ ! -e "$rb_path" ]; then
+        required_count=$((required_count - 1))
+        if [ "$required_count" -ge 0 ] && [ ! -e "$rb_path" ]; then
             rb_fail "$rb_path does not exist but is required to rebuild the host; restore it, or list it under stored_elsewhere in" \
                 "the backup-pki step"
         fi
@@ -238,25 +245,26 @@ rb_archive_files() { # required-count path...
     exec 5<>"$rb_archive"
     rm -f -- "$rb_archive"
     rb_archive=/proc/self/fd/5
-    rb_errors=
+    errors=
     for _ in 1 2 3; do
-        if rb_errors=$(rb_write_archive "$@" 2>&1); then
-            rb_size=$(stat -L -c %s -- "$rb_archive")
-            rb_print_mark data "$rb_size"
+        if errors=$(rb_write_archive "$@" 2>&1); then
+            size=$(stat -L -c %s -- "$rb_archive")
+            rb_print_mark data "$size"
             cat <&5 >&4
             return 0
         fi
     done
-    rb_fail "tar failed to archive the files: $rb_errors"
+    rb_fail "tar failed to archive the files: $errors"
 }
 
 rb_write_archive() { # path...
-    rb_list=$(for rb_listed_path; do [ ! -e "$rb_listed_path" ] || rb_list_tree "$rb_listed_path" 3; done | LC_ALL=C sort -u)
+    local list listed_path
+    list=$(for listed_path; do [ ! -e "$listed_path" ] || rb_list_tree "$listed_path" 3; done | LC_ALL=C sort -u)
     IFS='
 '
     set -f
     # shellcheck disable=SC2086 # each line is a separate path
-    set -- $rb_list
+    set -- $list
     # shellcheck disable=SC2086 # expands to one option or to nothing
     tar -c -f "$rb_archive" -C / --no-recursion $rb_dereference -- "$@"
 }
@@ -265,31 +273,31 @@ rb_write_archive() { # path...
 # together with their targets, so that the links also resolve on another machine. Sockets, pipes and devices are
 # omitted.
 rb_list_tree() { # path links
-    rb_remaining=${1#/}
-    rb_current=
-    while [ -n "$rb_remaining" ]; do
-        rb_current=$rb_current/${rb_remaining%%/*}
-        case $rb_remaining in */*) rb_remaining=${rb_remaining#*/} ;; *) rb_remaining= ;; esac
+    local links="$2" current='' remaining link
+    remaining=${1#/}
+    while [ -n "$remaining" ]; do
+        current=$current/${remaining%%/*}
+        case $remaining in */*) remaining=${remaining#*/} ;; *) remaining= ;; esac
         # Skip top-level entries such as /etc, /var and the link /lib, because they belong to the operating system.
-        case $rb_current in /*/*) printf '%s\n' "${rb_current#/}" ;; esac
-        if [ -L "$rb_current" ]; then
-            rb_current=$(readlink -f -- "$rb_current")
-            rb_remaining=${rb_current#/}${rb_remaining:+/$rb_remaining}
-            rb_current=
+        case $current in /*/*) printf '%s\n' "${current#/}" ;; esac
+        if [ -L "$current" ]; then
+            current=$(readlink -f -- "$current")
+            remaining=${current#/}${remaining:+/$remaining}
+            current=
         fi
     done
-    rb_find_excluding_retained "$rb_current" \( -type f -o -type d \) | sed 's|^/||'
-    [ "$2" -gt 0 ] || return 0
-    rb_find_excluding_retained "$rb_current" -type l -exec test -e {} \; | while IFS= read -r rb_link; do
-        rb_list_tree "$rb_link" $(($2 - 1))
+    rb_find_excluding_retained "$current" \( -type f -o -type d \) | sed 's|^/||'
+    [ "$links" -gt 0 ] || return 0
+    rb_find_excluding_retained "$current" -type l -exec test -e {} \; | while IFS= read -r link; do
+        rb_list_tree "$link" $((links - 1))
     done
 }
 
 # Runs find, but skips the artifacts that earlier runs retained.
 rb_find_excluding_retained() { # path condition...
-    rb_from=$1
+    local from="$1"
     shift
-    find "$rb_from" \( -name '.runbook-*' -o -name 'runbook-[0-9]*' \) -prune -o "$@" -print
+    find "$from" \( -name '.runbook-*' -o -name 'runbook-[0-9]*' \) -prune -o "$@" -print
 }
 
 # Completes the transfer of a file from another host. The message has no checksum, because the file is a secret.
@@ -309,46 +317,48 @@ rb_compute_digest() { # algorithm file
 # Downloads a URL into the run's directory, unless the destination of the step already has the content. curl reads the
 # URL and the headers from a descriptor, because they may contain secrets.
 rb_download_url() { # path algorithm digest destination name-in-directory seconds environment config curl-argument...
-    rb_require_run_path "$1"
-    rb_locate_upload "$1"
-    rb_algorithm=$2 rb_digest=$3 rb_requested=$4 rb_destination=$4 rb_seconds=$6 rb_variables=$7 rb_config=$8
-    [ ! -d "$4" ] || rb_destination=$4/$5
-    rb_modified=
+    local path="$1" algorithm="$2" digest="$3" requested="$4" destination="$4" name_in_directory="$5" variables="$7" config="$8"
+    local modified item
+    rb_require_run_path "$path"
+    rb_locate_upload "$path"
+    rb_seconds=$6
+    [ ! -d "$requested" ] || destination=$requested/$name_in_directory
+    modified=
     shift 8
-    for rb_item; do
+    for item; do
         shift
-        if [ "$rb_item" != --if-modified ]; then
-            set -- "$@" "$rb_item"
-        elif [ ! -d "$rb_requested" ] && [ -f "$rb_destination" ] && [ -r "$rb_destination" ]; then
+        if [ "$item" != --if-modified ]; then
+            set -- "$@" "$item"
+        elif [ ! -d "$requested" ] && [ -f "$destination" ] && [ -r "$destination" ]; then
             # Unlike --time-cond, the header leaves the decision to the server, as Ansible does.
-            rb_modified=$(LC_ALL=C date -u -r "$rb_destination" '+%a, %d %b %Y %T GMT')
-            set -- "$@" --header "If-Modified-Since: $rb_modified" --dump-header "$rb_upload.headers"
+            modified=$(LC_ALL=C date -u -r "$destination" '+%a, %d %b %Y %T GMT')
+            set -- "$@" --header "If-Modified-Since: $modified" --dump-header "$rb_upload.headers"
         fi
     done
     rb_sum=
-    if [ -f "$rb_destination" ] && [ -r "$rb_destination" ]; then rb_compute_digest "$rb_algorithm" "$rb_destination"; fi
-    if [ -n "$rb_digest" ] && [ "$rb_sum" = "$rb_digest" ]; then
-        cat -- "$rb_destination" >"$rb_upload.part"
+    if [ -f "$destination" ] && [ -r "$destination" ]; then rb_compute_digest "$algorithm" "$destination"; fi
+    if [ -n "$digest" ] && [ "$rb_sum" = "$digest" ]; then
+        cat -- "$destination" >"$rb_upload.part"
     else
         rb_has_command curl || rb_refuse "curl is not installed on this host. Install it in an earlier step"
         # curl creates no file for an empty response.
         : >"$rb_upload.part"
         (
-            [ -z "$rb_variables" ] || eval "export $rb_variables"
+            [ -z "$variables" ] || eval "export $variables"
             rb_run_with_timeout "$rb_seconds" curl "$@" --config /dev/fd/5 --output "$rb_upload.part"
         ) 5<<CONFIG
-$rb_config
+$config
 CONFIG
     fi
-    if [ -n "$rb_modified" ]; then
+    if [ -n "$modified" ]; then
         if grep -qs '^HTTP/[0-9.]* 304' "$rb_upload.headers"; then
-            (rb_open_source "$rb_destination"; cat -- "$rb_source" >"$rb_upload.part")
+            (rb_open_source "$destination"; cat -- "$rb_source" >"$rb_upload.part")
         fi
         rm -f -- "$rb_upload.headers"
     fi
-    rb_compute_digest "$rb_algorithm" "$rb_upload.part"
-    [ "$rb_sum" = "${rb_digest:-$rb_sum}" ] ||
-        rb_fail "the download has the checksum $rb_algorithm:$rb_sum, but the step expects $rb_algorithm:$rb_digest." \
+    rb_compute_digest "$algorithm" "$rb_upload.part"
+    [ "$rb_sum" = "${digest:-$rb_sum}" ] ||
+        rb_fail "the download has the checksum $algorithm:$rb_sum, but the step expects $algorithm:$digest." \
             "Check that \`url\` and \`checksum\` are for the same version and architecture"
     rb_rename "$rb_upload.part" "$rb_upload"
     sync "$rb_upload" "$rb_run"

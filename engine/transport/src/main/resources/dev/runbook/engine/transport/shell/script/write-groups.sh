@@ -7,6 +7,12 @@
 # For the action at index I, WriteGroup.java defines the functions rb_write_I, which calls rb_select_write, and
 # rb_content_I, which sets rb_write_content. The paths have no line breaks or backslashes, so a list has one path on each
 # line.
+# Globals: rb_account rb_change rb_directory rb_entries rb_existing_paths rb_group_accounts rb_group_distance rb_group_end
+#   rb_group_inodes rb_group_members rb_group_mount rb_group_parents rb_group_plan rb_group_results rb_group_sums rb_install_count
+#   rb_leaf rb_new_mode rb_newline rb_next_group rb_next_write rb_number rb_old_gid rb_old_mode rb_old_uid rb_parent rb_path
+#   rb_pinned rb_positioned_run rb_record rb_result rb_seen_versions rb_shared_record rb_slot rb_text rb_write_group
+#   rb_write_index rb_write_kind rb_write_mode rb_write_name rb_write_number rb_write_owner rb_write_record rb_write_size
+#   rb_write_source rb_write_sum
 
 rb_newline='
 '
@@ -19,12 +25,13 @@ rb_select_write() { # number kind record path mode owner group name-in-directory
 }
 
 # Runs the writes with the given indexes, and reports one result for each, as rb_run_action does.
-rb_run_writes() { # first last
-    rb_next_write=$1 rb_next_group=$1 rb_group_distance=1
+rb_run_writes() {
+    local first="$1" last="$2"
+    rb_next_write=$first rb_next_group=$first rb_group_distance=1
     [ "$rb_no_copy" != unknown ] || rb_detect_no_copy
-    while [ -z "$rb_stopped" ] && [ "$rb_next_write" -le "$2" ]; do
-        if [ "$rb_next_write" -ge "$rb_next_group" ] && [ "$rb_next_write" -lt "$2" ]; then
-            rb_run_write_group "$2"
+    while [ -z "$rb_stopped" ] && [ "$rb_next_write" -le "$last" ]; do
+        if [ "$rb_next_write" -ge "$rb_next_group" ] && [ "$rb_next_write" -lt "$last" ]; then
+            rb_run_write_group "$last"
             continue
         fi
         "rb_write_$rb_next_write"
@@ -38,7 +45,7 @@ rb_run_writes() { # first last
 
 # Tries a group that starts at rb_next_write. Advances that index, and sets rb_next_group to the index of the next try.
 rb_run_write_group() { # last
-    local last="$1"
+    local last="$1" status
     rb_number=-
     rb_text=$(
         set -eu
@@ -58,8 +65,8 @@ rb_run_write_group() { # last
         set -eu
         rb_settle_write_group "$@"
     ) >&2
-    rb_status=$?
-    if [ "$rb_status" != 0 ] || ! rb_find_journal_end; then
+    status=$?
+    if [ "$status" != 0 ] || ! rb_find_journal_end; then
         # The next action reports a lost lock. Otherwise, only the end of the connection can tell the controller that
         # several outcomes are unknown.
         rb_holds_lock "$rb_run_id" "$rb_epoch" || return 0
@@ -71,19 +78,20 @@ rb_run_write_group() { # last
 
 # Prints what rb_print_end_marks would print for each result. Each write can become an SSH packet, so the marks are collected.
 rb_report_group_results() { # done|already...
-    rb_marks='' rb_error_marks=
+    local marks='' error_marks=''
     for rb_result; do
-        [ "$rb_result" != already ] || rb_marks="$rb_marks$rb_newline$rb_nonce already$rb_newline"
-        rb_marks="$rb_marks$rb_newline$rb_nonce end $rb_next_write 0$rb_newline"
-        rb_error_marks="$rb_error_marks$rb_newline$rb_nonce end $rb_next_write$rb_newline"
+        [ "$rb_result" != already ] || marks="$marks$rb_newline$rb_nonce already$rb_newline"
+        marks="$marks$rb_newline$rb_nonce end $rb_next_write 0$rb_newline"
+        error_marks="$error_marks$rb_newline$rb_nonce end $rb_next_write$rb_newline"
         rb_next_write=$((rb_next_write + 1))
     done
-    printf '%s' "$rb_error_marks" >&2
-    printf '%s' "$rb_marks" >&4 || :
+    printf '%s' "$error_marks" >&2
+    printf '%s' "$marks" >&4 || :
 }
 
 # Undoes the members without a result, and journals the results. "refused" means that an action has changed nothing.
 rb_settle_write_group() { # done|already...
+    local entries
     rb_require_current_session
     rb_write_index=$rb_next_group
     while [ "$rb_write_index" -gt $((rb_next_write + $#)) ]; do
@@ -91,24 +99,25 @@ rb_settle_write_group() { # done|already...
         "rb_write_$rb_write_index"
         (rb_undo_recorded_change)
     done
-    rb_write_index=$rb_next_write rb_entries=
+    rb_write_index=$rb_next_write entries=
     "rb_write_$rb_write_index"
     rb_release_shared_holding "$rb_record.shared" -
     while [ "$rb_write_index" -lt "$rb_next_group" ]; do
         "rb_write_$rb_write_index"
-        rb_entries="$rb_entries${1:-refused} $rb_write_number$rb_newline" rb_write_index=$((rb_write_index + 1))
+        entries="$entries${1:-refused} $rb_write_number$rb_newline" rb_write_index=$((rb_write_index + 1))
         [ $# = 0 ] || shift
     done
     rb_find_journal_end
-    rb_call_with_lines "$rb_entries" rb_append_entries
+    rb_call_with_lines "$entries" rb_append_entries
 }
 
 # Prints the index after the last member before it writes anything, and the results once they are durable.
-rb_commit_write_group() { # last
+rb_commit_write_group() {
+    local last="$1" results result
     if rb_is_cancelled; then return 0; fi
     rb_require_current_session
     rb_terminate_leftover "$rb_run"
-    rb_find_group_candidates "$1"
+    rb_find_group_candidates "$last"
     [ "$rb_group_end" -gt $((rb_next_write + 1)) ] || return 0
     rb_examine_group_candidates
     [ "$rb_group_end" -gt $((rb_next_write + 1)) ] || return 0
@@ -125,23 +134,24 @@ rb_commit_write_group() { # last
         [ "$(rb_print_versions "$rb_existing_paths")" = "$rb_seen_versions" ] || return 0
         rb_install_members "$rb_group_plan"
     fi
-    rb_results=
-    for rb_result in $rb_group_results; do
-        [ "$rb_result" = already ] || rb_install_count=$((rb_install_count - 1))
+    results=
+    for result in $rb_group_results; do
+        [ "$result" = already ] || rb_install_count=$((rb_install_count - 1))
         [ "$rb_install_count" -ge 0 ] || break
-        rb_results="$rb_results $rb_result"
+        results="$results $result"
     done
-    printf '%s\n' "$rb_results"
+    printf '%s\n' "$results"
 }
 
 # Calls a command with the lines of a list as further arguments, unless the list is empty.
 rb_call_with_lines() { # list command...
+    local saved_separators
     [ -n "$1" ] || return 0
-    rb_saved_separators=$IFS IFS=$rb_newline
+    saved_separators=$IFS IFS=$rb_newline
     set -f
     # shellcheck disable=SC2086 # split into lines on purpose
     set -- "$@" $1
-    IFS=$rb_saved_separators
+    IFS=$saved_separators
     shift
     "$@"
 }
@@ -152,17 +162,18 @@ rb_print_versions() { # list
 
 # Sets rb_group_end to the first write that cannot join because of its path. Members have different base names, so that
 # one directory can hold them all, and so that no member is an alias of another.
-rb_find_group_candidates() { # last
-    rb_group_end=$rb_next_write rb_group_names=/ rb_group_parents=$rb_newline rb_group_mount='' rb_existing_paths=
-    while [ "$rb_group_end" -le "$1" ]; do
+rb_find_group_candidates() {
+    local last="$1" group_names=/
+    rb_group_end=$rb_next_write rb_group_parents=$rb_newline rb_group_mount='' rb_existing_paths=
+    while [ "$rb_group_end" -le "$last" ]; do
         "rb_write_$rb_group_end"
-        case $rb_group_names in *"$rb_slot/"*) break ;; esac
+        case $group_names in *"$rb_slot/"*) break ;; esac
         if rb_has_change_files || ! rb_check_group_parent || [ -L "$rb_path" ]; then break; fi
         if [ -e "$rb_path" ]; then
             if [ ! -f "$rb_path" ] || [ ! -r "$rb_path" ]; then break; fi
             rb_existing_paths=$rb_existing_paths$rb_path$rb_newline
         fi
-        rb_group_names=$rb_group_names${rb_slot#/}/ rb_group_end=$((rb_group_end + 1))
+        group_names=$group_names${rb_slot#/}/ rb_group_end=$((rb_group_end + 1))
         # These files decide which IDs the owners of later writes have.
         case $rb_slot in /passwd | /group | /nsswitch.conf) break ;; esac
     done
@@ -200,10 +211,11 @@ rb_check_group_parent() {
 # expected results and the journal entries of all writes. Lowers rb_group_end to the first write that cannot join because
 # of its file.
 rb_examine_group_candidates() {
+    local group_states
     rb_seen_versions=$(rb_print_versions "$rb_existing_paths")
-    rb_group_states=$(rb_call_with_lines "$rb_existing_paths" stat -c '%a %u %g %s %h %i' --)
+    group_states=$(rb_call_with_lines "$rb_existing_paths" stat -c '%a %u %g %s %h %i' --)
     # shellcheck disable=SC2086 # split into fields on purpose
-    set -- $rb_group_states
+    set -- $group_states
     rb_hash_group_candidates "$@"
     rb_write_index=$rb_next_write rb_group_plan='' rb_group_members='' rb_entries='' rb_group_inodes=/ rb_group_accounts=
     rb_group_results=
@@ -241,15 +253,16 @@ rb_is_existing_candidate() {
 
 # Sets rb_group_sums to the output of sha256sum for the files that already have the requested size.
 rb_hash_group_candidates() { # (mode uid gid size links inode)...
-    rb_write_index=$rb_next_write rb_list=
+    local list='' write_index
+    write_index=$rb_next_write
     while [ $# != 0 ]; do
-        "rb_write_$rb_write_index"
-        rb_write_index=$((rb_write_index + 1))
+        "rb_write_$write_index"
+        write_index=$((write_index + 1))
         rb_is_existing_candidate || continue
-        [ "$4" != "$rb_write_size" ] || rb_list=$rb_list$rb_path$rb_newline
+        [ "$4" != "$rb_write_size" ] || list=$list$rb_path$rb_newline
         shift 6
     done
-    rb_group_sums=$rb_newline$(rb_call_with_lines "$rb_list" sha256sum --)$rb_newline
+    rb_group_sums=$rb_newline$(rb_call_with_lines "$list" sha256sum --)$rb_newline
 }
 
 # Sets rb_account to an ID, or to nothing if none is requested. Fails for an unknown name.
@@ -270,10 +283,11 @@ rb_find_cached_account() { # passwd|group name|id
 
 # Sets rb_change, rb_new_owner and rb_new_mode. Fails for a file that needs the further checks of rb_write_file.
 rb_admit_existing_file() { # mode uid gid links inode
+    local mode="$1" links="$4" inode="$5"
     # Different names can mean one file if the file system ignores case.
-    case $rb_group_inodes in *"/$5/"*) return 1 ;; esac
-    rb_group_inodes=$rb_group_inodes$5/ rb_old_mode=$1 rb_old_uid=$2 rb_old_gid=$3
-    [ "$4" = 1 ] && [ $((0$1 & 06000)) = 0 ] || return 1
+    case $rb_group_inodes in *"/$inode/"*) return 1 ;; esac
+    rb_group_inodes=$rb_group_inodes$inode/ rb_old_mode=$mode rb_old_uid=$2 rb_old_gid=$3
+    [ "$links" = 1 ] && [ $((0$mode & 06000)) = 0 ] || return 1
     ! rb_takes_file_from_other_user || return 1
     rb_plan_replacement
     rb_new_mode=${rb_new_mode:+$rb_mode}
@@ -295,24 +309,26 @@ rb_create_shared_holding() {
 # Does for all members what rb_write_path_record does for one. The text of the records is synced once, in the log. Their
 # own files are created afterwards, and need only durable names (path-records.sh).
 rb_write_group_records() { # path-to-sync...
+    local list
     # shellcheck disable=SC2086 # split into fields on purpose
-    rb_list=$(rb_print_log_lines $rb_staged_versions)
+    list=$(rb_print_log_lines $rb_staged_versions)
     # The first line break ends a line that an interrupted attempt has left incomplete.
-    printf '\n%s\n' "$rb_list" >>"$rb_run/path-log"
+    printf '\n%s\n' "$list" >>"$rb_run/path-log"
     sync "$rb_run/path-log" "$rb_shared_record" "$rb_shared_record.holding" "$rb_held/new" "$rb_held/original" "$rb_held/.." "$@"
-    rb_call_with_lines "$rb_list" rb_write_member_records
+    rb_call_with_lines "$list" rb_write_member_records
 }
 
 rb_print_log_lines() { # version...
-    rb_name=${rb_shared_record##*/} rb_checked_parent=
-    for rb_planned in $rb_group_plan; do
-        rb_select_member "$rb_planned"
-        if [ "$rb_parent" != "$rb_checked_parent" ]; then
+    local checked_parent='' name planned
+    name=${rb_shared_record##*/}
+    for planned in $rb_group_plan; do
+        rb_select_member "$planned"
+        if [ "$rb_parent" != "$checked_parent" ]; then
             rb_text=${rb_group_parents#*"$rb_newline$rb_parent//"}
-            rb_text=${rb_text%%"$rb_newline"*} rb_checked_parent=$rb_parent
+            rb_text=${rb_text%%"$rb_newline"*} checked_parent=$rb_parent
         fi
         rb_describe_installation "$1"
-        printf '%s\n' "$rb_write_record $rb_name$rb_slot//$rb_text $rb_details//$rb_path//-//"
+        printf '%s\n' "$rb_write_record $name$rb_slot//$rb_text $rb_details//$rb_path//-//"
         shift
     done
 }

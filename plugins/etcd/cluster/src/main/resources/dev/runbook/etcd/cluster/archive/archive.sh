@@ -2,18 +2,19 @@
 
 # Prints nothing if the host has no archive. The marks come before the files, because the archiver writes a mark only
 # after the files that the mark describes.
-rb_list_etcd_archive() { # directory timer-file seconds-for-checks
-    [ -d "$1" ] || return 0
+rb_list_etcd_archive() {
+    local directory="$1" timer_file="$2" seconds_for_checks="$3"
+    [ -d "$directory" ] || return 0
     (
-        cd -- "$1" || exit
+        cd -- "$directory" || exit
         echo "now $(date +%s)"
-        [ ! -e "$2" ] || echo installed
+        [ ! -e "$timer_file" ] || echo installed
         [ ! -f status ] || echo "status $(head -n 1 status)"
         [ ! -f losses ] || awk '{ print "loss", $0 }' losses
         # Errors are ignored, because the archiver deletes files while they are listed.
         find . -mindepth 2 -maxdepth 2 -name marks -exec grep -H '' {} + 2>/dev/null | sed 's,^\./\([^/]*\)/marks:,mark \1 ,'
         find . -mindepth 2 -maxdepth 2 -type f -printf 'file %P %s %Ts\n' 2>/dev/null || :
-        rb_check_etcd_archive $(($(date +%s) + $3))
+        rb_check_etcd_archive $(($(date +%s) + seconds_for_checks))
     )
 }
 

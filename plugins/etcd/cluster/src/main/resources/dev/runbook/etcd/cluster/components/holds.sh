@@ -1,13 +1,15 @@
 # Checks that a stopped service is still stopped and cannot start, and returns it to that state. See ServiceHold.java.
 # The argument "data" is the directory "member" of etcd, and is empty for other services.
+# Globals: rb_kubelet rb_location rb_path
 
 rb_check_unit_hold() { # data unit marker drop-in
-    rb_read_unit_state "$2" || :
+    local data_path="$1" unit="$2" marker="$3" drop_in="$4"
+    rb_read_unit_state "$unit" || :
     case $rb_state in
-        '' | inactive | failed) rb_report_data_user "$1" ;;
-        *) printf '%s\n' "$2 is running" ;;
+        '' | inactive | failed) rb_report_data_user "$data_path" ;;
+        *) printf '%s\n' "$unit is running" ;;
     esac
-    [ -e "$3" ] && [ -e "$4" ] || printf '%s\n' "the hold on $2 has been removed"
+    [ -e "$marker" ] && [ -e "$drop_in" ] || printf '%s\n' "the hold on $unit has been removed"
 }
 
 rb_report_data_user() { # data
@@ -16,13 +18,14 @@ rb_report_data_user() { # data
 
 # The files come first, so that nothing starts the unit again.
 rb_hold_unit() { # data unit marker drop-in marker-text drop-in-text seconds
-    rb_recreate_hold_file "$3" "$5"
-    if [ ! -e "$4" ]; then
-        rb_recreate_hold_file "$4" "$6"
+    local data_path="$1" unit="$2" marker="$3" drop_in="$4" marker_text="$5" drop_in_text="$6" seconds="$7"
+    rb_recreate_hold_file "$marker" "$marker_text"
+    if [ ! -e "$drop_in" ]; then
+        rb_recreate_hold_file "$drop_in" "$drop_in_text"
         rb_reload_units 30
     fi
-    rb_deactivate_unit "$2" "$7"
-    [ -z "$1" ] || rb_require_unused_data rb_fail "$1"
+    rb_deactivate_unit "$unit" "$seconds"
+    [ -z "$data_path" ] || rb_require_unused_data rb_fail "$data_path"
 }
 
 # A full disk must not keep the unit from being stopped.
@@ -36,31 +39,32 @@ rb_recreate_hold_file() { # path text
 
 # A directory that somebody has removed stays absent. The undo of the file's creation would reject another directory.
 rb_move_hold_file() { # from to
-    rb_exists "$1" || rb_exit_already_done
+    local from="$1"
+    rb_exists "$from" || rb_exit_already_done
     if [ -d "${2%/*}" ]; then
         # The run has created the file, so it has no SELinux label of its own to keep.
         if rb_has_selinux; then
-            rb_require_work_parent "$1"
+            rb_require_work_parent "$from"
             rb_path=$2
             rb_label_staged_path "$rb_leaf"
         fi
-        rb_move "$1" "$2"
+        rb_move "$from" "$2"
     else
-        rb_require_work_parent "$1"
+        rb_require_work_parent "$from"
         rm -f -- "$rb_leaf"
         sync .
     fi
 }
 
 rb_check_pod_hold() { # data [name manifest moved-manifest]...
-    rb_data=$1
+    local data_path="$1"
     shift
     while [ $# != 0 ]; do
         ! rb_exists "$2" || printf '%s\n' "$2 is back"
         if rb_find_containers "$1" && [ -n "$rb_ids" ]; then
             printf '%s\n' "container $1 is running"
         else
-            rb_report_data_user "$rb_data"
+            rb_report_data_user "$data_path"
         fi
         shift 3
     done
@@ -68,25 +72,26 @@ rb_check_pod_hold() { # data [name manifest moved-manifest]...
 
 # Leaves the kubelet running if it was running, because the later steps may rely on that.
 rb_hold_pods() { # data kubelet grace [name manifest moved-manifest]...
-    rb_data=$1 rb_kubelet=$2 rb_grace=$3 rb_pods=
+    local data_path="$1" grace="$3" pods='' was_running
+    rb_kubelet=$2
     shift 3
     rb_mark_changed
     while [ $# != 0 ]; do
-        rb_pods="$rb_pods $1"
+        pods="$pods $1"
         rb_withdraw_manifest "$2" "$3"
         shift 3
     done
     rb_await_unit_state "$rb_kubelet"
-    case $rb_state in inactive | failed) rb_was_running= ;; *) rb_was_running=yes ;; esac
+    case $rb_state in inactive | failed) was_running= ;; *) was_running=yes ;; esac
     # shellcheck disable=SC2086 # each name is a separate word
-    if [ -n "$rb_was_running" ] || ! rb_find_all_containers $rb_pods || [ -n "$rb_running_names" ]; then
-        rb_stop_containers "$rb_kubelet" "$rb_grace" $rb_pods
+    if [ -n "$was_running" ] || ! rb_find_all_containers $pods || [ -n "$rb_running_names" ]; then
+        rb_stop_containers "$rb_kubelet" "$grace" $pods
     fi
-    if [ -n "$rb_was_running" ]; then
+    if [ -n "$was_running" ]; then
         systemctl reset-failed -- "$rb_kubelet" 2>/dev/null || :
         rb_run_with_timeout 30 systemctl start --no-block -- "$rb_kubelet"
     fi
-    [ -z "$rb_data" ] || rb_require_unused_data rb_fail "$rb_data"
+    [ -z "$data_path" ] || rb_require_unused_data rb_fail "$data_path"
 }
 
 rb_withdraw_manifest() { # manifest moved-manifest

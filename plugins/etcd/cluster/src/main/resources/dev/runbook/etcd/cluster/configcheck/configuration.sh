@@ -1,4 +1,5 @@
 # Reads configuration without changing anything. The number of processes does not depend on the number of files.
+# Globals: rb_path
 
 # Prints "MODE SIZE MTIME PATH" for each path that exists, and "PATH NUL LINE" for each line of a text file.
 rb_configuration_files() { # path...

@@ -1,4 +1,5 @@
 # Queries of the container runtime. The functions whose names end in _cached keep state in the shell (see rb_run_query).
+# Globals: rb_code rb_images rb_images_until rb_silent_until rb_status
 
 # If the runtime is not responding, its images are unknown, so no image is reported as missing.
 rb_print_prerequisite_problem_cached() { # kind name...
@@ -36,33 +37,36 @@ rb_is_known_image() { # name
 }
 
 rb_list_images() {
+    local list image tag
     rb_detect_runtime || return 0
-    rb_list=
+    list=
     if [ "$rb_client" = crictl ]; then
-        rb_list=$(rb_run_crictl images) || rb_list=
+        list=$(rb_run_crictl images) || list=
     fi
-    if [ -n "$rb_list" ]; then
-        printf '%s\n' "$rb_list" | while read -r rb_image rb_tag _; do printf '%s:%s ' "$rb_image" "$rb_tag"; done
+    if [ -n "$list" ]; then
+        printf '%s\n' "$list" | while read -r image tag _; do printf '%s:%s ' "$image" "$tag"; done
     elif rb_has_command ctr; then
-        timeout 15 ctr -n k8s.io images ls -q | while read -r rb_image; do printf '%s ' "$rb_image"; done
+        timeout 15 ctr -n k8s.io images ls -q | while read -r image; do printf '%s ' "$image"; done
     fi
 }
 
 # Reads the kubelet's log directory, so that the query also works while the container runtime is down.
 rb_read_container_log() { # name
+    local log_file
     # shellcheck disable=SC2012 # the kubelet generates these file names, and ls sorts them by time
-    rb_log=$(ls -t /var/log/pods/kube-system_*/"$1"/*.log 2>/dev/null | head -n 1)
-    [ -n "$rb_log" ] || rb_exit_not_found
-    tail -n 500 -- "$rb_log" | tail -c 500000
+    log_file=$(ls -t /var/log/pods/kube-system_*/"$1"/*.log 2>/dev/null | head -n 1)
+    [ -n "$log_file" ] || rb_exit_not_found
+    tail -n 500 -- "$log_file" | tail -c 500000
 }
 
 rb_list_running_containers() {
+    local list id
     rb_detect_runtime || rb_exit_not_found
     if [ "$rb_client" = crictl ]; then
         rb_code=0
-        rb_list=$(timeout 10 crictl --timeout 20s ps --state Running -o json) || rb_code=$?
+        list=$(timeout 10 crictl --timeout 20s ps --state Running -o json) || rb_code=$?
         if [ "$rb_code" = 0 ]; then
-            printf 'crictl\000%s' "$rb_list"
+            printf 'crictl\000%s' "$list"
             return 0
         fi
         # Fall back to ctr, because some crictl installations are broken. containerd has the same information, unless it
@@ -71,8 +75,8 @@ rb_list_running_containers() {
     fi
     rb_find_running_tasks || rb_refuse "the container runtime is not responding"
     printf 'ctr\000'
-    for rb_id in $rb_tasks; do
-        timeout 10 ctr -n k8s.io containers info "$rb_id"
+    for id in $rb_tasks; do
+        timeout 10 ctr -n k8s.io containers info "$id"
         printf '\000'
     done
 }

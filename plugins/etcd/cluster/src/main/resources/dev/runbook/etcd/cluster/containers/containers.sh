@@ -1,14 +1,16 @@
 # Manages the containers of the kubelet's container runtime. Uses crictl if it is installed, and containerd's ctr
 # otherwise.
+# Globals: rb_client rb_ids rb_killed rb_kubelet rb_name rb_overdue rb_running_names rb_stop_start rb_tasks
 
 rb_detect_runtime() {
+    local socket
     if rb_has_command crictl; then
         rb_client=crictl
         if [ ! -e /etc/crictl.yaml ]; then
             # Try cri-dockerd first. Docker installs its own containerd, which the kubelet does not use in that case.
-            for rb_socket in /run/cri-dockerd.sock /run/containerd/containerd.sock /run/crio/crio.sock; do
-                [ -S "$rb_socket" ] || continue
-                CONTAINER_RUNTIME_ENDPOINT=unix://$rb_socket
+            for socket in /run/cri-dockerd.sock /run/containerd/containerd.sock /run/crio/crio.sock; do
+                [ -S "$socket" ] || continue
+                CONTAINER_RUNTIME_ENDPOINT=unix://$socket
                 export CONTAINER_RUNTIME_ENDPOINT
                 break
             done
@@ -27,60 +29,62 @@ rb_run_crictl() { # argument...
 
 # Sets rb_ids to the IDs of the running containers with the given name. Exited containers are excluded, because they
 # stay listed for a long time. If the runtime does not respond, the function fails instead of returning an empty list.
-rb_find_containers() { # name
+rb_find_containers() {
+    local name="$1" all id
     rb_ids=
     rb_detect_runtime || {
         echo "neither crictl nor ctr is installed on this host" >&2
         return 1
     }
     if [ "$rb_client" = crictl ]; then
-        rb_ids=$(rb_run_crictl ps --label "io.kubernetes.container.name=$1" --state Running -q) || return 1
+        rb_ids=$(rb_run_crictl ps --label "io.kubernetes.container.name=$name" --state Running -q) || return 1
         return 0
     fi
-    rb_all=$(timeout 15 ctr -n k8s.io containers ls -q "labels.\"io.kubernetes.container.name\"==\"$1\"") || return 1
-    [ -n "$rb_all" ] || return 0
+    all=$(timeout 15 ctr -n k8s.io containers ls -q "labels.\"io.kubernetes.container.name\"==\"$name\"") || return 1
+    [ -n "$all" ] || return 0
     rb_find_running_tasks || return 1
-    for rb_id in $rb_all; do
-        case $rb_tasks in *" $rb_id "*) rb_ids="$rb_ids $rb_id" ;; esac
+    for id in $all; do
+        case $rb_tasks in *" $id "*) rb_ids="$rb_ids $id" ;; esac
     done
 }
 
 # Sets rb_tasks to the IDs of the running tasks, with a space before and after each ID.
 rb_find_running_tasks() {
+    local list id status
     # ctr waits 10 s for a missing socket to appear. A distribution's own ctr may use another socket, so it still runs.
     set --
     [ -S "${CONTAINERD_ADDRESS:-/run/containerd/containerd.sock}" ] || set -- --connect-timeout 300ms
-    rb_list=$(timeout 15 ctr "$@" -n k8s.io tasks ls) || return 1
-    rb_tasks=$(printf '%s\n' "$rb_list" | while read -r rb_id _ rb_status; do
-        [ "$rb_status" != RUNNING ] || printf ' %s ' "$rb_id"
+    list=$(timeout 15 ctr "$@" -n k8s.io tasks ls) || return 1
+    rb_tasks=$(printf '%s\n' "$list" | while read -r id _ status; do
+        [ "$status" != RUNNING ] || printf ' %s ' "$id"
     done)
 }
 
 # Finds the running containers for several names. Sets rb_ids to all container IDs, and rb_running_names to the names
 # that have a running container.
 rb_find_all_containers() { # name...
-    rb_found=
+    local found='' pattern
     rb_running_names=
     rb_detect_runtime || rb_client=
     if [ "$rb_client" = crictl ]; then
         # Each query starts a process. If none of the containers is running, this single query is enough.
-        rb_pattern=$(IFS='|' && printf '^(%s)$' "$*")
-        rb_ids=$(rb_run_crictl ps --name "$rb_pattern" --state Running -q) || return 1
+        pattern=$(IFS='|' && printf '^(%s)$' "$*")
+        rb_ids=$(rb_run_crictl ps --name "$pattern" --state Running -q) || return 1
         [ -n "$rb_ids" ] || return 0
     fi
     for rb_name; do
         rb_find_containers "$rb_name" || return 1
         [ -n "$rb_ids" ] || continue
         rb_running_names="$rb_running_names $rb_name"
-        rb_found="$rb_found $rb_ids"
+        found="$found $rb_ids"
     done
-    rb_ids=$rb_found
+    rb_ids=$found
 }
 
 # Stops the kubelet so that it cannot restart anything, and then stops the containers whose manifests were moved aside.
 rb_stop_containers() { # kubelet grace name...
+    local grace="$2"
     rb_kubelet=$1
-    rb_grace=$2
     shift 2
     rb_detect_runtime || rb_refuse "neither crictl nor ctr is installed on this host"
     rb_find_all_containers "$@" || rb_refuse "the container runtime is not responding"
@@ -94,9 +98,9 @@ rb_stop_containers() { # kubelet grace name...
             ;;
     esac
     [ -n "$rb_running_names" ] || return 0
-    rb_report_progress_now "stopping the containers (grace period: $rb_grace s)"
+    rb_report_progress_now "stopping the containers (grace period: $grace s)"
     # Ignore errors here. The next query checks whether the containers have stopped.
-    (rb_stop_found_containers "$rb_grace" "$@") 4>/dev/null || :
+    (rb_stop_found_containers "$grace" "$@") 4>/dev/null || :
     rb_find_all_containers "$@" || rb_fail "the container runtime stopped responding"
     [ -n "$rb_running_names" ] || return 0
     if rb_must_stop; then rb_fail "$rb_stop_reason while container$rb_running_names was stopping"; fi
@@ -106,31 +110,31 @@ rb_stop_containers() { # kubelet grace name...
 # Stops the containers in rb_ids in parallel. Each container gets its own crictl process, because crictl stops multiple
 # containers one at a time.
 rb_stop_found_containers() { # grace name...
-    rb_grace=$1
+    local grace="$1" signal deadline id
     shift
     if [ "$rb_client" = crictl ]; then
         # shellcheck disable=SC2086,SC2016 # each ID is a separate word; the inner shell expands its own parameters
-        rb_run_with_timeout $((rb_grace + 20)) sh -c 'grace=$1; shift; pids=; code=0
+        rb_run_with_timeout $((grace + 20)) sh -c 'grace=$1; shift; pids=; code=0
             for id; do crictl --timeout 20s stop --timeout "$grace" "$id" & pids="$pids $!"; done
-            for pid in $pids; do wait "$pid" || code=$?; done; exit "$code"' sh "$rb_grace" $rb_ids
+            for pid in $pids; do wait "$pid" || code=$?; done; exit "$code"' sh "$grace" $rb_ids
         return 0
     fi
-    rb_signal=SIGTERM
+    signal=SIGTERM
     rb_read_uptime
     # Add 1 s because whole seconds are compared, so that the grace period is never cut short.
-    rb_deadline=$((rb_uptime + rb_grace + 1))
+    deadline=$((rb_uptime + grace + 1))
     rb_init_backoff
     while [ -n "$rb_ids" ]; do
-        for rb_id in $rb_ids; do
-            [ -z "$rb_signal" ] || timeout 10 ctr -n k8s.io tasks kill -s "$rb_signal" "$rb_id" || :
+        for id in $rb_ids; do
+            [ -z "$signal" ] || timeout 10 ctr -n k8s.io tasks kill -s "$signal" "$id" || :
         done
-        rb_signal=
+        signal=
         rb_backoff
         if rb_must_stop; then rb_fail "$rb_stop_reason while container$rb_running_names was stopping"; fi
         rb_read_uptime
-        if [ "$rb_uptime" -ge "$rb_deadline" ]; then
-            rb_signal=SIGKILL
-            rb_deadline=$((rb_uptime + 15))
+        if [ "$rb_uptime" -ge "$deadline" ]; then
+            signal=SIGKILL
+            deadline=$((rb_uptime + 15))
             [ -z "${rb_killed:-}" ] || rb_fail "container$rb_running_names is still running after SIGKILL"
             rb_killed=yes
         fi
@@ -141,15 +145,16 @@ rb_stop_found_containers() { # grace name...
 # Kills the etcd container if the member's metrics say that it has no leader. Errors are ignored, because
 # rb_stop_containers follows. The server's certificate is not verified, because the request carries no secret.
 rb_kill_leaderless_member() { # metrics-url curl-option...
+    local metrics id
     rb_find_containers etcd 2>/dev/null || rb_exit_already_done
     [ -n "$rb_ids" ] || rb_exit_already_done
-    rb_metrics=$(curl -q -fgks --noproxy '*' --max-time 2 "$@" </dev/null 2>/dev/null) || rb_exit_already_done
-    printf '%s\n' "$rb_metrics" | grep -qx 'etcd_server_has_leader 0' || rb_exit_already_done
-    for rb_id in $rb_ids; do
+    metrics=$(curl -q -fgks --noproxy '*' --max-time 2 "$@" </dev/null 2>/dev/null) || rb_exit_already_done
+    printf '%s\n' "$metrics" | grep -qx 'etcd_server_has_leader 0' || rb_exit_already_done
+    for id in $rb_ids; do
         if [ "$rb_client" = crictl ]; then
-            rb_run_crictl stop --timeout 0 "$rb_id" || :
+            rb_run_crictl stop --timeout 0 "$id" || :
         else
-            timeout 10 ctr -n k8s.io tasks kill -s SIGKILL "$rb_id" || :
+            timeout 10 ctr -n k8s.io tasks kill -s SIGKILL "$id" || :
         fi
     done
 }
@@ -184,34 +189,34 @@ rb_poll_containers() { # name timeout...
 # timeout, the kubelet is not going to stop it. In that case, the kubelet was started while no API server was
 # responding, and removes nothing until an API server responds.
 rb_terminate_containers() { # kubelet grace name timeout...
+    local grace="$2" waited
     rb_kubelet=$1
-    rb_grace=$2
     shift 2
     rb_detect_runtime || rb_refuse "neither crictl nor ctr is installed on this host"
     rb_read_uptime
     rb_stop_start=$rb_uptime
     rb_init_backoff
-    rb_waited=
+    waited=
     until rb_is_stop_wait_over "$@"; do
-        rb_waited=yes
+        waited=yes
         if rb_must_stop; then rb_fail "$rb_stop_reason; containers still running:${rb_running_names:- none}"; fi
         rb_report_progress "still running:$rb_running_names"
         rb_backoff
     done
     rb_await_systemd
     if [ -n "$rb_running_names" ]; then
-        rb_waited=yes
+        waited=yes
         rb_report_progress_now "the kubelet did not stop$rb_running_names; stopping $rb_kubelet and using the container runtime instead"
         rb_run_with_timeout 100 systemctl stop -- "$rb_kubelet"
         # The result is checked below. A failure to stop the containers must not leave the kubelet stopped.
         # shellcheck disable=SC2086 # each name is a separate word
-        (rb_find_all_containers $rb_running_names && { [ -z "$rb_running_names" ] || rb_stop_found_containers "$rb_grace" $rb_running_names; }) 4>/dev/null || :
+        (rb_find_all_containers $rb_running_names && { [ -z "$rb_running_names" ] || rb_stop_found_containers "$grace" $rb_running_names; }) 4>/dev/null || :
     fi
     rb_read_unit_state "$rb_kubelet" || :
     case $rb_state in
         active | activating | reloading) ;;
         *)
-            rb_waited=yes
+            waited=yes
             rb_run_with_timeout 30 systemctl start --no-block -- "$rb_kubelet"
             ;;
     esac
@@ -220,7 +225,7 @@ rb_terminate_containers() { # kubelet grace name timeout...
         if [ -n "$rb_running_names" ] && rb_must_stop; then rb_fail "$rb_stop_reason while container$rb_running_names was stopping"; fi
         [ -z "$rb_running_names" ] || rb_fail_still_running
     fi
-    [ -n "$rb_waited" ] || rb_exit_already_done
+    [ -n "$waited" ] || rb_exit_already_done
 }
 
 # Succeeds if the wait is over, because all containers have stopped or one has exceeded its timeout. While the runtime
@@ -238,7 +243,8 @@ rb_is_stop_wait_over() { # name timeout...
 
 # Only the controller knows the options that a command to resume the run needs.
 rb_fail_still_running() {
-    rb_name=${rb_running_names##* }
+    local name
+    name=${rb_running_names##* }
     rb_fail "container$rb_running_names is still running after $rb_kubelet was stopped and the runtime was asked to stop the container. On this" \
-        "host, run: $(rb_print_stop_commands "$rb_name"). Then resume run $rb_run_id on the controller"
+        "host, run: $(rb_print_stop_commands "$name"). Then resume run $rb_run_id on the controller"
 }

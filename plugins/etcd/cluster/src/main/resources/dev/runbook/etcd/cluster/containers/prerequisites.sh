@@ -1,34 +1,38 @@
 # Checks the prerequisites that components need in order to restart. Each function sets rb_problem to the problem, or to
 # an empty string if the prerequisite is met. These functions change nothing on the node.
+# Globals: rb_line rb_need_binary rb_need_files rb_need_fragment rb_need_pid rb_need_reload rb_need_state rb_need_user rb_output
+#   rb_problem
 
-rb_check_prerequisite() { # kind name user
+rb_check_prerequisite() {
+    local kind="$1" name="$2" user="$3"
     rb_problem=
-    case $1 in
-    image) rb_check_image "$2" ;;
-    unit) rb_check_unit "$2" "$3" ;;
-    loaded-unit) rb_check_unit_is_loaded "$2" ;;
-    *) if [ -e "$2" ]; then rb_check_existing_path "$1" "$2" "$3"; else rb_check_missing_path "$1" "$2"; fi ;;
+    case $kind in
+    image) rb_check_image "$name" ;;
+    unit) rb_check_unit "$name" "$user" ;;
+    loaded-unit) rb_check_unit_is_loaded "$name" ;;
+    *) if [ -e "$name" ]; then rb_check_existing_path "$kind" "$name" "$user"; else rb_check_missing_path "$kind" "$name"; fi ;;
     esac
 }
 
-rb_check_existing_path() { # kind path user
-    case $1 in
+rb_check_existing_path() {
+    local kind="$1" path="$2" user="$3"
+    case $kind in
     file)
-        if [ -d "$2" ]; then
+        if [ -d "$path" ]; then
             rb_problem="the path is a directory"
-        elif [ -f "$2" ] && [ ! -s "$2" ]; then
+        elif [ -f "$path" ] && [ ! -s "$path" ]; then
             rb_problem="the file is empty"
         fi
         ;;
-    regular-file | optional-file) [ -f "$2" ] || rb_problem="the path is not a regular file" ;;
-    directory | optional-directory) [ -d "$2" ] || rb_problem="the path is not a directory" ;;
-    socket) [ -S "$2" ] || rb_problem="the path is not a socket" ;;
-    character-device) [ -c "$2" ] || rb_problem="the path is not a character device" ;;
-    block-device) [ -b "$2" ] || rb_problem="the path is not a block device" ;;
-    executable) { [ -f "$2" ] && [ -x "$2" ]; } || rb_problem="the file is not executable" ;;
+    regular-file | optional-file) [ -f "$path" ] || rb_problem="the path is not a regular file" ;;
+    directory | optional-directory) [ -d "$path" ] || rb_problem="the path is not a directory" ;;
+    socket) [ -S "$path" ] || rb_problem="the path is not a socket" ;;
+    character-device) [ -c "$path" ] || rb_problem="the path is not a character device" ;;
+    block-device) [ -b "$path" ] || rb_problem="the path is not a block device" ;;
+    executable) { [ -f "$path" ] && [ -x "$path" ]; } || rb_problem="the file is not executable" ;;
     esac
-    if [ -z "$rb_problem" ] && [ -n "$3" ]; then
-        rb_can_read "$3" "$2" || rb_problem="user ${3%%:*} cannot read it"
+    if [ -z "$rb_problem" ] && [ -n "$user" ]; then
+        rb_can_read "$user" "$path" || rb_problem="user ${user%%:*} cannot read it"
     fi
 }
 
@@ -117,66 +121,67 @@ rb_print_group_id() { # name-or-number
 
 # Sets the rb_need_ variables to the properties of a unit. Fails if systemd does not answer.
 rb_read_unit_needs() { # unit
-    rb_output=$(timeout 10 systemctl show \
+    local output value
+    output=$(timeout 10 systemctl show \
         -p LoadState,NeedDaemonReload,FragmentPath,DropInPaths,EnvironmentFiles,ExecStart,MainPID,User \
         -- "$1" 2>/dev/null) || return 1
     rb_need_state=loaded rb_need_reload=no rb_need_fragment='' rb_need_files='' rb_need_binary='' rb_need_pid=0
     rb_need_user=''
     while IFS= read -r rb_line; do
-        rb_value=${rb_line#*=}
+        value=${rb_line#*=}
         case $rb_line in
-        LoadState=*) rb_need_state=$rb_value ;;
-        NeedDaemonReload=*) rb_need_reload=$rb_value ;;
-        FragmentPath=*) rb_need_fragment=$rb_value ;;
+        LoadState=*) rb_need_state=$value ;;
+        NeedDaemonReload=*) rb_need_reload=$value ;;
+        FragmentPath=*) rb_need_fragment=$value ;;
         DropInPaths=) ;;
-        DropInPaths=* | EnvironmentFiles=*) rb_need_files="$rb_need_files ${rb_value% (ignore_errors=*}" ;;
-        'ExecStart={ path='*) rb_value=${rb_value#*path=} && rb_need_binary=${rb_value%% ;*} ;;
-        MainPID=*) rb_need_pid=$rb_value ;;
-        User=*) rb_need_user=$rb_value ;;
+        DropInPaths=* | EnvironmentFiles=*) rb_need_files="$rb_need_files ${value% (ignore_errors=*}" ;;
+        'ExecStart={ path='*) value=${value#*path=} && rb_need_binary=${value%% ;*} ;;
+        MainPID=*) rb_need_pid=$value ;;
+        User=*) rb_need_user=$value ;;
         esac
     done <<EOF
-$rb_output
+$output
 EOF
 }
 
-rb_check_unit() { # unit flags
-    rb_read_unit_needs "$1" || return 0
+rb_check_unit() {
+    local unit="$1" flags="$2"
+    rb_read_unit_needs "$unit" || return 0
     if [ "$rb_need_state" != loaded ]; then
         rb_problem="its LoadState is $rb_need_state${rb_need_fragment:+ ($rb_need_fragment)}"
         return 0
     fi
     # A missing binary is a prerequisite of its own.
     [ -x "$rb_need_binary" ] || return 0
-    if [ -n "$rb_need_user" ] && ! rb_can_read "$rb_need_user:$1" "$rb_need_binary" -x; then
+    if [ -n "$rb_need_user" ] && ! rb_can_read "$rb_need_user:$unit" "$rb_need_binary" -x; then
         rb_problem="user $rb_need_user or one of the unit's groups does not exist, or the user cannot execute $rb_need_binary"
         return 0
     fi
     case $rb_need_pid:${rb_need_binary##*/} in
     0:*) ;;
     *:etcd) rb_check_binary 'etcd Version' '' ;;
-    *:kubelet | *:kube-apiserver | *:kube-controller-manager | *:kube-scheduler) rb_check_binary Kubernetes "$2" ;;
+    *:kubelet | *:kube-apiserver | *:kube-controller-manager | *:kube-scheduler) rb_check_binary Kubernetes "$flags" ;;
     esac
 }
 
 # Runs the binary of a unit with --version, unless the file is a wrapper or the running process has already proved the
 # file and the flags. A Kubernetes binary parses all its flags before it prints the version and exits.
 rb_check_binary() { # start-of-version flags
-    rb_list=
+    local start_of_version="$1" need_flags="$2" list=''
     # shellcheck disable=SC3013 # -ef is in dash, bash and busybox
     if [ "$rb_need_binary" -ef "/proc/$rb_need_pid/exe" ]; then
-        [ -z "$2" ] || rb_list=$(tr '\0' ' ' <"/proc/$rb_need_pid/cmdline") || return 0
+        [ -z "$need_flags" ] || list=$(tr '\0' ' ' <"/proc/$rb_need_pid/cmdline") || return 0
     elif head -c 2 -- "$rb_need_binary" | grep -q '#!'; then
         return 0
-    elif ! rb_prints_version "$1"; then
+    elif ! rb_prints_version "$start_of_version"; then
         rb_problem="$rb_need_binary was replaced by a file that does not report its version"
         return 0
     fi
-    rb_need_flags=$2
     set -- "$1"
     while IFS= read -r rb_line; do
-        case " $rb_list " in *" $rb_line "*) ;; *) [ -z "$rb_line" ] || set -- "$@" "$rb_line" ;; esac
+        case " $list " in *" $rb_line "*) ;; *) [ -z "$rb_line" ] || set -- "$@" "$rb_line" ;; esac
     done <<EOF
-$rb_need_flags
+$need_flags
 EOF
     if [ $# -gt 1 ] && ! rb_prints_version "$@"; then
         # The last line has the reason. Its time and process ID would make a plan look stale.
@@ -187,38 +192,40 @@ EOF
 
 # Sets rb_output to the output of the unit's binary. A timeout says nothing about the binary, and counts as success.
 rb_prints_version() { # start-of-version flag...
-    rb_need_version=$1 rb_need_status=0
+    local need_version="$1" need_status=0
     shift
     # --version comes last, because a later --version=v1.2.3 would start the service.
-    rb_output=$(timeout 20 "$rb_need_binary" "$@" --version </dev/null 2>&1) || rb_need_status=$?
-    case $rb_need_status:$rb_output in 0:*"$rb_need_version"* | 124:*) ;; *) return 1 ;; esac
+    rb_output=$(timeout 20 "$rb_need_binary" "$@" --version </dev/null 2>&1) || need_status=$?
+    case $need_status:$rb_output in 0:*"$need_version"* | 124:*) ;; *) return 1 ;; esac
 }
 
 # NeedDaemonReload misses a new file that overrides the unit of a package. It is also true for all units once any unit
 # was enabled without a reload (systemd 257), which the root slice reveals.
-rb_check_unit_is_loaded() { # unit
-    rb_read_unit_needs "$1" || return 0
-    rb_file=/etc/systemd/system/$1
+rb_check_unit_is_loaded() {
+    local unit="$1" file
+    rb_read_unit_needs "$unit" || return 0
+    file=/etc/systemd/system/$unit
     # shellcheck disable=SC3013 # -ef is in dash, bash and busybox
-    if [ -e "$rb_file" ] && ! [ "$rb_file" -ef "$rb_need_fragment" ]; then
-        rb_problem="systemd has not loaded $rb_file"
+    if [ -e "$file" ] && ! [ "$file" -ef "$rb_need_fragment" ]; then
+        rb_problem="systemd has not loaded $file"
     elif [ "$rb_need_reload" = yes ] &&
         [ "$(timeout 10 systemctl show -p NeedDaemonReload -- -.slice 2>/dev/null)" = NeedDaemonReload=no ]; then
         rb_problem="one of these files has changed without a daemon-reload: $rb_need_fragment"
-        for rb_file in "/etc/systemd/system/$1.d"/*.conf; do
-            [ ! -e "$rb_file" ] || rb_problem="$rb_problem, $rb_file"
+        for file in "/etc/systemd/system/$unit.d"/*.conf; do
+            [ ! -e "$file" ] || rb_problem="$rb_problem, $file"
         done
     fi
 }
 
 # Checks whether the container runtime has an image. An unresponsive runtime is a separate problem. Its images are
 # unknown, so the image is not reported as missing.
-rb_check_image() { # name
+rb_check_image() {
+    local name="$1" output list wanted image
     rb_detect_runtime || return 0
     if [ "$rb_client" = crictl ]; then
         # Use inspecti instead of listing the images by name, because containerd ignores the name and lists all images.
-        if rb_output=$(rb_run_crictl inspecti "$1" 2>&1); then return 0; fi
-        case $rb_output in
+        if output=$(rb_run_crictl inspecti "$name" 2>&1); then return 0; fi
+        case $output in
         *"no such image"*)
             rb_problem="the image is not present in the container runtime"
             return 0
@@ -226,18 +233,18 @@ rb_check_image() { # name
         esac
         rb_has_command ctr || return 0
     fi
-    rb_list=$(timeout 15 ctr -n k8s.io images ls -q 2>/dev/null) || return 0
+    list=$(timeout 15 ctr -n k8s.io images ls -q 2>/dev/null) || return 0
     # An image name that has both a tag and a digest is stored under the digest only.
-    rb_wanted=${1%@*}
-    case $1 in
+    wanted=${name%@*}
+    case $name in
     *@*)
-        case ${rb_wanted##*/} in *:*) rb_wanted=${rb_wanted%:*} ;; esac
-        rb_wanted=$rb_wanted@${1#*@}
+        case ${wanted##*/} in *:*) wanted=${wanted%:*} ;; esac
+        wanted=$wanted@${name#*@}
         ;;
     esac
-    for rb_image in $rb_list; do
-        case $rb_image in
-        "$1" | "$rb_wanted" | "docker.io/$1" | "docker.io/library/$1") return 0 ;;
+    for image in $list; do
+        case $image in
+        "$name" | "$wanted" | "docker.io/$name" | "docker.io/library/$name") return 0 ;;
         esac
     done
     rb_problem="the image is not present in the container runtime"

@@ -1,15 +1,16 @@
 # Finds traces of other etcd members on a host (PeerTraceQuery.java). A source that the host lacks prints nothing.
 
-rb_print_peer_traces() { # peer-port unit is-alone
-    timeout 5 ss -Htn state connected "( sport = :$1 or dport = :$1 )" 2>/dev/null |
-        while read -r _ _ _ rb_near rb_far _; do
-            printf 'own %s\n' "${rb_near%:*}"
-            if [ "${rb_near##*:}" = "$1" ]; then printf 'connected %s\n' "${rb_far%:*}"; fi
+rb_print_peer_traces() {
+    local peer_port="$1" unit="$2" is_alone="$3" near far
+    timeout 5 ss -Htn state connected "( sport = :$peer_port or dport = :$peer_port )" 2>/dev/null |
+        while read -r _ _ _ near far _; do
+            printf 'own %s\n' "${near%:*}"
+            if [ "${near##*:}" = "$peer_port" ]; then printf 'connected %s\n' "${far%:*}"; fi
         done | sort -u
-    [ "$3" = true ] || return 0
+    [ "$is_alone" = true ] || return 0
 
-    rb_print_recent_rejection "$2"
-    rb_print_member_log "$2" 10000 | grep -aoE "https?://[][A-Za-z0-9._:-]+:$1" | sort -u |
+    rb_print_recent_rejection "$unit"
+    rb_print_member_log "$unit" 10000 | grep -aoE "https?://[][A-Za-z0-9._:-]+:$peer_port" | sort -u |
         sed 's|^.*//\(.*\):.*|logged \1|'
     # kubeadm points admin.conf to the control plane endpoint, where the API server of another host may respond.
     [ -r /etc/kubernetes/admin.conf ] || return 0
@@ -21,11 +22,12 @@ rb_print_peer_traces() { # peer-port unit is-alone
 # A rejected peer retries several times per second, so an older message is about a peer that has stopped or joined.
 # The messages are those of etcd's rafthttp/http.go.
 rb_print_recent_rejection() { # unit
-    rb_since=$(($(date +%s) - 10))
-    rb_rejection='request cluster ID mismatch|failed to find (remote peer|member [0-9a-f]+) in cluster'
-    rb_entry=$(rb_print_member_log "$1" 200 | grep -aE "$rb_rejection" | sort | tail -n 1)
-    if [ -n "$rb_entry" ] && [ "$(date -d "${rb_entry%% *}" +%s)" -ge "$rb_since" ]; then
-        printf '%s\n' "$rb_entry" | grep -aoE "$rb_rejection" | sed 's/^/rejection /'
+    local since rejection entry
+    since=$(($(date +%s) - 10))
+    rejection='request cluster ID mismatch|failed to find (remote peer|member [0-9a-f]+) in cluster'
+    entry=$(rb_print_member_log "$1" 200 | grep -aE "$rejection" | sort | tail -n 1)
+    if [ -n "$entry" ] && [ "$(date -d "${entry%% *}" +%s)" -ge "$since" ]; then
+        printf '%s\n' "$entry" | grep -aoE "$rejection" | sed 's/^/rejection /'
     fi
 }
 

@@ -1,26 +1,27 @@
 # Reads and updates the ConfigMap kube-system/kubeadm-config through the node's own API server.
+# Globals: rb_config rb_error
 
 # Every kubeadm API server certificate has the name "kubernetes". Without --cache-dir, kubectl would write to ~/.kube.
 rb_run_kubectl() { # server verb argument...
-    rb_server=$1
-    rb_verb=$2
+    local server="$1" verb="$2"
     shift 2
-    timeout -k 5 15 kubectl --kubeconfig=/etc/kubernetes/admin.conf --server="$rb_server" --tls-server-name=kubernetes \
-        --cache-dir=/dev/null --request-timeout=10s --namespace=kube-system "$rb_verb" configmap kubeadm-config "$@" 3<&- 4>&- 9>&-
+    timeout -k 5 15 kubectl --kubeconfig=/etc/kubernetes/admin.conf --server="$server" --tls-server-name=kubernetes \
+        --cache-dir=/dev/null --request-timeout=10s --namespace=kube-system "$verb" configmap kubeadm-config "$@" 3<&- 4>&- 9>&-
 }
 
 # Sets rb_config, which is empty if the ConfigMap does not exist. On failure, sets rb_error.
-rb_read_kubeadm_config() { # server
+rb_read_kubeadm_config() {
+    local server="$1" out
     # The dot preserves trailing newlines. The marker separates the value from kubectl's warnings and errors.
-    if rb_out=$(rb_run_kubectl "$1" get --ignore-not-found '--output=jsonpath=VALUE:{.data.ClusterConfiguration}' 2>&1 && echo .); then
+    if out=$(rb_run_kubectl "$server" get --ignore-not-found '--output=jsonpath=VALUE:{.data.ClusterConfiguration}' 2>&1 && echo .); then
         rb_config=
-        case $rb_out in *VALUE:*)
-            rb_config=${rb_out#*VALUE:}
+        case $out in *VALUE:*)
+            rb_config=${out#*VALUE:}
             rb_config=${rb_config%.}
             ;;
         esac
     else
-        rb_error="\`kubectl get\` exited with status $?: $(printf '%s\n' "$rb_out" | tail -n 1)"
+        rb_error="\`kubectl get\` exited with status $?: $(printf '%s\n' "$out" | tail -n 1)"
         return 1
     fi
 }
@@ -34,26 +35,27 @@ rb_print_kubeadm_config() { # server
 }
 
 # The patch tests the old value, so a concurrent edit is never overwritten.
-rb_replace_kubeadm_config() { # server before after patch
+rb_replace_kubeadm_config() {
+    local server="$1" before="$2" after="$3" patch="$4" deadline patched out
     rb_read_uptime
-    rb_deadline=$((rb_uptime + 60))
-    rb_patched=
+    deadline=$((rb_uptime + 60))
+    patched=
     while :; do
-        if rb_read_kubeadm_config "$1"; then
-            if [ "$rb_config" = "$3" ]; then
-                [ -n "$rb_patched" ] || rb_exit_already_done
+        if rb_read_kubeadm_config "$server"; then
+            if [ "$rb_config" = "$after" ]; then
+                [ -n "$patched" ] || rb_exit_already_done
                 return 0
             fi
-            [ "$rb_config" = "$2" ] || rb_refuse "the ConfigMap kube-system/kubeadm-config was edited after the plan was created"
-            rb_patched=yes
-            rb_out=$(printf '%s' "$4" | rb_run_kubectl "$1" patch --type=json --patch-file=/dev/stdin 2>&1) && return 0
-            rb_error="\`kubectl patch\` exited with status $?: $rb_out"
+            [ "$rb_config" = "$before" ] || rb_refuse "the ConfigMap kube-system/kubeadm-config was edited after the plan was created"
+            patched=yes
+            out=$(printf '%s' "$patch" | rb_run_kubectl "$server" patch --type=json --patch-file=/dev/stdin 2>&1) && return 0
+            rb_error="\`kubectl patch\` exited with status $?: $out"
         fi
         rb_read_uptime
-        if rb_must_stop || [ "$rb_uptime" -ge "$rb_deadline" ]; then break; fi
+        if rb_must_stop || [ "$rb_uptime" -ge "$deadline" ]; then break; fi
         rb_report_progress "$rb_error"
         sleep 1
     done
-    [ -n "$rb_patched" ] || rb_refuse "$rb_error"
+    [ -n "$patched" ] || rb_refuse "$rb_error"
     rb_fail "$rb_error"
 }

@@ -1,5 +1,6 @@
 # Runs etcdctl and etcdutl: once for a long operation (rb_run_tool), or repeatedly until a change to the cluster has
 # succeeded (rb_begin_change).
+# Globals: rb_code rb_container rb_deadline rb_limit rb_out rb_tried
 
 # Unsets the ETCDCTL_* variables, which are meant for interactive users. etcdctl rejects a flag if the corresponding
 # variable is also set, and some variables change its output.
@@ -14,9 +15,10 @@ rb_reset_etcdctl_environment() {
 
 # Removes a container that runbook started and that a killed client may have left behind.
 rb_remove_container() { # id
+    local client
     [ -n "$1" ] || return 0
-    for rb_client in podman docker; do
-        ! rb_has_command "$rb_client" || timeout 10 "$rb_client" rm -f "$1" >/dev/null 2>&1 || :
+    for client in podman docker; do
+        ! rb_has_command "$client" || timeout 10 "$client" rm -f "$1" >/dev/null 2>&1 || :
     done
     rb_has_command ctr || return 0
     timeout 10 ctr -n k8s.io tasks rm -f "$1" >/dev/null 2>&1 || :
@@ -32,17 +34,17 @@ rb_can_resume_tool() {
 }
 
 rb_run_tool() { # container seconds command...
-    rb_container=$1
+    local container_id="$1"
     rb_limit=$2
     shift 2
     if ! rb_can_resume_tool; then
         rb_clear_status
-        rb_remove_container "$rb_container"
+        rb_remove_container "$container_id"
     fi
     rb_reset_etcdctl_environment
     rb_run_detached "$rb_limit" '' "$@"
     if [ "$rb_code" != 0 ]; then
-        rb_remove_container "$rb_container"
+        rb_remove_container "$container_id"
         # Remove the partial file, because a running member may use the same disk.
         rm -f -- ${rb_partial:+"$rb_partial"}
     fi
@@ -78,18 +80,19 @@ rb_end_change() {
 # Pauses before a retry, or fails if the error is permanent or the timeout has expired. etcd rejects a change while a
 # voting member is unavailable, a learner is lagging, or there is no leader. All of these conditions can be temporary.
 rb_retry_change() {
-    rb_output=${rb_out##*
+    local output
+    output=${rb_out##*
 }
-    rb_output=${rb_output#Error: }
+    output=${output#Error: }
     case $rb_code:$rb_out in
-        125:* | 126:* | 127:*) rb_fail "etcdctl could not be executed: $rb_output" ;;
-        *"too many learner"* | *"permission denied"* | *"user name is empty"* | *"unknown command"*) rb_fail "$rb_output" ;;
-        124:* | 137:*) rb_output="etcdctl timed out after 20 s" ;;
-        *"in sync with leader"*) rb_output="the learner has not caught up with the leader yet" ;;
+        125:* | 126:* | 127:*) rb_fail "etcdctl could not be executed: $output" ;;
+        *"too many learner"* | *"permission denied"* | *"user name is empty"* | *"unknown command"*) rb_fail "$output" ;;
+        124:* | 137:*) output="etcdctl timed out after 20 s" ;;
+        *"in sync with leader"*) output="the learner has not caught up with the leader yet" ;;
     esac
-    if rb_must_stop; then rb_fail "$rb_stop_reason; last status: $rb_output"; fi
+    if rb_must_stop; then rb_fail "$rb_stop_reason; last status: $output"; fi
     rb_read_uptime
-    [ "$rb_uptime" -lt "$rb_deadline" ] || rb_fail "$rb_output"
-    rb_report_progress "$rb_output"
+    [ "$rb_uptime" -lt "$rb_deadline" ] || rb_fail "$output"
+    rb_report_progress "$output"
     rb_backoff
 }

@@ -1,44 +1,41 @@
 # Restores snapshots. A partial result never has the final file name.
+# Globals: rb_mode rb_removed rb_tree
 
 rb_restore_data() { # snapshot data-dir wal-dir token mode owner container seconds command...
-    rb_snapshot=$1
-    rb_data=$2
-    rb_wal=$3
-    rb_token=$4
+    local snapshot="$1" data_path="$2" wal="$3" token="$4" owner="$6" restored_token inodes files
     rb_mode=$5
-    rb_owner=$6
     shift 6
     rb_read_uptime
-    rb_restored_token=
-    [ -z "$rb_wal" ] || rb_require_private_parent "$rb_wal"
-    rb_require_private_parent "$rb_data"
-    if [ -f "$rb_data.restored" ]; then read -r rb_restored_token <"$rb_data.restored"; fi
-    if rb_exists "$rb_data"; then
-        if [ "$rb_restored_token" = "$rb_token" ]; then rb_exit_already_done; fi
-        rb_refuse "$rb_data already exists and was not created by this run"
+    restored_token=
+    [ -z "$wal" ] || rb_require_private_parent "$wal"
+    rb_require_private_parent "$data_path"
+    if [ -f "$data_path.restored" ]; then read -r restored_token <"$data_path.restored"; fi
+    if rb_exists "$data_path"; then
+        if [ "$restored_token" = "$token" ]; then rb_exit_already_done; fi
+        rb_refuse "$data_path already exists and was not created by this run"
     fi
-    if [ "$rb_restored_token" != "$rb_token" ] || ! rb_exists "$rb_data.part"; then
-        [ -f "$rb_snapshot" ] || rb_refuse "$rb_snapshot does not exist"
-        if [ -n "$rb_wal" ] && rb_exists "$rb_wal"; then
+    if [ "$restored_token" != "$token" ] || ! rb_exists "$data_path.part"; then
+        [ -f "$snapshot" ] || rb_refuse "$snapshot does not exist"
+        if [ -n "$wal" ] && rb_exists "$wal"; then
             # A WAL directory next to a partial result belongs to the same interrupted attempt. Any other WAL directory
             # may still be needed.
-            rb_exists "$rb_data.part" || rb_refuse "$rb_wal already exists"
-            rb_can_resume_tool || rb_move_aside "$rb_wal"
+            rb_exists "$data_path.part" || rb_refuse "$wal already exists"
+            rb_can_resume_tool || rb_move_aside "$wal"
         fi
-        rb_can_resume_tool || rb_move_aside "$rb_data.part"
+        rb_can_resume_tool || rb_move_aside "$data_path.part"
         rb_run_tool "$@"
         rb_mark_changed
-        rb_inodes='' rb_files=''
-        for rb_tree in "$rb_data.part" ${rb_wal:+"$rb_wal"}; do
+        inodes='' files=''
+        for rb_tree in "$data_path.part" ${wal:+"$wal"}; do
             rb_require_private_parent "$rb_tree"
-            chown -R -h -- "$rb_owner" "$rb_leaf"
+            chown -R -h -- "$owner" "$rb_leaf"
             chmod -- "$rb_mode" "$rb_leaf"
             command sync -f "$rb_leaf"
-            rb_inodes="$rb_inodes $(rb_print_data_inode "$rb_leaf")"
-            rb_files=$(printf '%s\n' "$rb_files" && rb_describe_files "$rb_leaf")
+            inodes="$inodes $(rb_print_data_inode "$rb_leaf")"
+            files=$(printf '%s\n' "$files" && rb_describe_files "$rb_leaf")
         done
-        rb_require_private_parent "$rb_data"
-        printf '%s\n' "$rb_token" "$rb_inodes" "$rb_files" >"$rb_leaf.restored"
+        rb_require_private_parent "$data_path"
+        printf '%s\n' "$token" "$inodes" "$files" >"$rb_leaf.restored"
         sync "$rb_leaf.restored"
     fi
     rb_rename "$rb_leaf.part" "$rb_leaf"
@@ -73,11 +70,11 @@ rb_is_unused_restore() { # directory marker
 
 # Prints the directory in which a member has run on the restored data.
 rb_find_used_restored_data() { # marker data-dir...
-    rb_marker=$1
+    local marker="$1"
     shift
     for rb_tree; do
-        if rb_is_restored_data "$rb_tree" "$rb_marker" && [ -d "$rb_tree/member" ] &&
-            rb_has_written_file "$rb_tree/member" "$rb_marker"; then printf '%s\n' "$rb_tree"; fi
+        if rb_is_restored_data "$rb_tree" "$marker" && [ -d "$rb_tree/member" ] &&
+            rb_has_written_file "$rb_tree/member" "$marker"; then printf '%s\n' "$rb_tree"; fi
     done
 }
 
@@ -92,8 +89,9 @@ rb_find_retained_data() { # data-dir
 # Undoes a complete or partial restore. A directory is removed only if it is as the restore wrote it. Anything else is
 # retained, because clients may have written to it.
 rb_remove_restored() { # data-dir [wal-dir]
+    local data_dir="$1" files item
     # Data in a temporary directory is removed together with that directory, after the temporary members have stopped.
-    case $1 in */"runbook-scratch-$rb_run_id"/*) rb_exit_already_done ;; esac
+    case $data_dir in */"runbook-scratch-$rb_run_id"/*) rb_exit_already_done ;; esac
     rb_read_uptime
     rb_removed=
     for rb_tree; do
@@ -101,27 +99,27 @@ rb_remove_restored() { # data-dir [wal-dir]
         { rb_enter_work_parent "$rb_tree" && [ -d "$rb_leaf" ]; } || continue
         # A WAL directory has its final name from the start, so a WAL directory next to a partial result belongs to the
         # same attempt.
-        [ -f "$1.restored" ] || { [ "$rb_tree" != "$1" ] && rb_exists "$1.part"; } || continue
-        rb_files=$rb_tree
-        [ "$rb_tree" != "$1" ] || rb_files=$rb_tree/member
-        rb_require_unused_data rb_fail "$rb_files"
-        if [ ! -f "$1.restored" ] || (rb_is_empty "$rb_leaf") || rb_is_unused_restore "$rb_tree" "$1.restored"; then
+        [ -f "$data_dir.restored" ] || { [ "$rb_tree" != "$data_dir" ] && rb_exists "$data_dir.part"; } || continue
+        files=$rb_tree
+        [ "$rb_tree" != "$data_dir" ] || files=$rb_tree/member
+        rb_require_unused_data rb_fail "$files"
+        if [ ! -f "$data_dir.restored" ] || (rb_is_empty "$rb_leaf") || rb_is_unused_restore "$rb_tree" "$data_dir.restored"; then
             rb_rename "$rb_leaf" "$rb_leaf.part.$rb_number.$rb_uptime"
             continue
         fi
-        rb_item="Somebody has replaced the restored data, and clients may have written to the replacement"
-        if rb_is_restored_data "$rb_tree" "$1.restored"; then
-            rb_item="A member has run on the restored data, and may have accepted writes"
+        item="Somebody has replaced the restored data, and clients may have written to the replacement"
+        if rb_is_restored_data "$rb_tree" "$data_dir.restored"; then
+            item="A member has run on the restored data, and may have accepted writes"
         fi
         rb_prepare_retention "$rb_tree"
         rb_rename "$rb_leaf" "${rb_location##*/}"
         sync .
-        rb_note "$rb_item. That data is retained in $rb_location"
+        rb_note "$item. That data is retained in $rb_location"
         rb_removed=yes
     done
     for rb_tree; do
         if rb_enter_work_parent "$rb_tree"; then rb_remove_partial_files "$rb_leaf"; fi
     done
-    if rb_enter_work_parent "$1"; then rm -f -- "$rb_leaf.restored"; fi
+    if rb_enter_work_parent "$data_dir"; then rm -f -- "$rb_leaf.restored"; fi
     [ -n "$rb_removed" ] || rb_exit_already_done
 }

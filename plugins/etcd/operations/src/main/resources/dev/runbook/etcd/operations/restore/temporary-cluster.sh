@@ -1,6 +1,7 @@
 # Runs a temporary cluster in a temporary directory that belongs to this run and that the run deletes. The cluster's
 # processes are identified by the directory in their arguments, so they are found regardless of who started them or what
 # was recorded about them. The members listen only on Unix sockets in the directory, so its mode keeps other users out.
+# Globals: rb_log_line rb_name rb_pid rb_pids rb_temporary_directory
 
 # Refuses any temporary directory whose name does not contain this run's ID.
 rb_require_temporary_directory() { # directory
@@ -10,9 +11,9 @@ rb_require_temporary_directory() { # directory
 
 # Succeeds only if this run created the temporary directory.
 rb_owns_temporary_directory() { # directory
-    rb_recorded_directory=
-    if [ -f "$rb_run/scratch" ]; then read -r rb_recorded_directory <"$rb_run/scratch"; fi
-    [ "$rb_recorded_directory" = "$1" ] && [ -d "$1" ] && rb_is_private "$1"
+    local recorded_directory=''
+    if [ -f "$rb_run/scratch" ]; then read -r recorded_directory <"$rb_run/scratch"; fi
+    [ "$recorded_directory" = "$1" ] && [ -d "$1" ] && rb_is_private "$1"
 }
 
 rb_require_free_resources() { # directory disk-bytes memory-bytes advice
@@ -27,16 +28,16 @@ rb_require_free_resources() { # directory disk-bytes memory-bytes advice
 }
 
 rb_create_temporary_directory() { # directory disk-bytes memory-bytes
-    rb_require_temporary_directory "$1"
-    rb_temporary_directory=$1
+    local temporary_directory="$1" disk_bytes="$2" memory_bytes="$3"
+    rb_require_temporary_directory "$temporary_directory"
     # Never report "already" for a directory that this run created, because this run must also delete the directory.
-    if rb_owns_temporary_directory "$rb_temporary_directory"; then return 0; fi
-    if rb_exists "$rb_temporary_directory"; then rb_refuse "$rb_temporary_directory already exists and was not created by run $rb_run_id"; fi
-    rb_require_parent "$rb_temporary_directory"
+    if rb_owns_temporary_directory "$temporary_directory"; then return 0; fi
+    if rb_exists "$temporary_directory"; then rb_refuse "$temporary_directory already exists and was not created by run $rb_run_id"; fi
+    rb_require_parent "$temporary_directory"
     # Root runs programs from this directory.
     ! rb_is_replaceable "$rb_path" || rb_refuse "another user can replace a directory in $rb_parent. Specify a directory of root"
-    rb_require_free_resources "$rb_parent" "$2" "$3" "; a restore drill with fewer members needs less"
-    printf '%s\n' "$rb_temporary_directory" >"$rb_run/scratch"
+    rb_require_free_resources "$rb_parent" "$disk_bytes" "$memory_bytes" "; a restore drill with fewer members needs less"
+    printf '%s\n' "$temporary_directory" >"$rb_run/scratch"
     sync "$rb_run/scratch"
     mkdir -m 0700 -- "$rb_leaf"
     sync .
@@ -52,57 +53,62 @@ rb_find_temporary_processes() { # data-directory
 
 # Copies a member's database. Every transaction changes a meta page, and etcd commits some each time that it starts. The
 # copy is therefore repeated until the source still has the copied meta pages.
-rb_copy_checked() { # member-directory target meta-bytes seconds
+rb_copy_checked() {
+    local member_directory="$1" target="$2" meta_bytes="$3" seconds="$4"
     for _ in 1 2 3 4 5; do
-        rb_run_with_timeout "$4" cp --reflink=auto -- "$1/member/snap/db" "$2"
-        [ "$(head -c "$3" -- "$2" | sha256sum)" != "$(head -c "$3" -- "$1/member/snap/db" | sha256sum)" ] || return 0
+        rb_run_with_timeout "$seconds" cp --reflink=auto -- "$member_directory/member/snap/db" "$target"
+        [ "$(head -c "$meta_bytes" -- "$target" | sha256sum)" != "$(head -c "$meta_bytes" -- "$member_directory/member/snap/db" | sha256sum)" ] || return 0
     done
-    rb_fail "the database in $1 changed during each of 5 attempts to copy it; stop etcd on this host, and create a new plan"
+    rb_fail "the database in $member_directory changed during each of 5 attempts to copy it; stop etcd on this host, and create a new plan"
 }
 
 # Copies a member's data. The copied WAL is truncated at the end position that the plan read, and a record is appended
 # that marks all entries as committed.
-rb_copy_member() { # directory name member-directory meta-bytes seconds wal-directory segment end record
-    rb_require_temporary_directory "$1"
-    rb_owns_temporary_directory "$1" || rb_refuse "$1 does not exist or was not created by this run"
-    if rb_exists "$1/$2"; then rb_exit_already_done; fi
-    rb_copy=$1/$2.part/member
-    mkdir -p -- "$rb_copy/snap" "$rb_copy/wal"
-    rb_copy_checked "$3" "$rb_copy/snap/db" "$4" "$5"
-    for rb_file in "$3"/member/snap/*.snap "$3"/member/snap/*.snap.db "$6"/*.wal; do
-        case $rb_file in
-            *.wal) rb_target=$rb_copy/wal ;;
-            *) rb_target=$rb_copy/snap ;;
+rb_copy_member() {
+    local directory="$1" name="$2" member_directory="$3" meta_bytes="$4" seconds="$5" wal_directory="$6" segment="$7" end="$8"
+    local record="$9" copy file target
+    rb_require_temporary_directory "$directory"
+    rb_owns_temporary_directory "$directory" || rb_refuse "$directory does not exist or was not created by this run"
+    if rb_exists "$directory/$name"; then rb_exit_already_done; fi
+    copy=$directory/$name.part/member
+    mkdir -p -- "$copy/snap" "$copy/wal"
+    rb_copy_checked "$member_directory" "$copy/snap/db" "$meta_bytes" "$seconds"
+    for file in "$member_directory"/member/snap/*.snap "$member_directory"/member/snap/*.snap.db "$wal_directory"/*.wal; do
+        case $file in
+            *.wal) target=$copy/wal ;;
+            *) target=$copy/snap ;;
         esac
-        [ ! -e "$rb_file" ] || rb_run_with_timeout "$5" cp --reflink=auto -- "$rb_file" "$rb_target/"
-        [ "${rb_file##*/}" != "$7" ] || break
+        [ ! -e "$file" ] || rb_run_with_timeout "$seconds" cp --reflink=auto -- "$file" "$target/"
+        [ "${file##*/}" != "$segment" ] || break
     done
-    [ -e "$rb_copy/wal/$7" ] || rb_fail "$6/$7 was removed after the plan was created; create a new plan"
-    truncate -s "$8" -- "$rb_copy/wal/$7"
-    printf %b "$9" >>"$rb_copy/wal/$7"
-    mv -- "$1/$2.part" "$1/$2"
+    [ -e "$copy/wal/$segment" ] || rb_fail "$wal_directory/$segment was removed after the plan was created; create a new plan"
+    truncate -s "$end" -- "$copy/wal/$segment"
+    printf %b "$record" >>"$copy/wal/$segment"
+    mv -- "$directory/$name.part" "$directory/$name"
 }
 
 # Creates a snapshot from a member's database. A snapshot is the database followed by its 32-byte SHA-256.
-rb_copy_database() { # directory path member-directory meta-bytes seconds
-    rb_require_temporary_directory "$1"
-    rb_owns_temporary_directory "$1" || rb_refuse "$1 does not exist or was not created by this run"
-    if rb_exists "$2"; then rb_exit_already_done; fi
-    rb_copy_checked "$3" "$2.part" "$4" "$5"
-    rb_complete_snapshot "$2"
+rb_copy_database() {
+    local directory="$1" path="$2" member_directory="$3" meta_bytes="$4" seconds="$5"
+    rb_require_temporary_directory "$directory"
+    rb_owns_temporary_directory "$directory" || rb_refuse "$directory does not exist or was not created by this run"
+    if rb_exists "$path"; then rb_exit_already_done; fi
+    rb_copy_checked "$member_directory" "$path.part" "$meta_bytes" "$seconds"
+    rb_complete_snapshot "$path"
 }
 
 # Appends the SHA-256 to the database in PATH.part, and renames the file to PATH.
 rb_complete_snapshot() { # path
+    local remaining rest
     # A database consists of whole pages. Anything after them is the checksum from an interrupted attempt.
     truncate -s /512 -- "$1.part"
     rb_compute_large_sha256 "$1.part"
-    rb_remaining=$rb_sum
-    while [ -n "$rb_remaining" ]; do
-        rb_rest=${rb_remaining#??}
+    remaining=$rb_sum
+    while [ -n "$remaining" ]; do
+        rest=${remaining#??}
         # shellcheck disable=SC2059 # the format string encodes the byte
-        printf "\\$(printf %03o "0x${rb_remaining%"$rb_rest"}")" >>"$1.part"
-        rb_remaining=$rb_rest
+        printf "\\$(printf %03o "0x${remaining%"$rest"}")" >>"$1.part"
+        remaining=$rest
     done
     mv -- "$1.part" "$1"
 }
@@ -138,9 +144,10 @@ rb_replace_temporary_log() { # directory name path segment
 
 # Clears the byte that enables authentication in the run's own copy of a snapshot.
 rb_disable_temporary_authentication() { # directory path offset
+    local output
     rb_require_temporary_directory "$1"
     rb_owns_temporary_directory "$1" || rb_refuse "$1 does not exist or was not created by this run"
-    rb_output=$(dd if=/dev/zero of="$2" bs=1 count=1 seek="$3" conv=notrunc 2>&1) || rb_fail "$rb_output"
+    output=$(dd if=/dev/zero of="$2" bs=1 count=1 seek="$3" conv=notrunc 2>&1) || rb_fail "$output"
 }
 
 # Runs a command in a transient unit, which has its own resource limits and disappears when its process exits.
@@ -157,37 +164,33 @@ rb_start_temporary_unit() { # directory name memory-bytes seconds command...
 # Starts a member in a network namespace of its own. The isolation is "container" if the command creates the namespace.
 # It is "preferred" if the member knows no real peer, so that it may also run where namespaces are not permitted.
 rb_start_temporary_member() { # directory name memory-bytes seconds isolation etcdctl command...
-    rb_require_temporary_directory "$1"
-    rb_owns_temporary_directory "$1" || rb_refuse "$1 does not exist or was not created by this run"
-    rb_temporary_directory=$1
+    local temporary_directory="$1" memory="$3" limit="$4" isolation="$5" etcdctl="$6" output
+    rb_require_temporary_directory "$temporary_directory"
+    rb_owns_temporary_directory "$temporary_directory" || rb_refuse "$temporary_directory does not exist or was not created by this run"
     rb_name=$2
-    rb_memory=$3
-    rb_limit=$4
-    rb_isolation=$5
-    rb_etcdctl=$6
     shift 6
-    [ -d "$rb_temporary_directory/$rb_name" ] || rb_refuse "$rb_temporary_directory/$rb_name does not exist"
-    rb_find_temporary_processes "$rb_temporary_directory/$rb_name"
+    [ -d "$temporary_directory/$rb_name" ] || rb_refuse "$temporary_directory/$rb_name does not exist"
+    rb_find_temporary_processes "$temporary_directory/$rb_name"
     if [ -n "$rb_pids" ]; then rb_exit_already_done; fi
     # Record whether a container is started. If not, the cleanup does not query the runtime, because a runtime that is
     # installed but not running is slow to fail.
-    case "$1 $rb_etcdctl" in "ctr "* | *" k8s.io "*) : >"$rb_temporary_directory/containers" ;; esac
-    [ -z "$rb_etcdctl" ] || printf 'exec %s "$@"\n' "$rb_etcdctl" >"$rb_temporary_directory/etcdctl"
-    if [ "$rb_isolation" != container ]; then
-        if rb_output=$(unshare --net true 2>&1); then
+    case "$1 $etcdctl" in "ctr "* | *" k8s.io "*) : >"$temporary_directory/containers" ;; esac
+    [ -z "$etcdctl" ] || printf 'exec %s "$@"\n' "$etcdctl" >"$temporary_directory/etcdctl"
+    if [ "$isolation" != container ]; then
+        if output=$(unshare --net true 2>&1); then
             set -- unshare --net "$@"
         elif unshare --map-root-user --net true 2>/dev/null; then
             set -- unshare --map-root-user --net "$@"
-        elif [ "$rb_isolation" = required ]; then
-            rb_refuse "temporary member $rb_name was not started, because it could reach the real members: $rb_output"
+        elif [ "$isolation" = required ]; then
+            rb_refuse "temporary member $rb_name was not started, because it could reach the real members: $output"
         fi
     fi
     # If systemd is missing or too old for one of the properties, only the process's own nice value limits its resource use.
-    if ! rb_start_temporary_unit "$rb_temporary_directory" "$rb_name" "$rb_memory" "$rb_limit" "$@"; then
+    if ! rb_start_temporary_unit "$temporary_directory" "$rb_name" "$memory" "$limit" "$@"; then
         (
             trap '' HUP PIPE
-            cd -- "$rb_temporary_directory" || exit
-            setsid timeout -k 5 "$rb_limit" "$@" </dev/null >>"$rb_temporary_directory/$rb_name.log" 2>&1 3<&- 4>&- 9>&- &
+            cd -- "$temporary_directory" || exit
+            setsid timeout -k 5 "$limit" "$@" </dev/null >>"$temporary_directory/$rb_name.log" 2>&1 3<&- 4>&- 9>&- &
         )
     fi
 }
@@ -206,106 +209,109 @@ rb_is_temporary_member_ready() { # name
 }
 
 rb_await_temporary_members() { # directory seconds name...
+    local seconds="$2" deadline previously_exited remaining exited
     rb_temporary_directory=$1
     rb_read_uptime
-    rb_deadline=$((rb_uptime + $2 + 1))
+    deadline=$((rb_uptime + seconds + 1))
     shift 2
     rb_init_backoff
-    rb_previously_exited=
+    previously_exited=
     while :; do
-        rb_remaining=
-        rb_exited=
+        remaining=
+        exited=
         for rb_name; do
             if rb_is_temporary_member_ready "$rb_name"; then
                 touch -- "$rb_temporary_directory/$rb_name.ready" 2>/dev/null || :
                 continue
             fi
-            rb_remaining="$rb_remaining $rb_name"
+            remaining="$remaining $rb_name"
             rb_find_temporary_processes "$rb_temporary_directory/$rb_name"
             # With its low CPU weight, the process of a unit can take seconds to get its arguments on a busy host.
             [ -n "$rb_pids" ] || systemctl is-active --quiet -- "${rb_temporary_directory##*/}-$rb_name" 2>/dev/null ||
-                rb_exited=$rb_name
+                exited=$rb_name
         done
-        [ -n "$rb_remaining" ] || return 0
+        [ -n "$remaining" ] || return 0
         # Fail only if the process is missing twice in a row, because a process that is just starting does not have its
         # arguments yet.
-        if [ -n "$rb_exited" ] && [ "$rb_exited" = "$rb_previously_exited" ]; then
-            rb_read_exit_reason "$rb_exited"
-            rb_fail "temporary member $rb_exited exited because etcd cannot start with its data. Log: $rb_log_line"
+        if [ -n "$exited" ] && [ "$exited" = "$previously_exited" ]; then
+            rb_read_exit_reason "$exited"
+            rb_fail "temporary member $exited exited because etcd cannot start with its data. Log: $rb_log_line"
         fi
-        rb_previously_exited=$rb_exited
-        if rb_must_stop; then rb_fail "$rb_stop_reason; members not ready yet:$rb_remaining"; fi
+        previously_exited=$exited
+        if rb_must_stop; then rb_fail "$rb_stop_reason; members not ready yet:$remaining"; fi
         rb_read_uptime
         # A timeout is not an error here. The verification queries the members directly and reports any problem.
-        [ "$rb_uptime" -lt "$rb_deadline" ] || return 0
-        rb_report_progress "members not ready yet:$rb_remaining"
+        [ "$rb_uptime" -lt "$deadline" ] || return 0
+        rb_report_progress "members not ready yet:$remaining"
         rb_backoff
     done
 }
 
 # Shuts a member down, which commits everything that it has applied, and turns its database into a snapshot.
-rb_save_temporary_member() { # directory name path seconds
-    rb_require_temporary_directory "$1"
-    rb_owns_temporary_directory "$1" || rb_refuse "$1 does not exist or was not created by this run"
-    if rb_exists "$3"; then rb_exit_already_done; fi
-    rb_temporary_directory=$1
-    if ! rb_is_temporary_member_ready "$2"; then
-        rb_read_exit_reason "$2"
-        rb_fail "temporary member $2 did not finish replaying its log in time. Log: $rb_log_line"
+rb_save_temporary_member() {
+    local directory="$1" name="$2" path="$3" seconds="$4" deadline
+    rb_require_temporary_directory "$directory"
+    rb_owns_temporary_directory "$directory" || rb_refuse "$directory does not exist or was not created by this run"
+    if rb_exists "$path"; then rb_exit_already_done; fi
+    rb_temporary_directory=$directory
+    if ! rb_is_temporary_member_ready "$name"; then
+        rb_read_exit_reason "$name"
+        rb_fail "temporary member $name did not finish replaying its log in time. Log: $rb_log_line"
     fi
     # etcd installs its signal handler just after it has reported that it is ready.
-    [ -n "$(find "$1/$2.ready" ! -newermt '1 second ago' 2>/dev/null)" ] || sleep 1
-    rb_find_temporary_processes "$1/$2"
+    [ -n "$(find "$directory/$name.ready" ! -newermt '1 second ago' 2>/dev/null)" ] || sleep 1
+    rb_find_temporary_processes "$directory/$name"
     for rb_pid in $rb_pids; do
         # Signal only etcd. A wrapper such as timeout would kill etcd if the shutdown is slow.
-        if [ "$(tr '\0' '\n' <"/proc/$rb_pid/cmdline" | sed -n 2p)" = "--name=$2" ]; then kill -TERM "$rb_pid" || :; fi
+        if [ "$(tr '\0' '\n' <"/proc/$rb_pid/cmdline" | sed -n 2p)" = "--name=$name" ]; then kill -TERM "$rb_pid" || :; fi
     done
     rb_read_uptime
-    rb_deadline=$((rb_uptime + $4))
+    deadline=$((rb_uptime + seconds))
     rb_init_backoff
     while [ -n "$rb_pids" ]; do
-        if rb_must_stop; then rb_fail "$rb_stop_reason; temporary member $2 has not stopped yet"; fi
+        if rb_must_stop; then rb_fail "$rb_stop_reason; temporary member $name has not stopped yet"; fi
         rb_read_uptime
-        [ "$rb_uptime" -lt "$rb_deadline" ] || rb_fail "temporary member $2 did not stop within $4 s"
+        [ "$rb_uptime" -lt "$deadline" ] || rb_fail "temporary member $name did not stop within $seconds s"
         rb_backoff
-        rb_find_temporary_processes "$1/$2"
+        rb_find_temporary_processes "$directory/$name"
     done
-    if ! grep -qs 'closed etcd server' "$1/$2.log"; then
-        rb_read_exit_reason "$2"
-        rb_fail "temporary member $2 exited before it had saved its database. Log: $rb_log_line"
+    if ! grep -qs 'closed etcd server' "$directory/$name.log"; then
+        rb_read_exit_reason "$name"
+        rb_fail "temporary member $name exited before it had saved its database. Log: $rb_log_line"
     fi
-    rb_exists "$3.part" || mv -- "$1/$2/member/snap/db" "$3.part"
-    case $3 in
-        "$1"/*) rb_complete_snapshot "$3" ;;
-        *) rb_keep_database "$3" ;;
+    rb_exists "$path.part" || mv -- "$directory/$name/member/snap/db" "$path.part"
+    case $path in
+        "$directory"/*) rb_complete_snapshot "$path" ;;
+        *) rb_keep_database "$path" ;;
     esac
 }
 
-rb_remove_temporary_directory() { # directory
-    rb_require_temporary_directory "$1"
-    rb_exists "$1" || rb_exit_already_done
-    rb_owns_temporary_directory "$1" || rb_refuse "$1 was not created by run $rb_run_id, so it was not deleted"
+rb_remove_temporary_directory() {
+    local directory="$1" deadline id
+    rb_require_temporary_directory "$directory"
+    rb_exists "$directory" || rb_exit_already_done
+    rb_owns_temporary_directory "$directory" || rb_refuse "$directory was not created by run $rb_run_id, so it was not deleted"
     rb_read_uptime
-    rb_deadline=$((rb_uptime + 30))
+    deadline=$((rb_uptime + 30))
     rb_init_backoff
     # Kill the members immediately, because their data is deleted anyway.
-    rb_find_temporary_processes "$1/"
+    rb_find_temporary_processes "$directory/"
     while [ -n "$rb_pids" ]; do
         # shellcheck disable=SC2086 # each PID is a separate word
         kill -KILL $rb_pids 2>/dev/null || :
         rb_backoff
-        rb_find_temporary_processes "$1/"
+        rb_find_temporary_processes "$directory/"
         rb_read_uptime
-        [ -z "$rb_pids" ] || [ "$rb_uptime" -lt "$rb_deadline" ] || rb_fail "process $rb_pids in $1 is still running after SIGKILL"
+        [ -z "$rb_pids" ] || [ "$rb_uptime" -lt "$deadline" ] || rb_fail "process $rb_pids in $directory is still running after SIGKILL"
     done
     # A killed API server loses its arguments before it has released its memory. The unit may already be gone.
-    [ ! -d "$1/apiserver" ] || timeout 20 systemctl stop -- "${1##*/}-apiserver" 2>/dev/null || :
-    if [ -e "$1/containers" ]; then
-        for rb_id in $(timeout 15 ctr -n k8s.io containers ls -q 2>/dev/null); do
-            case $rb_id in "${1##*/}"-*) rb_remove_container "$rb_id" ;; esac
+    [ ! -d "$directory/apiserver" ] || timeout 20 systemctl stop -- "${directory##*/}-apiserver" 2>/dev/null || :
+    if [ -e "$directory/containers" ]; then
+        for id in $(timeout 15 ctr -n k8s.io containers ls -q 2>/dev/null); do
+            case $id in "${directory##*/}"-*) rb_remove_container "$id" ;; esac
         done
     fi
-    rb_require_parent "$1"
+    rb_require_parent "$directory"
     rm -rf --one-file-system -- "$rb_leaf"
     sync .
 }

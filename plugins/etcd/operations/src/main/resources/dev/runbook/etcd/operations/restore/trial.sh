@@ -1,5 +1,6 @@
 # Runs a trial API server next to a temporary member, and queries it. Objects are discarded on the host, because they
 # include decrypted Secrets. Only statuses and error messages are printed.
+# Globals: rb_trial_pid
 
 # Prints the free disk space and the available memory in MiB, followed by the tools that a trial lacks.
 rb_print_trial_resources() { # parent-directory
@@ -129,10 +130,10 @@ rb_get_from_trial() { # directory url accept
 
 # Lists one page of objects. Prints "error MESSAGE", "next TOKEN" or "end", and then the status.
 rb_list_from_trial() { # directory url
-    local ends
-    rb_find_trial_process "$1" || return 0
+    local directory="$1" ends
+    rb_find_trial_process "$directory" || return 0
     # The metadata precedes the items of a built-in resource, and follows those of a custom resource.
-    ends=$(rb_run_trial_curl "$1" -w '\n%{http_code}' "$2" </dev/null |
+    ends=$(rb_run_trial_curl "$directory" -w '\n%{http_code}' "$2" </dev/null |
         { dd bs=2000 count=1 iflag=fullblock 2>/dev/null && tail -c 2000; })
     # An error during the encoding of a list follows the items that were already sent with the status 200.
     printf '%s\n' "$ends" | LC_ALL=C sed -n -E \

@@ -2,26 +2,27 @@
 
 # Reports "not found" only if the host has neither static pods nor a unit that may start etcd or an API server.
 rb_detect_control_plane() { # kubelet-config default-manifest-directory unit...
-    if rb_may_have_static_pods "$1" "$2"; then return 0; fi
+    local kubelet_config="$1" default_manifest_directory="$2" states
+    if rb_may_have_static_pods "$kubelet_config" "$default_manifest_directory"; then return 0; fi
     shift 2
     rb_has_systemd || rb_exit_not_found
-    rb_states=$(timeout 10 systemctl show --no-pager --property=LoadState -- "$@")
-    case $rb_states in *=loaded*) return 0 ;; esac
+    states=$(timeout 10 systemctl show --no-pager --property=LoadState -- "$@")
+    case $states in *=loaded*) return 0 ;; esac
     # A member's unit can have any name. Searching the files is much faster than querying systemd about every service.
     grep -RqsF etcd /etc/systemd/system* /run/systemd/system* /run/systemd/transient /run/systemd/generator* \
         /usr/local/lib/systemd/system /usr/lib/systemd/system /lib/systemd/system || rb_exit_not_found
 }
 
-rb_may_have_static_pods() { # kubelet-config default-manifest-directory
-    rb_directory=
-    if [ -e "$1" ]; then
-        rb_directory=$(sed -n "s/^staticPodPath:[[:space:]]*[\"']\{0,1\}\([^\"'#[:space:]]*\).*/=\1/p" "$1") || return 0
+rb_may_have_static_pods() {
+    local kubelet_config="$1" default_manifest_directory="$2" directory='' item
+    if [ -e "$kubelet_config" ]; then
+        directory=$(sed -n "s/^staticPodPath:[[:space:]]*[\"']\{0,1\}\([^\"'#[:space:]]*\).*/=\1/p" "$kubelet_config") || return 0
         # The value may be on the next line.
-        [ "$rb_directory" != = ] || return 0
-        rb_directory=${rb_directory#=}
+        [ "$directory" != = ] || return 0
+        directory=${directory#=}
     fi
-    for rb_item in "${rb_directory:-$2}"/*; do
-        if rb_exists "$rb_item"; then return 0; fi
+    for item in "${directory:-$default_manifest_directory}"/*; do
+        if rb_exists "$item"; then return 0; fi
     done
     return 1
 }
