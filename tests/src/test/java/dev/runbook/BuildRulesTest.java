@@ -28,6 +28,14 @@ class BuildRulesTest {
     private static final Pattern SUPERCLASS = Pattern.compile("(?m)^[a-z ]*class \\w+ extends (\\w+)");
     private static final Pattern ABSTRACT = Pattern.compile("(?m)^(public )?abstract class ");
 
+    /** These scripts run in a shell of their own, so they share no variable with the library. */
+    private static final Pattern SHELL_PROGRAM = Pattern.compile(
+            "/resources/dev/runbook/(ansible|fleet)/|/(host-facts|password|supervisor|each-cluster)\\.sh$");
+
+    private static final Pattern SHELL_FUNCTION = Pattern.compile("(?m)^(\\w+)\\(\\) [{(]( #.*|)\n((?s:.*?))^[})]$");
+    private static final String SHELL_GLOBAL = "\\b((?:rb|system|doctor|haproxy|revert|edits|background|compare)_\\w+)";
+    private static final String SHELL_LOCALS = "(?m)^ *local( .*)";
+
     @Test
     void assignsEveryThoroughClassToPart() throws IOException {
         var listed = Files.readAllLines(CliRunner.home().resolve("tests/thorough-parts.txt")).stream()
@@ -150,7 +158,56 @@ class BuildRulesTest {
         assertThat(names).contains("rb_refuse").isSubsetOf(functions);
     }
 
-    /** Shell variables are global, so only the comment shows the interface. See docs/maintainers/hosts.md. */
+    /** The command local hides the failure of a substitution, and older versions of dash split an unquoted value. */
+    @Test
+    void declaresShellLocalsWithoutSubstitutionOrSplitting() throws IOException {
+        var code = String.join("\n", readSources("src/main/resources", ".sh").values());
+
+        assertThat(findNames("(?m)^ *(local .*(?:\\$\\((?!\\()|`|=\\$(?!\\(\\()).*)", code))
+                .isEmpty();
+    }
+
+    @Test
+    void listsAssignedGlobalsAtTopOfShellFile() throws IOException {
+        readShellLibraries().forEach((file, script) -> {
+            var list = findNames("(?m)^# Globals:(.*(?:\n#   .*)*)", script);
+            var assignments = findNames("((?<![\\w$])\\w+:?=|\\bfor \\w+|\\bread -r [\\w ]+)", keepShellCode(script));
+
+            assertThat(findNames(SHELL_GLOBAL, String.join(" ", list)))
+                    .as("the comment \"# Globals:\" in %s", file)
+                    .isEqualTo(findNames(SHELL_GLOBAL, String.join(" ", assignments)));
+        });
+    }
+
+    @Test
+    void declaresVariablesAndParametersOfShellFunctions() throws IOException {
+        var code = String.join("\n", readShellLibraries().values());
+        var functions = SHELL_FUNCTION.matcher(code).results().toList();
+        var numbered = Pattern.compile("\\$\\{?[1-9]").asPredicate();
+        var problems = new ArrayList<String>();
+        for (var function : functions) {
+            var body = keepShellCode(function.group(3));
+            var locals = findNames(" (\\w+)", String.join("", findNames(SHELL_LOCALS, body)));
+            var statements = body.replaceAll(SHELL_LOCALS, "");
+            for (var variable : findNames("(?<!\\\\)\\$\\{?#?([a-z]\\w*)", statements)) {
+                if (!locals.contains(variable) && !variable.matches(SHELL_GLOBAL)) {
+                    problems.add(function.group(1) + " must declare " + variable + " with local");
+                }
+            }
+            var parts = statements.split("\\bset --.*", 2);
+            if (numbered.test(parts[0]) && function.group(2).isEmpty()) {
+                problems.add(function.group(1) + " must name its parameters");
+            }
+            if (numbered.test(parts[0]) && parts.length == 2 && numbered.test(parts[1])) {
+                problems.add(function.group(1) + " uses numbered parameters both before and after set --");
+            }
+        }
+
+        assertThat(functions).isNotEmpty();
+        assertThat(problems).isEmpty();
+    }
+
+    /** These functions share many globals, so only the comment shows the interface. See docs/maintainers/hosts.md. */
     @Test
     void documentsVariablesOfPathFunctionsThatOtherFilesCall() throws IOException {
         var sources = readSources("src/main/resources", ".sh");
@@ -221,6 +278,17 @@ class BuildRulesTest {
 
     private static String removeShellComments(String script) {
         return script.replaceAll("(?m)^\\s*#.*", "");
+    }
+
+    /** Removes comments, and the quoted text that holds the programs of awk and of other shells. */
+    private static String keepShellCode(String script) {
+        return script.replaceAll("(?m)^ *#.*|<<'END'\n(?s:.*?)\nEND$|(?<![\\w\\\\])'[^']*'", "");
+    }
+
+    private static Map<Path, String> readShellLibraries() throws IOException {
+        var sources = readSources("src/main/resources", ".sh");
+        sources.keySet().removeIf(file -> SHELL_PROGRAM.matcher(file.toString()).find());
+        return sources;
     }
 
     private static Set<String> findNames(String regex, CharSequence code) {
