@@ -640,6 +640,8 @@
               junit.jupiter.execution.parallel.config.executor-service = worker_thread_pool
               junit.jupiter.execution.parallel.config.strategy = dynamic
               junit.jupiter.execution.parallel.config.dynamic.factor = ${test.classesPerCore}
+              # The commands of a local test host outlive a killed controller by design, and may still write to its directory.
+              junit.jupiter.tempdir.deletion.strategy.default = org.junit.jupiter.api.io.TempDirDeletionStrategy$IgnoreFailures
             </configurationParameters>
           </properties>
           <environmentVariables>

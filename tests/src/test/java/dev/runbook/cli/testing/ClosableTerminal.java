@@ -88,9 +88,22 @@ public final class ClosableTerminal implements AutoCloseable {
         return cli;
     }
 
+    /** Waits for the end of the CLI and its children, which would otherwise still write to the test's directory. */
     @Override
     public void close() {
-        terminal.destroyForcibly();
-        cli.destroyForcibly();
+        var processes = new ArrayList<>(cli.descendants().toList());
+        processes.addFirst(cli);
+        processes.add(terminal.toHandle());
+        for (var process : processes) {
+            process.destroyForcibly();
+        }
+        try {
+            for (var process : processes) {
+                // An orphan may remain a zombie, which counts as alive but has no command.
+                await("a killed process exits", () -> process.info().command().isEmpty());
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
     }
 }
