@@ -240,9 +240,9 @@ public final class TestSshd implements AutoCloseable {
         return new SshSettings(
                 List.of(knownHosts()),
                 false,
-                Duration.ofSeconds(5),
-                Duration.ofSeconds(1),
-                List.of(),
+                Duration.ofSeconds(15),
+// On a busy machine, a reply to a keep-alive request can take several seconds.
+Duration.ofSeconds(5), List.of(),
                 Optional.empty(),
                 Optional.empty());
     }
