@@ -80,7 +80,15 @@ public final class UnreachableHostPolicy {
                     .toList());
         }
         var down = new LinkedHashSet<>(loaded.unreachable());
-        down.retainAll(collectTargetHostNames(loaded));
+        var targets = collectTargetHostNames(loaded);
+        down.retainAll(targets);
+        if (!down.isEmpty() && down.equals(targets)) {
+            return new UnreachableHostDecision.AbortDecision(List.of(Problem.onHost(
+                    down.getFirst(),
+                    DECLARED_UNREACHABLE_CODE,
+                    "every host of the runbook is declared unreachable, so no step can run",
+                    "bring a host back, and remove it from --unreachable")));
+        }
         var skippedHostWarnings = new ArrayList<Problem>();
         for (var host : down) {
             var cause = unreachable.stream()
@@ -189,8 +197,11 @@ public final class UnreachableHostPolicy {
         var hosts = loaded.selectExecutingHosts(step).stream()
                 .map(host -> host.name())
                 .toList();
+        boolean hasRemainingHost = hosts.stream()
+                .anyMatch(
+                        host -> !absent.contains(host) && !loaded.unreachable().contains(host));
         return hosts.stream().noneMatch(absent::contains)
-                || (!absent.containsAll(hosts) && step.call().toleratesUnreachableHosts(loaded.inputs()));
+                || (hasRemainingHost && step.call().toleratesUnreachableHosts(loaded.inputs()));
     }
 
     /** Converts the errors about unreachable hosts into warnings that the run skips those hosts. */

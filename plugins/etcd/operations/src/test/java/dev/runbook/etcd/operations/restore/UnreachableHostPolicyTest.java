@@ -88,6 +88,16 @@ class UnreachableHostPolicyTest {
         }
     }
 
+    /** Without a host, every step would be skipped, and the run would succeed without a backup. */
+    @ParameterizedTest
+    @ValueSource(strings = {"", "cp2,cp3", "cp1,cp2,cp3"})
+    void rejectsBackupIfNoHostRemains(String declared) throws IOException {
+        assertThat(rejectionMessages(decide("backup.yml", declared, factsForHosts())))
+                .first()
+                .asString()
+                .contains("cp1");
+    }
+
     @Test
     void skipsUnexpectedlyUnreachableHostDuringBackup() throws IOException {
         assertThat(decide("backup.yml", "", factsForHosts("cp1", "cp2")))
