@@ -124,6 +124,25 @@ class AccidentsTest {
     }
 
     @Test
+    void undoesItsOwnUndoWithDeleteCreated() throws IOException {
+        cluster.run("kubectl create configmap twice");
+        cluster.pause(600);
+        cluster.run("kubectl delete configmap twice");
+        cluster.followUndo(readHistory()).expect(ExitCode.DONE);
+        var revision = cluster.run("kubectl get configmap twice -o 'jsonpath={.metadata.resourceVersion}'");
+
+        assertThat(cluster.runbook("history", "--last", "100")
+                        .expect(ExitCode.DONE)
+                        .stdout())
+                .contains(revision);
+        cluster.runbook("history", "undo", revision, "--delete-created", "--yes")
+                .expect(ExitCode.DONE);
+
+        assertThat(cluster.run("kubectl get configmap twice --ignore-not-found"))
+                .isEmpty();
+    }
+
+    @Test
     void reportsLostValuesAndTakesThemFromBackupOlderThanTheLog() throws IOException {
         var before = lost.readState();
         lost.beginDeletionOfNamespace();

@@ -40,8 +40,16 @@ class NewSiteStackedTest {
             sites.backUp();
             sites.destroyOldSite();
 
-            sites.apply(CliRunner.shippedRunbook(RESTORE_ELSEWHERE_RUNBOOK), one, backup)
+            sites.apply(
+                            CliRunner.shippedRunbook(RESTORE_ELSEWHERE_RUNBOOK),
+                            one,
+                            backup,
+                            "endpoint=new.api.example:6443")
                     .expect(ExitCode.DONE);
+            assertThat(hosts.getFirst()
+                            .exec("grep server: /etc/kubernetes/admin.conf")
+                            .requireSuccess("read the endpoint"))
+                    .contains("https://new.api.example:6443");
             for (int size = 2; size <= 3; size++) {
                 sites.apply(CliRunner.shippedRunbook("add-member.yml"), hosts.subList(0, size), "member=new" + size)
                         .expect(ExitCode.DONE);

@@ -99,7 +99,7 @@ public final class SiteMigrationFixture implements AutoCloseable {
     /** Simulates a DNS change on one host by pointing the cluster endpoint's name at another machine. */
     public static void resolveEndpoint(TestClusterNode host, TestClusterNode target) {
         host.exec("others=$(grep -v api.example /etc/hosts); printf '%s\\n' \"$others\" '" + target.address()
-                        + " api.example' >/etc/hosts")
+                        + " api.example new.api.example' >/etc/hosts")
                 .requireSuccess("resolve the endpoint");
     }
 
@@ -135,6 +135,7 @@ public final class SiteMigrationFixture implements AutoCloseable {
                 Files.writeString(directory.resolve("hosts.ini"), inventory).toString()));
         arguments.addAll(List.of(
                 "--known-hosts", newSite.directory().resolve("known_hosts").toString()));
+        arguments.addAll(List.of("--identity", directory.resolve("key.txt").toString()));
         arguments.addAll(List.of("--allowed-signers", signer.publicKey().toString()));
         Stream.of(values).forEach(value -> arguments.addAll(List.of("-e", value)));
         return run(arguments);
