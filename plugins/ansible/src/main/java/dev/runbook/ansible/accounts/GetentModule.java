@@ -1,7 +1,7 @@
 package dev.runbook.ansible.accounts;
 
+import dev.runbook.ansible.support.AbstractModule;
 import dev.runbook.ansible.support.Script;
-import dev.runbook.api.module.AnsibleModule;
 import dev.runbook.api.module.ModuleCall;
 import dev.runbook.api.module.ModuleContext;
 import dev.runbook.api.module.ModuleReference;
@@ -13,15 +13,14 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /** The module {@code getent}. */
-public final class GetentModule implements AnsibleModule<GetentModule.Arguments> {
+public final class GetentModule extends AbstractModule<GetentModule.Arguments> {
     private static final Script SCRIPT = new Script(GetentModule.class, "getent");
 
     /** The arguments. An empty text stands for a missing argument. */
     public record Arguments(String database, String key, String separator, String service, boolean failKey) {}
 
-    @Override
-    public List<String> names() {
-        return List.of("getent");
+    public GetentModule() {
+        super("getent");
     }
 
     @Override

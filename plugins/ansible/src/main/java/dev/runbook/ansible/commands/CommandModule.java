@@ -1,5 +1,6 @@
 package dev.runbook.ansible.commands;
 
+import dev.runbook.ansible.support.AbstractModule;
 import dev.runbook.ansible.support.ArgumentRules;
 import dev.runbook.ansible.support.SharedNotes;
 import dev.runbook.ansible.support.Tasks;
@@ -18,10 +19,9 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /** The module {@code command}. */
-public final class CommandModule implements AnsibleModule<CommandArguments> {
-    @Override
-    public List<String> names() {
-        return List.of("command");
+public final class CommandModule extends AbstractModule<CommandArguments> {
+    public CommandModule() {
+        super("command", ModuleTrait.CAN_DETACH, ModuleTrait.RUNS_PROGRAM);
     }
 
     @Override
@@ -49,11 +49,6 @@ public final class CommandModule implements AnsibleModule<CommandArguments> {
     @Override
     public Optional<AnsibleModule<?>> findVariant(ModuleContext context) {
         return DetachedReboot.find(context, /* usesShell= */ false);
-    }
-
-    @Override
-    public Set<ModuleTrait> traits() {
-        return Set.of(ModuleTrait.CAN_DETACH, ModuleTrait.RUNS_PROGRAM);
     }
 
     @Override

@@ -1,10 +1,10 @@
 package dev.runbook.ansible.commands;
 
+import dev.runbook.ansible.support.AbstractModule;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.CommandOptions;
 import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.action.RunCommandAction.CommandSideEffect;
-import dev.runbook.api.module.AnsibleModule;
 import dev.runbook.api.module.ModuleCall;
 import dev.runbook.api.module.ModuleContext;
 import dev.runbook.api.module.ModuleReference;
@@ -13,12 +13,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /** The module {@code ping}. */
-public final class PingModule implements AnsibleModule<PingModule.Arguments> {
+public final class PingModule extends AbstractModule<PingModule.Arguments> {
     public record Arguments(String data) {}
 
-    @Override
-    public List<String> names() {
-        return List.of("ping");
+    public PingModule() {
+        super("ping");
     }
 
     @Override

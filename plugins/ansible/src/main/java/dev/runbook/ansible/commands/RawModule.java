@@ -1,22 +1,19 @@
 package dev.runbook.ansible.commands;
 
+import dev.runbook.ansible.support.AbstractModule;
 import dev.runbook.ansible.support.Tasks;
-import dev.runbook.api.module.AnsibleModule;
 import dev.runbook.api.module.ModuleCall;
 import dev.runbook.api.module.ModuleContext;
 import dev.runbook.api.module.ModuleReference;
 import dev.runbook.api.module.ModuleSyntax;
 import dev.runbook.api.module.ModuleTrait;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /** The module {@code raw}. */
-public final class RawModule implements AnsibleModule<CommandArguments> {
-    @Override
-    public List<String> names() {
-        return List.of("raw");
+public final class RawModule extends AbstractModule<CommandArguments> {
+    public RawModule() {
+        super("raw", ModuleTrait.RUNS_PROGRAM);
     }
 
     @Override
@@ -32,11 +29,6 @@ public final class RawModule implements AnsibleModule<CommandArguments> {
     @Override
     public ModuleCall callInCheckMode(CommandArguments arguments, ModuleContext context) {
         return Program.predict(new Program(arguments, context).toCall(), Map.of());
-    }
-
-    @Override
-    public Set<ModuleTrait> traits() {
-        return Set.of(ModuleTrait.RUNS_PROGRAM);
     }
 
     @Override

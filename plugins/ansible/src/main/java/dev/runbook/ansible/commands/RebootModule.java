@@ -1,8 +1,8 @@
 package dev.runbook.ansible.commands;
 
+import dev.runbook.ansible.support.AbstractModule;
 import dev.runbook.ansible.support.ModuleReport;
 import dev.runbook.ansible.support.SharedNotes;
-import dev.runbook.api.module.AnsibleModule;
 import dev.runbook.api.module.ModuleCall;
 import dev.runbook.api.module.ModuleContext;
 import dev.runbook.api.module.ModuleReference;
@@ -12,15 +12,14 @@ import java.time.Duration;
 import java.util.List;
 
 /** The module {@code reboot}. */
-public final class RebootModule implements AnsibleModule<RebootModule.Arguments> {
+public final class RebootModule extends AbstractModule<RebootModule.Arguments> {
     static final RebootStep STEP = new RebootStep();
 
     /** The arguments. {@code timeout} is the value of {@code reboot_timeout}. */
     public record Arguments(RebootStep.Parameters step, Duration timeout) {}
 
-    @Override
-    public List<String> names() {
-        return List.of("reboot");
+    public RebootModule() {
+        super("reboot");
     }
 
     @Override

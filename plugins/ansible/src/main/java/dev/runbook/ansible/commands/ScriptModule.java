@@ -1,38 +1,30 @@
 package dev.runbook.ansible.commands;
 
+import dev.runbook.ansible.support.AbstractModule;
 import dev.runbook.ansible.support.ArgumentRules;
 import dev.runbook.ansible.support.Script;
 import dev.runbook.ansible.support.Tasks;
 import dev.runbook.api.model.SecretMasker;
-import dev.runbook.api.module.AnsibleModule;
 import dev.runbook.api.module.InvalidArgumentException;
 import dev.runbook.api.module.ModuleCall;
 import dev.runbook.api.module.ModuleContext;
 import dev.runbook.api.module.ModuleReference;
 import dev.runbook.api.module.ModuleSyntax;
 import dev.runbook.api.module.ModuleTrait;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
  * The module {@code script}, which is a command that gets the file on its standard input. As in Ansible, a shell
  * parses the arguments.
  */
-public final class ScriptModule implements AnsibleModule<CommandArguments> {
+public final class ScriptModule extends AbstractModule<CommandArguments> {
     private static final Script LAUNCHER = new Script(ScriptModule.class, "script");
     private static final Pattern SCRIPT_CALL = Pattern.compile("(?s)\\s*(\"[^\"]+\"|'[^']+'|\\S+)(.*)");
 
-    @Override
-    public List<String> names() {
-        return List.of("script");
-    }
-
-    @Override
-    public Set<ModuleTrait> traits() {
-        return Set.of(ModuleTrait.RUNS_PROGRAM);
+    public ScriptModule() {
+        super("script", ModuleTrait.RUNS_PROGRAM);
     }
 
     @Override

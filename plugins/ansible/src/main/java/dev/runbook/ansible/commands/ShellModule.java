@@ -1,5 +1,6 @@
 package dev.runbook.ansible.commands;
 
+import dev.runbook.ansible.support.AbstractModule;
 import dev.runbook.ansible.support.ArgumentRules;
 import dev.runbook.ansible.support.SharedNotes;
 import dev.runbook.api.module.AnsibleModule;
@@ -8,15 +9,12 @@ import dev.runbook.api.module.ModuleContext;
 import dev.runbook.api.module.ModuleReference;
 import dev.runbook.api.module.ModuleSyntax;
 import dev.runbook.api.module.ModuleTrait;
-import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /** The module {@code shell}. */
-public final class ShellModule implements AnsibleModule<CommandArguments> {
-    @Override
-    public List<String> names() {
-        return List.of("shell");
+public final class ShellModule extends AbstractModule<CommandArguments> {
+    public ShellModule() {
+        super("shell", ModuleTrait.CAN_DETACH, ModuleTrait.RUNS_PROGRAM);
     }
 
     @Override
@@ -44,11 +42,6 @@ public final class ShellModule implements AnsibleModule<CommandArguments> {
     @Override
     public Optional<AnsibleModule<?>> findVariant(ModuleContext context) {
         return DetachedReboot.find(context, /* usesShell= */ true);
-    }
-
-    @Override
-    public Set<ModuleTrait> traits() {
-        return Set.of(ModuleTrait.CAN_DETACH, ModuleTrait.RUNS_PROGRAM);
     }
 
     @Override

@@ -1,23 +1,21 @@
 package dev.runbook.ansible.commands;
 
+import dev.runbook.ansible.support.AbstractModule;
 import dev.runbook.ansible.support.Conversions;
 import dev.runbook.ansible.support.SharedNotes;
-import dev.runbook.api.module.AnsibleModule;
 import dev.runbook.api.module.LoginStep;
 import dev.runbook.api.module.ModuleCall;
 import dev.runbook.api.module.ModuleContext;
 import dev.runbook.api.module.ModuleReference;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 
 /** The module {@code wait_for_connection}, which opens a new login. */
-public final class WaitForConnectionModule implements AnsibleModule<WaitForConnectionModule.Arguments> {
+public final class WaitForConnectionModule extends AbstractModule<WaitForConnectionModule.Arguments> {
     public record Arguments(Duration delay, Duration timeout) {}
 
-    @Override
-    public List<String> names() {
-        return List.of("wait_for_connection");
+    public WaitForConnectionModule() {
+        super("wait_for_connection");
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.runbook.ansible.commands;
 
+import dev.runbook.ansible.support.AbstractModule;
 import dev.runbook.ansible.support.Conversions;
 import dev.runbook.ansible.support.Script;
 import dev.runbook.ansible.support.SharedNotes;
@@ -10,7 +11,6 @@ import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.action.RunCommandAction.CommandSideEffect;
 import dev.runbook.api.model.CommandResult;
 import dev.runbook.api.model.SecretText;
-import dev.runbook.api.module.AnsibleModule;
 import dev.runbook.api.module.InvalidArgumentException;
 import dev.runbook.api.module.ModuleCall;
 import dev.runbook.api.module.ModuleContext;
@@ -28,7 +28,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** The module {@code wait_for}. The script wait.sh polls on the host, and reports how long it has waited. */
-public final class WaitForModule implements AnsibleModule<WaitForModule.Wait> {
+public final class WaitForModule extends AbstractModule<WaitForModule.Wait> {
     private static final Script SCRIPT = new Script(WaitForModule.class, "wait");
 
     /** The output of wait.sh. A dot follows the matched text, which may end with a line break. */
@@ -50,9 +50,8 @@ public final class WaitForModule implements AnsibleModule<WaitForModule.Wait> {
      */
     private record Condition(String subject, List<String> call) {}
 
-    @Override
-    public List<String> names() {
-        return List.of("wait_for");
+    public WaitForModule() {
+        super("wait_for");
     }
 
     @Override

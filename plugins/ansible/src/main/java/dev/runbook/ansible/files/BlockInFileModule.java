@@ -1,25 +1,23 @@
 package dev.runbook.ansible.files;
 
+import dev.runbook.ansible.support.AbstractModule;
 import dev.runbook.ansible.support.ArgumentRules;
 import dev.runbook.ansible.support.Conversions;
 import dev.runbook.ansible.support.SharedNotes;
-import dev.runbook.api.module.AnsibleModule;
 import dev.runbook.api.module.ModuleCall;
 import dev.runbook.api.module.ModuleContext;
 import dev.runbook.api.module.ModuleReference;
 import dev.runbook.api.module.ModuleSyntax;
 import dev.runbook.system.BlockInFileStep;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /** The module {@code blockinfile}. */
-public final class BlockInFileModule implements AnsibleModule<FileArguments<BlockInFileStep.Parameters>> {
+public final class BlockInFileModule extends AbstractModule<FileArguments<BlockInFileStep.Parameters>> {
     private static final BlockInFileStep STEP = new BlockInFileStep();
 
-    @Override
-    public List<String> names() {
-        return List.of("blockinfile");
+    public BlockInFileModule() {
+        super("blockinfile");
     }
 
     @Override

@@ -1,28 +1,26 @@
 package dev.runbook.ansible.files;
 
+import dev.runbook.ansible.support.AbstractModule;
 import dev.runbook.ansible.support.ArgumentRules;
 import dev.runbook.ansible.support.Conversions;
 import dev.runbook.ansible.support.SharedNotes;
 import dev.runbook.api.model.PathAttributes;
-import dev.runbook.api.module.AnsibleModule;
 import dev.runbook.api.module.ModuleCall;
 import dev.runbook.api.module.ModuleContext;
 import dev.runbook.api.module.ModuleReference;
 import dev.runbook.api.module.ModuleSyntax;
 import dev.runbook.system.CopyFileStep;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
 /** The module {@code copy}. */
-public final class CopyModule implements AnsibleModule<FileArguments<CopyFileStep.Parameters>> {
+public final class CopyModule extends AbstractModule<FileArguments<CopyFileStep.Parameters>> {
     private static final CopyFileStep STEP = new CopyFileStep();
 
-    @Override
-    public List<String> names() {
-        return List.of("copy");
+    public CopyModule() {
+        super("copy");
     }
 
     @Override

@@ -1,10 +1,10 @@
 package dev.runbook.ansible.files;
 
+import dev.runbook.ansible.support.AbstractModule;
 import dev.runbook.ansible.support.ArgumentRules;
 import dev.runbook.ansible.support.Conversions;
 import dev.runbook.ansible.support.Script;
 import dev.runbook.ansible.support.SharedNotes;
-import dev.runbook.api.module.AnsibleModule;
 import dev.runbook.api.module.InvalidArgumentException;
 import dev.runbook.api.module.ModuleCall;
 import dev.runbook.api.module.ModuleContext;
@@ -18,25 +18,18 @@ import dev.runbook.system.FetchFileStep;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Supplier;
 
 /** The module {@code fetch}. The messages are Ansible's, because a playbook may search them. */
-public final class FetchModule implements AnsibleModule<FetchModule.Arguments> {
+public final class FetchModule extends AbstractModule<FetchModule.Arguments> {
     private static final FetchFileStep STEP = new FetchFileStep();
     private static final Script READABLE = new Script(FetchModule.class, "readable");
 
     /** The arguments, in which the paths are absolute. */
     public record Arguments(FileArguments<FetchFileStep.Parameters> file, boolean failsOnMissing) {}
 
-    @Override
-    public List<String> names() {
-        return List.of("fetch");
-    }
-
-    @Override
-    public Set<ModuleTrait> traits() {
-        return Set.of(ModuleTrait.WRITES_ON_CONTROLLER);
+    public FetchModule() {
+        super("fetch", ModuleTrait.WRITES_ON_CONTROLLER);
     }
 
     @Override

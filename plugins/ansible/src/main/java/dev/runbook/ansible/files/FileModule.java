@@ -1,11 +1,11 @@
 package dev.runbook.ansible.files;
 
+import dev.runbook.ansible.support.AbstractModule;
 import dev.runbook.ansible.support.ArgumentRules;
 import dev.runbook.ansible.support.Conversions;
 import dev.runbook.ansible.support.SharedNotes;
 import dev.runbook.ansible.support.Tasks;
 import dev.runbook.api.action.PathAction;
-import dev.runbook.api.module.AnsibleModule;
 import dev.runbook.api.module.ModuleArguments;
 import dev.runbook.api.module.ModuleCall;
 import dev.runbook.api.module.ModuleContext;
@@ -23,7 +23,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** The module {@code file}. */
-public final class FileModule implements AnsibleModule<FileArguments<FileStep.Parameters>> {
+public final class FileModule extends AbstractModule<FileArguments<FileStep.Parameters>> {
     private static final FileStep STEP = new FileStep();
     private static final List<String> TIMES = List.of("access_time", "modification_time");
     private static final List<String> ATTRIBUTES = List.of(
@@ -38,9 +38,8 @@ public final class FileModule implements AnsibleModule<FileArguments<FileStep.Pa
             "access_time",
             "modification_time");
 
-    @Override
-    public List<String> names() {
-        return List.of("file");
+    public FileModule() {
+        super("file");
     }
 
     @Override

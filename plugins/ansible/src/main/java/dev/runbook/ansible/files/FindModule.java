@@ -1,11 +1,11 @@
 package dev.runbook.ansible.files;
 
+import dev.runbook.ansible.support.AbstractModule;
 import dev.runbook.ansible.support.Conversions;
 import dev.runbook.ansible.support.Script;
 import dev.runbook.ansible.support.Tasks;
 import dev.runbook.api.action.PythonPattern;
 import dev.runbook.api.model.FileMode;
-import dev.runbook.api.module.AnsibleModule;
 import dev.runbook.api.module.ModuleArguments;
 import dev.runbook.api.module.ModuleCall;
 import dev.runbook.api.module.ModuleContext;
@@ -24,7 +24,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The module {@code find}. The host lists the candidates, and the controller applies what find(1) defines differently. */
-public final class FindModule implements AnsibleModule<FindModule.Search> {
+public final class FindModule extends AbstractModule<FindModule.Search> {
     private static final Script SCRIPT = new Script(FindModule.class, "find");
     private static final String INCOMPLETE = "Not all paths examined, check warnings for details";
 
@@ -49,9 +49,8 @@ public final class FindModule implements AnsibleModule<FindModule.Search> {
     /** An escape, a character class, or an anchor at the end of a line. */
     private static final Pattern REGEX_PART = Pattern.compile("(?s)\\\\.|\\[\\^?+]?+(?:\\\\.|[^]\\\\])*+]|\\$");
 
-    @Override
-    public List<String> names() {
-        return List.of("find");
+    public FindModule() {
+        super("find");
     }
 
     @Override

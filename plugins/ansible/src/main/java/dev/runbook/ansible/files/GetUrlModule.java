@@ -1,23 +1,21 @@
 package dev.runbook.ansible.files;
 
+import dev.runbook.ansible.support.AbstractModule;
 import dev.runbook.ansible.support.Conversions;
 import dev.runbook.ansible.support.SharedNotes;
-import dev.runbook.api.module.AnsibleModule;
 import dev.runbook.api.module.ModuleCall;
 import dev.runbook.api.module.ModuleContext;
 import dev.runbook.api.module.ModuleReference;
 import dev.runbook.engine.jinja.JinjaValue;
 import dev.runbook.system.GetUrlStep;
-import java.util.List;
 import java.util.Map;
 
 /** The module {@code get_url}. */
-public final class GetUrlModule implements AnsibleModule<FileArguments<GetUrlStep.Parameters>> {
+public final class GetUrlModule extends AbstractModule<FileArguments<GetUrlStep.Parameters>> {
     private static final GetUrlStep STEP = new GetUrlStep();
 
-    @Override
-    public List<String> names() {
-        return List.of("get_url");
+    public GetUrlModule() {
+        super("get_url");
     }
 
     @Override

@@ -1,23 +1,21 @@
 package dev.runbook.ansible.files;
 
+import dev.runbook.ansible.support.AbstractModule;
 import dev.runbook.ansible.support.Conversions;
 import dev.runbook.ansible.support.ModuleReport;
 import dev.runbook.ansible.support.SharedNotes;
 import dev.runbook.ansible.support.Tasks;
-import dev.runbook.api.module.AnsibleModule;
 import dev.runbook.api.module.ModuleCall;
 import dev.runbook.api.module.ModuleContext;
 import dev.runbook.api.module.ModuleReference;
 import dev.runbook.system.IniFileStep;
-import java.util.List;
 
 /** The module {@code ini_file}. */
-public final class IniFileModule implements AnsibleModule<FileArguments<IniFileStep.Parameters>> {
+public final class IniFileModule extends AbstractModule<FileArguments<IniFileStep.Parameters>> {
     private static final IniFileStep STEP = new IniFileStep();
 
-    @Override
-    public List<String> names() {
-        return List.of("ini_file");
+    public IniFileModule() {
+        super("ini_file");
     }
 
     @Override

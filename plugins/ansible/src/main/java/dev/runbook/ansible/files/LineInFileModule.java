@@ -1,9 +1,9 @@
 package dev.runbook.ansible.files;
 
+import dev.runbook.ansible.support.AbstractModule;
 import dev.runbook.ansible.support.ArgumentRules;
 import dev.runbook.ansible.support.Conversions;
 import dev.runbook.ansible.support.SharedNotes;
-import dev.runbook.api.module.AnsibleModule;
 import dev.runbook.api.module.ModuleCall;
 import dev.runbook.api.module.ModuleContext;
 import dev.runbook.api.module.ModuleReference;
@@ -18,12 +18,11 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** The module {@code lineinfile}. */
-public final class LineInFileModule implements AnsibleModule<FileArguments<LineInFileStep.Parameters>> {
+public final class LineInFileModule extends AbstractModule<FileArguments<LineInFileStep.Parameters>> {
     private static final LineInFileStep STEP = new LineInFileStep();
 
-    @Override
-    public List<String> names() {
-        return List.of("lineinfile");
+    public LineInFileModule() {
+        super("lineinfile");
     }
 
     @Override

@@ -1,11 +1,11 @@
 package dev.runbook.ansible.files;
 
+import dev.runbook.ansible.support.AbstractModule;
 import dev.runbook.ansible.support.ArgumentRules;
 import dev.runbook.ansible.support.Conversions;
 import dev.runbook.ansible.support.SharedNotes;
 import dev.runbook.api.action.PythonPattern;
 import dev.runbook.api.model.EvaluationGuard;
-import dev.runbook.api.module.AnsibleModule;
 import dev.runbook.api.module.InvalidArgumentException;
 import dev.runbook.api.module.ModuleCall;
 import dev.runbook.api.module.ModuleContext;
@@ -21,15 +21,14 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** The module {@code replace}. */
-public final class ReplaceModule implements AnsibleModule<FileArguments<ReplaceStep.Parameters>> {
+public final class ReplaceModule extends AbstractModule<FileArguments<ReplaceStep.Parameters>> {
     private static final ReplaceStep STEP = new ReplaceStep();
 
     /** Matches a backslash before a letter that has no meaning in a replacement of Python. */
     private static final Pattern BAD_ESCAPE = Pattern.compile("(?<!\\\\)(?:\\\\\\\\)*+(\\\\[A-Za-z&&[^abfgnrtv]])");
 
-    @Override
-    public List<String> names() {
-        return List.of("replace");
+    public ReplaceModule() {
+        super("replace");
     }
 
     @Override

@@ -1,26 +1,24 @@
 package dev.runbook.ansible.files;
 
+import dev.runbook.ansible.support.AbstractModule;
 import dev.runbook.ansible.support.ArgumentRules;
 import dev.runbook.ansible.support.Script;
 import dev.runbook.api.model.CommandResult;
 import dev.runbook.api.model.FileMode;
 import dev.runbook.api.model.PathAttributes;
-import dev.runbook.api.module.AnsibleModule;
 import dev.runbook.api.module.ModuleCall;
 import dev.runbook.api.module.ModuleContext;
 import dev.runbook.api.module.ModuleReference;
-import java.util.List;
 import java.util.Map;
 
 /** The module {@code slurp}. */
-public final class SlurpModule implements AnsibleModule<SlurpModule.Arguments> {
+public final class SlurpModule extends AbstractModule<SlurpModule.Arguments> {
     private static final Script SCRIPT = new Script(SlurpModule.class, "slurp");
 
     public record Arguments(String src) {}
 
-    @Override
-    public List<String> names() {
-        return List.of("slurp");
+    public SlurpModule() {
+        super("slurp");
     }
 
     @Override

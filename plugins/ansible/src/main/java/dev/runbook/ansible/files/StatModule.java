@@ -1,27 +1,25 @@
 package dev.runbook.ansible.files;
 
+import dev.runbook.ansible.support.AbstractModule;
 import dev.runbook.ansible.support.ArgumentRules;
 import dev.runbook.ansible.support.Script;
-import dev.runbook.api.module.AnsibleModule;
 import dev.runbook.api.module.ModuleCall;
 import dev.runbook.api.module.ModuleContext;
 import dev.runbook.api.module.ModuleReference;
 import dev.runbook.engine.jinja.Values;
-import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
 /** The module {@code stat}. */
-public final class StatModule implements AnsibleModule<StatModule.Arguments> {
+public final class StatModule extends AbstractModule<StatModule.Arguments> {
     private static final Script SCRIPT = new Script(StatModule.class, "stat");
 
     /** The arguments. {@code checksumAlgorithm} is empty if the task wants no checksum. */
     public record Arguments(
             String path, boolean follow, String checksumAlgorithm, boolean getMime, boolean getAttributes) {}
 
-    @Override
-    public List<String> names() {
-        return List.of("stat");
+    public StatModule() {
+        super("stat");
     }
 
     @Override

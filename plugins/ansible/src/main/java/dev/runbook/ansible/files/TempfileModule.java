@@ -1,26 +1,24 @@
 package dev.runbook.ansible.files;
 
+import dev.runbook.ansible.support.AbstractModule;
 import dev.runbook.ansible.support.Conversions;
 import dev.runbook.api.model.SecretText;
 import dev.runbook.api.model.Sha256;
-import dev.runbook.api.module.AnsibleModule;
 import dev.runbook.api.module.ModuleArguments;
 import dev.runbook.api.module.ModuleCall;
 import dev.runbook.api.module.ModuleContext;
 import dev.runbook.api.module.ModuleReference;
 import dev.runbook.system.PrivatePathStep;
-import java.util.List;
 
 /**
  * The module {@code tempfile}. A step must know its path before its facts are gathered, so the controller chooses
  * the name.
  */
-public final class TempfileModule implements AnsibleModule<FileArguments<PrivatePathStep.Parameters>> {
+public final class TempfileModule extends AbstractModule<FileArguments<PrivatePathStep.Parameters>> {
     private static final PrivatePathStep STEP = new PrivatePathStep();
 
-    @Override
-    public List<String> names() {
-        return List.of("tempfile");
+    public TempfileModule() {
+        super("tempfile");
     }
 
     @Override

@@ -1,24 +1,22 @@
 package dev.runbook.ansible.files;
 
+import dev.runbook.ansible.support.AbstractModule;
 import dev.runbook.ansible.support.ArgumentRules;
 import dev.runbook.ansible.support.Conversions;
 import dev.runbook.ansible.support.SharedNotes;
-import dev.runbook.api.module.AnsibleModule;
 import dev.runbook.api.module.ModuleCall;
 import dev.runbook.api.module.ModuleContext;
 import dev.runbook.api.module.ModuleReference;
 import dev.runbook.engine.jinja.Values;
 import dev.runbook.system.TemplateStep;
-import java.util.List;
 import java.util.Optional;
 
 /** The module {@code template}. */
-public final class TemplateModule implements AnsibleModule<FileArguments<TemplateStep.Parameters>> {
+public final class TemplateModule extends AbstractModule<FileArguments<TemplateStep.Parameters>> {
     private static final TemplateStep STEP = new TemplateStep();
 
-    @Override
-    public List<String> names() {
-        return List.of("template");
+    public TemplateModule() {
+        super("template");
     }
 
     @Override

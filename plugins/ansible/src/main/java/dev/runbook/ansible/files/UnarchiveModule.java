@@ -1,5 +1,6 @@
 package dev.runbook.ansible.files;
 
+import dev.runbook.ansible.support.AbstractModule;
 import dev.runbook.ansible.support.ArgumentRules;
 import dev.runbook.ansible.support.Conversions;
 import dev.runbook.ansible.support.Script;
@@ -7,7 +8,6 @@ import dev.runbook.ansible.support.SharedNotes;
 import dev.runbook.ansible.support.Tasks;
 import dev.runbook.api.action.ExtractionOptions;
 import dev.runbook.api.model.CommandText;
-import dev.runbook.api.module.AnsibleModule;
 import dev.runbook.api.module.ModuleCall;
 import dev.runbook.api.module.ModuleContext;
 import dev.runbook.api.module.ModuleReference;
@@ -19,13 +19,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /** The module {@code unarchive}. */
-public final class UnarchiveModule implements AnsibleModule<FileArguments<UnarchiveStep.Parameters>> {
+public final class UnarchiveModule extends AbstractModule<FileArguments<UnarchiveStep.Parameters>> {
     private static final UnarchiveStep STEP = new UnarchiveStep();
     private static final Script MEMBERS = new Script(UnarchiveModule.class, "members");
 
-    @Override
-    public List<String> names() {
-        return List.of("unarchive");
+    public UnarchiveModule() {
+        super("unarchive");
     }
 
     @Override

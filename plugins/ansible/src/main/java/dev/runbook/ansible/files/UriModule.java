@@ -1,5 +1,6 @@
 package dev.runbook.ansible.files;
 
+import dev.runbook.ansible.support.AbstractModule;
 import dev.runbook.ansible.support.Conversions;
 import dev.runbook.ansible.support.SharedNotes;
 import dev.runbook.ansible.support.Tasks;
@@ -32,17 +33,11 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /** The module {@code uri}. */
-public final class UriModule implements AnsibleModule<UriStep.Parameters> {
+public final class UriModule extends AbstractModule<UriStep.Parameters> {
     private static final UriStep STEP = new UriStep();
 
-    @Override
-    public List<String> names() {
-        return List.of("uri");
-    }
-
-    @Override
-    public Set<ModuleTrait> traits() {
-        return Set.of(ModuleTrait.SENDS_REQUEST);
+    public UriModule() {
+        super("uri", ModuleTrait.SENDS_REQUEST);
     }
 
     @Override
@@ -194,12 +189,11 @@ public final class UriModule implements AnsibleModule<UriStep.Parameters> {
     }
 
     /** A GET request with {@code dest}, which is the same as {@code get_url}. */
-    private static final class Download implements AnsibleModule<FileArguments<GetUrlStep.Parameters>> {
+    private static final class Download extends AbstractModule<FileArguments<GetUrlStep.Parameters>> {
         private static final GetUrlModule GET_URL = new GetUrlModule();
 
-        @Override
-        public List<String> names() {
-            return List.of("uri");
+        Download() {
+            super("uri");
         }
 
         @Override

@@ -1,24 +1,22 @@
 package dev.runbook.ansible.packages;
 
+import dev.runbook.ansible.support.AbstractModule;
 import dev.runbook.ansible.support.Script;
 import dev.runbook.ansible.support.Tasks;
-import dev.runbook.api.module.AnsibleModule;
 import dev.runbook.api.module.ModuleCall;
 import dev.runbook.api.module.ModuleContext;
 import dev.runbook.api.module.ModuleReference;
 import dev.runbook.engine.jinja.Values;
-import java.util.List;
 import java.util.Map;
 
 /** The module {@code package_facts}. */
-public final class PackageFactsModule implements AnsibleModule<PackageFactsModule.Arguments> {
+public final class PackageFactsModule extends AbstractModule<PackageFactsModule.Arguments> {
     private static final Script SCRIPT = new Script(PackageFactsModule.class, "packages");
 
     public record Arguments() {}
 
-    @Override
-    public List<String> names() {
-        return List.of("package_facts");
+    public PackageFactsModule() {
+        super("package_facts");
     }
 
     @Override

@@ -1,7 +1,7 @@
 package dev.runbook.ansible.play;
 
+import dev.runbook.ansible.support.AbstractModule;
 import dev.runbook.ansible.support.Conversions;
-import dev.runbook.api.module.AnsibleModule;
 import dev.runbook.api.module.InvalidArgumentException;
 import dev.runbook.api.module.ModuleArguments;
 import dev.runbook.api.module.ModuleCall;
@@ -17,20 +17,15 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /** The module {@code add_host}. */
-public final class AddHostModule implements AnsibleModule<AddHostModule.Arguments> {
+public final class AddHostModule extends AbstractModule<AddHostModule.Arguments> {
     private static final Pattern HOST_AND_PORT = Pattern.compile("([^:]+):(\\d{1,5})");
 
     /** The arguments. In a forecast, a variable may be a {@link WrittenArguments.UnknownValue}. */
     public record Arguments(String host, List<String> groups, Map<String, Object> variables) {}
 
-    @Override
-    public List<String> names() {
-        return List.of("add_host");
-    }
-
-    @Override
-    public Set<ModuleTrait> traits() {
-        return Set.of(
+    public AddHostModule() {
+        super(
+                "add_host",
                 ModuleTrait.NEEDS_NO_HOST,
                 ModuleTrait.RUNS_ON_FIRST_HOST,
                 ModuleTrait.CHANGES_GROUPS,

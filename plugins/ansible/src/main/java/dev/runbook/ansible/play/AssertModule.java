@@ -1,31 +1,23 @@
 package dev.runbook.ansible.play;
 
+import dev.runbook.ansible.support.AbstractModule;
 import dev.runbook.ansible.support.SharedNotes;
-import dev.runbook.api.module.AnsibleModule;
 import dev.runbook.api.module.InvalidArgumentException;
 import dev.runbook.api.module.ModuleCall;
 import dev.runbook.api.module.ModuleContext;
 import dev.runbook.api.module.ModuleReference;
 import dev.runbook.api.module.ModuleSyntax;
 import dev.runbook.api.module.ModuleTrait;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /** The module {@code assert}. */
-public final class AssertModule implements AnsibleModule<AssertModule.Arguments> {
+public final class AssertModule extends AbstractModule<AssertModule.Arguments> {
     /** The arguments, of which only the message that applies is evaluated. */
     public record Arguments(Optional<String> falseCondition, Optional<Object> message) {}
 
-    @Override
-    public List<String> names() {
-        return List.of("assert");
-    }
-
-    @Override
-    public Set<ModuleTrait> traits() {
-        return Set.of(ModuleTrait.NEEDS_NO_HOST, ModuleTrait.ONLY_REPORTS);
+    public AssertModule() {
+        super("assert", ModuleTrait.NEEDS_NO_HOST, ModuleTrait.ONLY_REPORTS);
     }
 
     @Override

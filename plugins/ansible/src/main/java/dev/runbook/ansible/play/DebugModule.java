@@ -1,6 +1,6 @@
 package dev.runbook.ansible.play;
 
-import dev.runbook.api.module.AnsibleModule;
+import dev.runbook.ansible.support.AbstractModule;
 import dev.runbook.api.module.ModuleCall;
 import dev.runbook.api.module.ModuleContext;
 import dev.runbook.api.module.ModuleSyntax;
@@ -8,21 +8,14 @@ import dev.runbook.api.module.ModuleTrait;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /** The module {@code debug}. */
-public final class DebugModule implements AnsibleModule<DebugModule.Arguments> {
+public final class DebugModule extends AbstractModule<DebugModule.Arguments> {
     /** The value to print, or empty if the task prints nothing, and whether {@code verbosity} skips the task. */
     public record Arguments(Optional<Object> message, boolean isSkipped) {}
 
-    @Override
-    public List<String> names() {
-        return List.of("debug");
-    }
-
-    @Override
-    public Set<ModuleTrait> traits() {
-        return Set.of(ModuleTrait.NEEDS_NO_HOST, ModuleTrait.ONLY_REPORTS);
+    public DebugModule() {
+        super("debug", ModuleTrait.NEEDS_NO_HOST, ModuleTrait.ONLY_REPORTS);
     }
 
     @Override

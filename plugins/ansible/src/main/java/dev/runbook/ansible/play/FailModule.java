@@ -1,24 +1,16 @@
 package dev.runbook.ansible.play;
 
-import dev.runbook.api.module.AnsibleModule;
+import dev.runbook.ansible.support.AbstractModule;
 import dev.runbook.api.module.ModuleCall;
 import dev.runbook.api.module.ModuleContext;
 import dev.runbook.api.module.ModuleTrait;
-import java.util.List;
-import java.util.Set;
 
 /** The module {@code fail}. */
-public final class FailModule implements AnsibleModule<FailModule.Arguments> {
+public final class FailModule extends AbstractModule<FailModule.Arguments> {
     public record Arguments(String message) {}
 
-    @Override
-    public List<String> names() {
-        return List.of("fail");
-    }
-
-    @Override
-    public Set<ModuleTrait> traits() {
-        return Set.of(ModuleTrait.NEEDS_NO_HOST, ModuleTrait.ONLY_REPORTS, ModuleTrait.ALWAYS_FAILS);
+    public FailModule() {
+        super("fail", ModuleTrait.NEEDS_NO_HOST, ModuleTrait.ONLY_REPORTS, ModuleTrait.ALWAYS_FAILS);
     }
 
     @Override

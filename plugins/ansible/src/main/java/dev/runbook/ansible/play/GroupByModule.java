@@ -1,26 +1,19 @@
 package dev.runbook.ansible.play;
 
-import dev.runbook.api.module.AnsibleModule;
+import dev.runbook.ansible.support.AbstractModule;
 import dev.runbook.api.module.ModuleCall;
 import dev.runbook.api.module.ModuleContext;
 import dev.runbook.api.module.ModuleTrait;
 import dev.runbook.engine.jinja.Values;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /** The module {@code group_by}. */
-public final class GroupByModule implements AnsibleModule<GroupByModule.Arguments> {
+public final class GroupByModule extends AbstractModule<GroupByModule.Arguments> {
     public record Arguments(String group, List<String> parents) {}
 
-    @Override
-    public List<String> names() {
-        return List.of("group_by");
-    }
-
-    @Override
-    public Set<ModuleTrait> traits() {
-        return Set.of(ModuleTrait.NEEDS_NO_HOST, ModuleTrait.CHANGES_GROUPS);
+    public GroupByModule() {
+        super("group_by", ModuleTrait.NEEDS_NO_HOST, ModuleTrait.CHANGES_GROUPS);
     }
 
     @Override

@@ -1,8 +1,8 @@
 package dev.runbook.ansible.play;
 
+import dev.runbook.ansible.support.AbstractModule;
 import dev.runbook.ansible.support.SharedNotes;
 import dev.runbook.api.action.PythonPattern;
-import dev.runbook.api.module.AnsibleModule;
 import dev.runbook.api.module.ModuleArguments;
 import dev.runbook.api.module.ModuleCall;
 import dev.runbook.api.module.ModuleContext;
@@ -22,11 +22,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Predicate;
 
 /** The module {@code include_vars}. */
-public final class IncludeVarsModule implements AnsibleModule<IncludeVarsModule.Arguments> {
+public final class IncludeVarsModule extends AbstractModule<IncludeVarsModule.Arguments> {
     /** Ansible reads all files of a directory before those of its subdirectories. */
     private static final Comparator<Path> ORDER = Comparator.<Path, String>comparing(
                     file -> String.valueOf(file.getParent()))
@@ -49,14 +48,8 @@ public final class IncludeVarsModule implements AnsibleModule<IncludeVarsModule.
             Optional<String> into,
             boolean merges) {}
 
-    @Override
-    public List<String> names() {
-        return List.of("include_vars");
-    }
-
-    @Override
-    public Set<ModuleTrait> traits() {
-        return Set.of(ModuleTrait.NEEDS_NO_HOST, ModuleTrait.SETS_ANY_VARIABLE);
+    public IncludeVarsModule() {
+        super("include_vars", ModuleTrait.NEEDS_NO_HOST, ModuleTrait.SETS_ANY_VARIABLE);
     }
 
     @Override

@@ -1,7 +1,7 @@
 package dev.runbook.ansible.play;
 
+import dev.runbook.ansible.support.AbstractModule;
 import dev.runbook.api.model.MessageText;
-import dev.runbook.api.module.AnsibleModule;
 import dev.runbook.api.module.InvalidArgumentException;
 import dev.runbook.api.module.ModuleArguments;
 import dev.runbook.api.module.ModuleCall;
@@ -11,26 +11,18 @@ import dev.runbook.api.module.ModuleTrait;
 import dev.runbook.engine.jinja.Values;
 import dev.runbook.system.ConfirmStep;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /** The module {@code pause}. Without a duration, it is the step {@code confirm}, unless the task registers the answer. */
-public final class PauseModule implements AnsibleModule<PauseModule.Arguments> {
+public final class PauseModule extends AbstractModule<PauseModule.Arguments> {
     private static final ConfirmStep CONFIRM = new ConfirmStep();
 
     /** The arguments. {@code amount} is a number of minutes or seconds. */
     public record Arguments(Optional<String> prompt, boolean echoes, Optional<String> amount, boolean isInMinutes) {}
 
-    @Override
-    public List<String> names() {
-        return List.of("pause");
-    }
-
-    @Override
-    public Set<ModuleTrait> traits() {
-        return Set.of(ModuleTrait.NEEDS_NO_HOST, ModuleTrait.RUNS_ON_FIRST_HOST);
+    public PauseModule() {
+        super("pause", ModuleTrait.NEEDS_NO_HOST, ModuleTrait.RUNS_ON_FIRST_HOST);
     }
 
     @Override

@@ -1,6 +1,6 @@
 package dev.runbook.ansible.play;
 
-import dev.runbook.api.module.AnsibleModule;
+import dev.runbook.ansible.support.AbstractModule;
 import dev.runbook.api.module.InvalidArgumentException;
 import dev.runbook.api.module.ModuleArguments;
 import dev.runbook.api.module.ModuleCall;
@@ -10,22 +10,14 @@ import dev.runbook.api.module.ModuleSyntax;
 import dev.runbook.api.module.ModuleTrait;
 import dev.runbook.engine.jinja.Values;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /** The module {@code set_fact}. */
-public final class SetFactModule implements AnsibleModule<SetFactModule.Arguments> {
+public final class SetFactModule extends AbstractModule<SetFactModule.Arguments> {
     public record Arguments(Map<String, Object> variables) {}
 
-    @Override
-    public List<String> names() {
-        return List.of("set_fact");
-    }
-
-    @Override
-    public Set<ModuleTrait> traits() {
-        return Set.of(ModuleTrait.NEEDS_NO_HOST, ModuleTrait.SETS_NAMED_VARIABLES);
+    public SetFactModule() {
+        super("set_fact", ModuleTrait.NEEDS_NO_HOST, ModuleTrait.SETS_NAMED_VARIABLES);
     }
 
     @Override

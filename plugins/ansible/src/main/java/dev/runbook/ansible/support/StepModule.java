@@ -1,6 +1,5 @@
 package dev.runbook.ansible.support;
 
-import dev.runbook.api.module.AnsibleModule;
 import dev.runbook.api.module.ModuleArguments;
 import dev.runbook.api.module.ModuleCall;
 import dev.runbook.api.module.ModuleContext;
@@ -15,13 +14,12 @@ import java.util.Optional;
  *
  * @param <P> the parameters of that step
  */
-public abstract class StepModule<P extends Record> implements AnsibleModule<P> {
+public abstract class StepModule<P extends Record> extends AbstractModule<P> {
     private final StepType<P> type;
-    private final List<String> names;
 
     protected StepModule(StepType<P> type, String... names) {
+        super(List.of(names));
         this.type = type;
-        this.names = List.of(names);
     }
 
     /** Gives the arguments the names and values of the step's parameters. */
@@ -41,11 +39,6 @@ public abstract class StepModule<P extends Record> implements AnsibleModule<P> {
         return context.givenArguments().containsKey("backup")
                 ? new ModuleReport(context, "backup_file")
                 : StepReport.NONE;
-    }
-
-    @Override
-    public List<String> names() {
-        return names;
     }
 
     @Override

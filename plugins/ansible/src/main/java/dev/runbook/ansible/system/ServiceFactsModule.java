@@ -1,23 +1,21 @@
 package dev.runbook.ansible.system;
 
+import dev.runbook.ansible.support.AbstractModule;
 import dev.runbook.ansible.support.Script;
-import dev.runbook.api.module.AnsibleModule;
 import dev.runbook.api.module.ModuleCall;
 import dev.runbook.api.module.ModuleContext;
 import dev.runbook.api.module.ModuleReference;
 import dev.runbook.engine.jinja.Values;
-import java.util.List;
 import java.util.Map;
 
 /** The module {@code service_facts}. */
-public final class ServiceFactsModule implements AnsibleModule<ServiceFactsModule.Arguments> {
+public final class ServiceFactsModule extends AbstractModule<ServiceFactsModule.Arguments> {
     private static final Script SCRIPT = new Script(ServiceFactsModule.class, "services");
 
     public record Arguments() {}
 
-    @Override
-    public List<String> names() {
-        return List.of("service_facts");
+    public ServiceFactsModule() {
+        super("service_facts");
     }
 
     @Override

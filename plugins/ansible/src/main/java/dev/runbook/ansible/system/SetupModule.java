@@ -1,33 +1,26 @@
 package dev.runbook.ansible.system;
 
+import dev.runbook.ansible.support.AbstractModule;
 import dev.runbook.ansible.support.Conversions;
 import dev.runbook.ansible.support.SharedNotes;
-import dev.runbook.api.module.AnsibleModule;
 import dev.runbook.api.module.ModuleCall;
 import dev.runbook.api.module.ModuleContext;
 import dev.runbook.api.module.ModuleReference;
 import dev.runbook.api.module.ModuleTrait;
 import java.util.List;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** The module {@code setup}, which a task can also call as {@code gather_facts}. */
-public final class SetupModule implements AnsibleModule<SetupModule.Arguments> {
+public final class SetupModule extends AbstractModule<SetupModule.Arguments> {
     /** A set of characters, or one character that cannot be a part of a name. */
     private static final Pattern WILDCARD = Pattern.compile("\\[!?(?:\\w-\\w|\\w)++]|\\W");
 
     /** The arguments. {@code filters} has shell patterns for the names of facts, and is empty for all facts. */
     public record Arguments(List<String> filters, List<String> subsets) {}
 
-    @Override
-    public List<String> names() {
-        return List.of("setup", "gather_facts");
-    }
-
-    @Override
-    public Set<ModuleTrait> traits() {
-        return Set.of(ModuleTrait.GATHERS_FACTS);
+    public SetupModule() {
+        super(List.of("setup", "gather_facts"), ModuleTrait.GATHERS_FACTS);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.runbook.ansible.system;
 
+import dev.runbook.ansible.support.AbstractModule;
 import dev.runbook.ansible.support.Script;
 import dev.runbook.ansible.support.Tasks;
 import dev.runbook.api.module.AnsibleModule;
@@ -44,12 +45,11 @@ public final class SystemdModule extends ServiceModule {
     }
 
     /** A task that only names a unit reads its status. */
-    private static final class Status implements AnsibleModule<Status.Arguments> {
+    private static final class Status extends AbstractModule<Status.Arguments> {
         record Arguments(String name) {}
 
-        @Override
-        public List<String> names() {
-            return List.of();
+        Status() {
+            super(List.of());
         }
 
         @Override
