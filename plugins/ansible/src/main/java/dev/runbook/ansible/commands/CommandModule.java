@@ -1,11 +1,7 @@
 package dev.runbook.ansible.commands;
 
-import dev.runbook.ansible.support.AbstractModule;
-import dev.runbook.ansible.support.ArgumentRules;
-import dev.runbook.ansible.support.SharedNotes;
 import dev.runbook.ansible.support.Tasks;
 import dev.runbook.api.module.AnsibleModule;
-import dev.runbook.api.module.ModuleCall;
 import dev.runbook.api.module.ModuleContext;
 import dev.runbook.api.module.ModuleReference;
 import dev.runbook.api.module.ModuleSyntax;
@@ -19,31 +15,16 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /** The module {@code command}. */
-public final class CommandModule extends AbstractModule<CommandArguments> {
+public final class CommandModule extends ProgramModule {
     public CommandModule() {
-        super("command", ModuleTrait.CAN_DETACH, ModuleTrait.RUNS_PROGRAM);
+        super("command", Program.NOT_RUN, ModuleTrait.CAN_DETACH, ModuleTrait.RUNS_PROGRAM);
     }
 
     @Override
     public CommandArguments read(ModuleContext context) {
-        ArgumentRules.ofCommand(context)
-                .requireAny(
-                        "one of the following is required: _raw_params, cmd, argv",
-                        ModuleSyntax.FREE_FORM,
-                        "cmd",
-                        "argv")
+        Program.requireCommand(context)
                 .forbid("parameters are mutually exclusive: _raw_params|cmd|argv", ModuleSyntax.FREE_FORM, "argv");
         return CommandArguments.read(context, /* usesShell= */ false, Optional.empty());
-    }
-
-    @Override
-    public ModuleCall call(CommandArguments arguments, ModuleContext context) {
-        return new Program(arguments, context).toCall();
-    }
-
-    @Override
-    public ModuleCall callInCheckMode(CommandArguments arguments, ModuleContext context) {
-        return Program.predict(new Program(arguments, context).toCall(), Program.NOT_RUN);
     }
 
     @Override
@@ -53,8 +34,7 @@ public final class CommandModule extends AbstractModule<CommandArguments> {
 
     @Override
     public ModuleSyntax syntax() {
-        return ModuleSyntax.USUAL
-                .withText(ModuleSyntax.Text.COMMAND_LINE)
+        return super.syntax()
                 .withSharedName(new ModuleSyntax.SharedName(
                         ModuleSyntax.SharedName.ANY_TEXT,
                         List.of("cmd", "creates", "removes", "stdin"),
@@ -81,15 +61,11 @@ public final class CommandModule extends AbstractModule<CommandArguments> {
 
     @Override
     public ModuleReference reference() {
-        return Program.REFERENCE
-                .warnsIf(
-                        Tasks.has("strip_empty_ends", "(?i)false|no").and(ModuleContext::handlesFailure),
-                        "strip_empty_ends",
-                        "with `false`, a shell starts the command, so `rc` is 127 for a missing binary and above 128 "
-                                + "after a signal",
-                        "remove the argument if a task tests such a status")
-                .returns("rc stdout stdout_lines stderr stderr_lines", ModuleReference.ALWAYS)
-                .returns("cmd msg", ModuleReference.ALWAYS)
-                .lacks("start end delta", SharedNotes.MISSING_START);
+        return Program.REFERENCE.warnsIf(
+                Tasks.has("strip_empty_ends", "(?i)false|no").and(ModuleContext::handlesFailure),
+                "strip_empty_ends",
+                "with `false`, a shell starts the command, so `rc` is 127 for a missing binary and above 128 "
+                        + "after a signal",
+                "remove the argument if a task tests such a status");
     }
 }

@@ -1,6 +1,8 @@
 package dev.runbook.ansible.commands;
 
+import dev.runbook.ansible.support.ArgumentRules;
 import dev.runbook.ansible.support.Script;
+import dev.runbook.ansible.support.SharedNotes;
 import dev.runbook.ansible.support.Tasks;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.CommandOptions;
@@ -48,12 +50,16 @@ record Program(CommandArguments arguments, ModuleContext context) {
     private static final String SESSION_EDIT =
             ".*(>|\\btee |\\bsed .*-i).*/etc/(environment|login\\.defs|security/limits).*";
 
-    /** The differences that {@code command} and {@code shell} share. */
-    static final ModuleReference REFERENCE = ModuleReference.EMPTY.warnsIf(
-            Tasks.has(ModuleSyntax.FREE_FORM, SESSION_EDIT).or(Tasks.has("cmd", SESSION_EDIT)),
-            "cmd",
-            "later tasks share the sudo session, so they do not get the limits, the umask or the environment that a command configures",
-            "edit the file with a file module, or add `meta: reset_connection`");
+    /** The differences and the fields that {@code command} and {@code shell} share. */
+    static final ModuleReference REFERENCE = ModuleReference.EMPTY
+            .warnsIf(
+                    Tasks.has(ModuleSyntax.FREE_FORM, SESSION_EDIT).or(Tasks.has("cmd", SESSION_EDIT)),
+                    "cmd",
+                    "later tasks share the sudo session, so they do not get the limits, the umask or the environment that a command configures",
+                    "edit the file with a file module, or add `meta: reset_connection`")
+            .returns("rc stdout stdout_lines stderr stderr_lines", ModuleReference.ALWAYS)
+            .returns("cmd msg", ModuleReference.ALWAYS)
+            .lacks("start end delta", SharedNotes.MISSING_START);
 
     private static final Script PATH_CHECK = new Script(Program.class, "creates");
 
@@ -77,13 +83,6 @@ record Program(CommandArguments arguments, ModuleContext context) {
      */
     private static final String BACKGROUND = "exec setsid -f timeout -s KILL \"$0\" sh -c 'exec \"$@\"' \"$"
             + Effect.StartsBackgroundCommand.ID_VARIABLE + "\" \"$@\" >/dev/null 2>&1";
-
-    ModuleCall.Command toCall() {
-        return toCall(reason -> Map.of(
-                "msg",
-                reason.replaceFirst(
-                        "^skipped, since (.*) (exists|does not exist)$", "Did not run command since '$1' $2")));
-    }
 
     /**
      * Returns the call. {@code describeSkip} turns the output of creates.sh into the fields of a command that does not
@@ -249,5 +248,15 @@ record Program(CommandArguments arguments, ModuleContext context) {
 
     private static List<String> prepend(List<String> wrapper, List<String> argv) {
         return Stream.concat(wrapper.stream(), argv.stream()).toList();
+    }
+
+    /** Checks that a task of {@code command} or {@code shell} has a command, and returns the rules for further checks. */
+    static ArgumentRules requireCommand(ModuleContext context) {
+        return ArgumentRules.ofCommand(context)
+                .requireAny(
+                        "one of the following is required: _raw_params, cmd, argv",
+                        ModuleSyntax.FREE_FORM,
+                        "cmd",
+                        "argv");
     }
 }

@@ -1,39 +1,21 @@
 package dev.runbook.ansible.commands;
 
-import dev.runbook.ansible.support.AbstractModule;
 import dev.runbook.ansible.support.Tasks;
-import dev.runbook.api.module.ModuleCall;
 import dev.runbook.api.module.ModuleContext;
 import dev.runbook.api.module.ModuleReference;
-import dev.runbook.api.module.ModuleSyntax;
 import dev.runbook.api.module.ModuleTrait;
 import java.util.Map;
 import java.util.Optional;
 
 /** The module {@code raw}. */
-public final class RawModule extends AbstractModule<CommandArguments> {
+public final class RawModule extends ProgramModule {
     public RawModule() {
-        super("raw", ModuleTrait.RUNS_PROGRAM);
+        super("raw", Map.of(), ModuleTrait.RUNS_PROGRAM);
     }
 
     @Override
     public CommandArguments read(ModuleContext context) {
         return CommandArguments.read(context, /* usesShell= */ true, Optional.empty());
-    }
-
-    @Override
-    public ModuleCall call(CommandArguments arguments, ModuleContext context) {
-        return new Program(arguments, context).toCall();
-    }
-
-    @Override
-    public ModuleCall callInCheckMode(CommandArguments arguments, ModuleContext context) {
-        return Program.predict(new Program(arguments, context).toCall(), Map.of());
-    }
-
-    @Override
-    public ModuleSyntax syntax() {
-        return ModuleSyntax.USUAL.withText(ModuleSyntax.Text.COMMAND_LINE);
     }
 
     @Override

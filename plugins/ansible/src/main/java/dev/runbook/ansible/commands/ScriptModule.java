@@ -1,12 +1,10 @@
 package dev.runbook.ansible.commands;
 
-import dev.runbook.ansible.support.AbstractModule;
 import dev.runbook.ansible.support.ArgumentRules;
 import dev.runbook.ansible.support.Script;
 import dev.runbook.ansible.support.Tasks;
 import dev.runbook.api.model.SecretMasker;
 import dev.runbook.api.module.InvalidArgumentException;
-import dev.runbook.api.module.ModuleCall;
 import dev.runbook.api.module.ModuleContext;
 import dev.runbook.api.module.ModuleReference;
 import dev.runbook.api.module.ModuleSyntax;
@@ -19,17 +17,12 @@ import java.util.regex.Pattern;
  * The module {@code script}, which is a command that gets the file on its standard input. As in Ansible, a shell
  * parses the arguments.
  */
-public final class ScriptModule extends AbstractModule<CommandArguments> {
+public final class ScriptModule extends ProgramModule {
     private static final Script LAUNCHER = new Script(ScriptModule.class, "script");
     private static final Pattern SCRIPT_CALL = Pattern.compile("(?s)\\s*(\"[^\"]+\"|'[^']+'|\\S+)(.*)");
 
     public ScriptModule() {
-        super("script", ModuleTrait.RUNS_PROGRAM);
-    }
-
-    @Override
-    public ModuleSyntax syntax() {
-        return ModuleSyntax.USUAL.withText(ModuleSyntax.Text.COMMAND_LINE);
+        super("script", Map.of(), ModuleTrait.RUNS_PROGRAM);
     }
 
     @Override
@@ -62,16 +55,7 @@ public final class ScriptModule extends AbstractModule<CommandArguments> {
     }
 
     @Override
-    public ModuleCall call(CommandArguments arguments, ModuleContext context) {
-        return new Program(arguments, context).toCall(ScriptModule::describeSkip);
-    }
-
-    @Override
-    public ModuleCall callInCheckMode(CommandArguments arguments, ModuleContext context) {
-        return Program.predict(new Program(arguments, context).toCall(ScriptModule::describeSkip), Map.of());
-    }
-
-    private static Map<String, Object> describeSkip(String reason) {
+    Map<String, Object> describeSkip(String reason) {
         var option = reason.endsWith(" exists") ? "creates" : "removes";
         return Map.of(
                 "skipped",
