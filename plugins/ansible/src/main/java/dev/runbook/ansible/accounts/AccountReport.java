@@ -2,11 +2,21 @@ package dev.runbook.ansible.accounts;
 
 import dev.runbook.ansible.support.ModuleReport;
 import dev.runbook.ansible.support.Script;
+import dev.runbook.ansible.support.SharedNotes;
 import dev.runbook.api.module.ModuleContext;
+import dev.runbook.api.module.ModuleReference;
 import java.util.Map;
 
 /** The result of a step that changes a user or a group. */
 final class AccountReport extends ModuleReport {
+    /** The refused arguments and the fields that {@code user} and {@code group} share. */
+    static final ModuleReference REFERENCE = ModuleReference.EMPTY
+            .refuses("local", SharedNotes.REFUSED_LOCAL)
+            .refuses("non_unique", SharedNotes.REFUSED_NON_UNIQUE)
+            .refuses("force", SharedNotes.REFUSED_FORCE)
+            .refuses("uid_min uid_max gid_min gid_max", SharedNotes.REFUSED_UID_MIN)
+            .returns("name state", ModuleReference.ALWAYS);
+
     private static final Script SCRIPT = new Script(AccountReport.class, "account");
 
     private final String kind;

@@ -1,6 +1,5 @@
 package dev.runbook.ansible.accounts;
 
-import dev.runbook.ansible.support.SharedNotes;
 import dev.runbook.ansible.support.StepModule;
 import dev.runbook.api.module.ModuleArguments;
 import dev.runbook.api.module.ModuleContext;
@@ -26,12 +25,7 @@ public final class GroupModule extends StepModule<GroupStep.Parameters> {
 
     @Override
     public ModuleReference reference() {
-        return ModuleReference.EMPTY
-                .refuses("local", SharedNotes.REFUSED_LOCAL)
-                .refuses("non_unique", SharedNotes.REFUSED_NON_UNIQUE)
-                .refuses("force", SharedNotes.REFUSED_FORCE)
-                .refuses("uid_min uid_max gid_min gid_max", SharedNotes.REFUSED_UID_MIN)
-                .returns("name state", ModuleReference.ALWAYS)
+        return AccountReport.REFERENCE
                 .returns("gid", ModuleReference.ON_DEMAND)
                 .lacks("system", "only repeats an argument");
     }

@@ -1,6 +1,5 @@
 package dev.runbook.ansible.accounts;
 
-import dev.runbook.ansible.support.SharedNotes;
 import dev.runbook.ansible.support.StepModule;
 import dev.runbook.ansible.support.Tasks;
 import dev.runbook.api.module.ModuleArguments;
@@ -65,11 +64,7 @@ public final class UserModule extends StepModule<UserStep.Parameters> {
 
     @Override
     public ModuleReference reference() {
-        return ModuleReference.EMPTY
-                .refuses("local", SharedNotes.REFUSED_LOCAL)
-                .refuses("non_unique", SharedNotes.REFUSED_NON_UNIQUE)
-                .refuses("force", SharedNotes.REFUSED_FORCE)
-                .refuses("uid_min uid_max gid_min gid_max", SharedNotes.REFUSED_UID_MIN)
+        return AccountReport.REFERENCE
                 .refuses("hidden login_class profile authorization role", "applies only to systems other than Linux")
                 .refuses(
                         "remove move_home",
@@ -86,7 +81,6 @@ public final class UserModule extends StepModule<UserStep.Parameters> {
                         "skeleton umask",
                         "only overrides the host's defaults for a new home directory. Use `copy` and `file` after this "
                                 + "task")
-                .returns("name state", ModuleReference.ALWAYS)
                 .returns("uid group comment home shell", ModuleReference.ON_DEMAND)
                 .lacks("append create_home force groups move_home password remove system", "only repeats an argument")
                 .lacks("ssh_fingerprint ssh_key_file ssh_public_key", "no key is generated")

@@ -61,24 +61,15 @@ public final class CopyModule extends AbstractModule<FileArguments<CopyFileStep.
 
     @Override
     public ModuleReference reference() {
-        return ModuleReference.EMPTY
-                .refuses("attributes attr", SharedNotes.REFUSED_ATTRIBUTES)
+        return TransferReport.REFERENCE
                 .refuses(
                         "checksum",
                         "every transfer is verified with SHA-256. To check the source, use `stat` and `assert`")
-                .differsHarmlessly("unsafe_writes", SharedNotes.DIFFERENT_UNSAFE_WRITES, SharedNotes.FAILS_INSTEAD)
-                .warnsIf(ModuleReference.Difference.REPORTED_ELSEWHERE, "backup", SharedNotes.DIFFERENT_BACKUP, "")
-                .limits("follow", SharedNotes.DIFFERENT_FOLLOW_OF_COPY)
                 .limits("decrypt", SharedNotes.DIFFERENT_DECRYPT)
                 .differsHarmlessly(
                         "local_follow",
                         "with `remote_src`, `true` fails at a link that does not lead to a regular file",
-                        SharedNotes.FAILS_INSTEAD)
-                .returns("dest", ModuleReference.ALWAYS)
-                .returns("uid gid owner group mode size state", ModuleReference.ON_DEMAND)
-                .returns("checksum md5sum backup_file", ModuleReference.ON_DEMAND)
-                .returns("diff", SharedNotes.SUPPLIED_DIFF)
-                .lacks("src", SharedNotes.MISSING_SRC);
+                        SharedNotes.FAILS_INSTEAD);
     }
 
     private static final class Report extends TransferReport {

@@ -4,7 +4,6 @@ import dev.runbook.ansible.support.Conversions;
 import dev.runbook.ansible.support.Script;
 import dev.runbook.api.model.CommandResult;
 import dev.runbook.api.module.ModuleContext;
-import dev.runbook.api.module.ModuleSyntax;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -14,8 +13,6 @@ import java.util.TreeMap;
 
 /** The result of a step that edits a text file. The messages are Ansible's, because a playbook may search them. */
 abstract class EditReport extends PathReport {
-    static final ModuleSyntax SYNTAX =
-            ModuleSyntax.USUAL.withContents("content", "line", "block", "replace", "regexp", "search_string");
 
     private static final Script READABLE = new Script(EditReport.class, "readable");
 

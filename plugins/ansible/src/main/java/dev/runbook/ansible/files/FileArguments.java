@@ -1,9 +1,11 @@
 package dev.runbook.ansible.files;
 
 import dev.runbook.ansible.support.Conversions;
+import dev.runbook.ansible.support.SharedNotes;
 import dev.runbook.api.module.ModuleArguments;
 import dev.runbook.api.module.ModuleCall;
 import dev.runbook.api.module.ModuleContext;
+import dev.runbook.api.module.ModuleReference;
 import dev.runbook.api.module.StepReport;
 import dev.runbook.api.module.TaskFailedException;
 import dev.runbook.api.step.StepType;
@@ -21,6 +23,11 @@ import java.util.regex.Pattern;
  * @param <P> the type of those parameters
  */
 public record FileArguments<P extends Record>(P step, FileRequest request) {
+    /** The differences from Ansible in the arguments that its file modules share. */
+    static final ModuleReference REFERENCE = ModuleReference.EMPTY
+            .refuses("attributes attr", SharedNotes.REFUSED_ATTRIBUTES)
+            .differsHarmlessly("unsafe_writes", SharedNotes.DIFFERENT_UNSAFE_WRITES, SharedNotes.FAILS_INSTEAD);
+
     private static final Pattern NON_SYMBOLIC_MODE = Pattern.compile("preserve|(0o)?\\d+");
 
     /** Removes the arguments of Ansible's file modules that have no effect. */

@@ -165,9 +165,7 @@ public final class FileModule extends AbstractModule<FileArguments<FileStep.Para
 
     @Override
     public ModuleReference reference() {
-        return ModuleReference.EMPTY
-                .refuses("attributes attr", SharedNotes.REFUSED_ATTRIBUTES)
-                .differsHarmlessly("unsafe_writes", SharedNotes.DIFFERENT_UNSAFE_WRITES, SharedNotes.FAILS_INSTEAD)
+        return FileArguments.REFERENCE
                 .limits(
                         "access_time modification_time",
                         "a time is refused together with `recurse`, and for a symbolic link itself")

@@ -1,13 +1,9 @@
 package dev.runbook.ansible.files;
 
-import dev.runbook.ansible.support.AbstractModule;
 import dev.runbook.ansible.support.ArgumentRules;
-import dev.runbook.ansible.support.Conversions;
-import dev.runbook.ansible.support.SharedNotes;
-import dev.runbook.api.module.ModuleCall;
 import dev.runbook.api.module.ModuleContext;
 import dev.runbook.api.module.ModuleReference;
-import dev.runbook.api.module.ModuleSyntax;
+import dev.runbook.api.module.StepReport;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.system.LineInFileStep;
 import java.util.List;
@@ -18,25 +14,15 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** The module {@code lineinfile}. */
-public final class LineInFileModule extends AbstractModule<FileArguments<LineInFileStep.Parameters>> {
-    private static final LineInFileStep STEP = new LineInFileStep();
+public final class LineInFileModule extends EditModule<LineInFileStep.Parameters> {
 
     public LineInFileModule() {
-        super("lineinfile");
+        super(new LineInFileStep());
     }
 
     @Override
-    public ModuleSyntax syntax() {
-        return EditReport.SYNTAX;
-    }
-
-    @Override
-    public FileArguments<LineInFileStep.Parameters> read(ModuleContext context) {
-        ArgumentRules.of(context)
-                .checkValidator()
-                .requirePath()
-                .forbidBoth("regexp", "search_string")
-                .forbidBoth("insertbefore", "insertafter");
+    void translate(ArgumentRules rules, ModuleContext context) {
+        rules.forbidBoth("regexp", "search_string").forbidBoth("insertbefore", "insertafter");
         var arguments = context.arguments();
         var empty = findEmptySelector(arguments.values());
         // With `state: absent`, the step's refusal stays, because the task would remove every line.
@@ -48,13 +34,7 @@ public final class LineInFileModule extends AbstractModule<FileArguments<LineInF
                             + "` is empty and matches every line, so the task replaces a line instead of adding one",
                     "check whether a variable is empty, or use regexp: '^'");
         }
-        FileArguments.dropIneffective(arguments)
-                .alias("path", "dest", "destfile", "name")
-                .alias("regexp", "regex")
-                .alias("line", "value");
-        Conversions.resolvePaths(context, "path");
-        FileArguments.check(context, STEP);
-        return FileArguments.bind(context, STEP);
+        arguments.alias("regexp", "regex").alias("line", "value");
     }
 
     private static Optional<String> findEmptySelector(Map<String, Object> arguments) {
@@ -67,11 +47,11 @@ public final class LineInFileModule extends AbstractModule<FileArguments<LineInF
     }
 
     @Override
-    public ModuleCall call(FileArguments<LineInFileStep.Parameters> arguments, ModuleContext context) {
+    StepReport createReport(FileArguments<LineInFileStep.Parameters> arguments, ModuleContext context) {
         var report = new Report(context, arguments.request());
         findEmptySelector(context.givenArguments())
                 .ifPresent(name -> report.with("warnings", List.of(describeEmptySelector(name))));
-        return arguments.toStepOfAnyUser(STEP, report);
+        return report;
     }
 
     private static String describeEmptySelector(String name) {
@@ -99,16 +79,10 @@ public final class LineInFileModule extends AbstractModule<FileArguments<LineInF
 
     @Override
     public ModuleReference reference() {
-        return ModuleReference.EMPTY
-                .refuses("attributes attr", SharedNotes.REFUSED_ATTRIBUTES)
-                .differsHarmlessly("unsafe_writes", SharedNotes.DIFFERENT_UNSAFE_WRITES, SharedNotes.FAILS_INSTEAD)
-                .warnsIf(ModuleReference.Difference.REPORTED_ELSEWHERE, "backup", SharedNotes.DIFFERENT_BACKUP, "")
-                .limits("encoding", SharedNotes.DIFFERENT_ENCODING)
+        return REFERENCE
                 .limits(
                         "regexp search_string",
                         "an empty value is refused with `state: absent`, where it would remove every line")
-                .returns("diff", SharedNotes.SUPPLIED_DIFF)
-                .returns("rc", SharedNotes.SUPPLIED_RC)
                 .returns("msg backup found", ModuleReference.ON_DEMAND);
     }
 

@@ -1,16 +1,12 @@
 package dev.runbook.ansible.files;
 
-import dev.runbook.ansible.support.AbstractModule;
 import dev.runbook.ansible.support.ArgumentRules;
-import dev.runbook.ansible.support.Conversions;
-import dev.runbook.ansible.support.SharedNotes;
 import dev.runbook.api.action.PythonPattern;
 import dev.runbook.api.model.EvaluationGuard;
 import dev.runbook.api.module.InvalidArgumentException;
-import dev.runbook.api.module.ModuleCall;
 import dev.runbook.api.module.ModuleContext;
 import dev.runbook.api.module.ModuleReference;
-import dev.runbook.api.module.ModuleSyntax;
+import dev.runbook.api.module.StepReport;
 import dev.runbook.engine.jinja.LazyMap;
 import dev.runbook.engine.jinja.Values;
 import dev.runbook.system.ReplaceStep;
@@ -21,24 +17,18 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** The module {@code replace}. */
-public final class ReplaceModule extends AbstractModule<FileArguments<ReplaceStep.Parameters>> {
-    private static final ReplaceStep STEP = new ReplaceStep();
+public final class ReplaceModule extends EditModule<ReplaceStep.Parameters> {
 
     /** Matches a backslash before a letter that has no meaning in a replacement of Python. */
     private static final Pattern BAD_ESCAPE = Pattern.compile("(?<!\\\\)(?:\\\\\\\\)*+(\\\\[A-Za-z&&[^abfgnrtv]])");
 
     public ReplaceModule() {
-        super("replace");
+        super(new ReplaceStep());
     }
 
     @Override
-    public ModuleSyntax syntax() {
-        return EditReport.SYNTAX;
-    }
+    void translate(ArgumentRules rules, ModuleContext context) {
 
-    @Override
-    public FileArguments<ReplaceStep.Parameters> read(ModuleContext context) {
-        ArgumentRules.of(context).checkValidator().requirePath();
         var arguments = context.arguments();
         if (arguments.values().get("replace") instanceof String replacement) {
             var escape = BAD_ESCAPE.matcher(replacement);
@@ -47,18 +37,12 @@ public final class ReplaceModule extends AbstractModule<FileArguments<ReplaceSte
                         "Unable to process replace due to error: bad escape " + escape.group(1));
             }
         }
-        FileArguments.dropIneffective(arguments)
-                .alias("path", "dest", "destfile", "name")
-                .ignoreIf("after", "")
-                .ignoreIf("before", "");
-        Conversions.resolvePaths(context, "path");
-        FileArguments.check(context, STEP);
-        return FileArguments.bind(context, STEP);
+        arguments.ignoreIf("after", "").ignoreIf("before", "");
     }
 
     @Override
-    public ModuleCall call(FileArguments<ReplaceStep.Parameters> arguments, ModuleContext context) {
-        return arguments.toStepOfAnyUser(STEP, new Report(context, arguments));
+    StepReport createReport(FileArguments<ReplaceStep.Parameters> arguments, ModuleContext context) {
+        return new Report(context, arguments);
     }
 
     /**
@@ -94,13 +78,7 @@ public final class ReplaceModule extends AbstractModule<FileArguments<ReplaceSte
 
     @Override
     public ModuleReference reference() {
-        return ModuleReference.EMPTY
-                .refuses("attributes attr", SharedNotes.REFUSED_ATTRIBUTES)
-                .differsHarmlessly("unsafe_writes", SharedNotes.DIFFERENT_UNSAFE_WRITES, SharedNotes.FAILS_INSTEAD)
-                .warnsIf(ModuleReference.Difference.REPORTED_ELSEWHERE, "backup", SharedNotes.DIFFERENT_BACKUP, "")
-                .limits("encoding", SharedNotes.DIFFERENT_ENCODING)
-                .returns("diff", SharedNotes.SUPPLIED_DIFF)
-                .returns("rc", SharedNotes.SUPPLIED_RC)
+        return REFERENCE
                 .returns("backup_file", ModuleReference.ON_DEMAND)
                 .returns("msg", "on demand, for up to 102 KiB of text in UTF-8");
     }

@@ -3,7 +3,6 @@ package dev.runbook.ansible.files;
 import dev.runbook.ansible.support.AbstractModule;
 import dev.runbook.ansible.support.ArgumentRules;
 import dev.runbook.ansible.support.Conversions;
-import dev.runbook.ansible.support.SharedNotes;
 import dev.runbook.api.module.ModuleCall;
 import dev.runbook.api.module.ModuleContext;
 import dev.runbook.api.module.ModuleReference;
@@ -52,19 +51,9 @@ public final class TemplateModule extends AbstractModule<FileArguments<TemplateS
 
     @Override
     public ModuleReference reference() {
-        return ModuleReference.EMPTY
-                .refuses("attributes attr", SharedNotes.REFUSED_ATTRIBUTES)
-                .differsHarmlessly("unsafe_writes", SharedNotes.DIFFERENT_UNSAFE_WRITES, SharedNotes.FAILS_INSTEAD)
-                .warnsIf(ModuleReference.Difference.REPORTED_ELSEWHERE, "backup", SharedNotes.DIFFERENT_BACKUP, "")
-                .limits("follow", SharedNotes.DIFFERENT_FOLLOW_OF_COPY)
-                .limits(
-                        "output_encoding",
-                        "only UTF-8, ASCII, ISO 8859 and Windows-125x are accepted, because Python and Java differ in "
-                                + "others. A file with a secret must be in UTF-8")
-                .returns("dest", ModuleReference.ALWAYS)
-                .returns("uid gid owner group mode size state", ModuleReference.ON_DEMAND)
-                .returns("checksum md5sum backup_file", ModuleReference.ON_DEMAND)
-                .returns("diff", SharedNotes.SUPPLIED_DIFF)
-                .lacks("src", SharedNotes.MISSING_SRC);
+        return TransferReport.REFERENCE.limits(
+                "output_encoding",
+                "only UTF-8, ASCII, ISO 8859 and Windows-125x are accepted, because Python and Java differ in "
+                        + "others. A file with a secret must be in UTF-8");
     }
 }

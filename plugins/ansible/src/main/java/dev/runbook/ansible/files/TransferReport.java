@@ -1,8 +1,10 @@
 package dev.runbook.ansible.files;
 
+import dev.runbook.ansible.support.SharedNotes;
 import dev.runbook.api.model.CommandResult;
 import dev.runbook.api.module.ModuleContext;
 import dev.runbook.api.module.ModuleHost;
+import dev.runbook.api.module.ModuleReference;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -10,6 +12,16 @@ import org.jspecify.annotations.Nullable;
 
 /** The result of a step that puts a file at a destination, which may be a directory. */
 class TransferReport extends PathReport {
+    /** The differences and the fields that {@code copy} and {@code template} share. */
+    static final ModuleReference REFERENCE = FileArguments.REFERENCE
+            .warnsIf(ModuleReference.Difference.REPORTED_ELSEWHERE, "backup", SharedNotes.DIFFERENT_BACKUP, "")
+            .limits("follow", SharedNotes.DIFFERENT_FOLLOW_OF_COPY)
+            .returns("dest", ModuleReference.ALWAYS)
+            .returns("uid gid owner group mode size state", ModuleReference.ON_DEMAND)
+            .returns("checksum md5sum backup_file", ModuleReference.ON_DEMAND)
+            .returns("diff", SharedNotes.SUPPLIED_DIFF)
+            .lacks("src", SharedNotes.MISSING_SRC);
+
     private final Optional<String> fileName;
     private @Nullable String writtenPath;
 

@@ -63,9 +63,7 @@ public final class UnarchiveModule extends AbstractModule<FileArguments<Unarchiv
 
     @Override
     public ModuleReference reference() {
-        return ModuleReference.EMPTY
-                .refuses("attributes attr", SharedNotes.REFUSED_ATTRIBUTES)
-                .differsHarmlessly("unsafe_writes", SharedNotes.DIFFERENT_UNSAFE_WRITES, SharedNotes.FAILS_INSTEAD)
+        return FileArguments.REFERENCE
                 .limits("decrypt", SharedNotes.DIFFERENT_DECRYPT)
                 .warnsIf(
                         Tasks.enables("keep_newer"),
