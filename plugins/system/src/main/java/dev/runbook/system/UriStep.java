@@ -97,6 +97,12 @@ public final class UriStep extends AbstractStepType<UriStep.Parameters> {
 
     @Override
     public StepPlan plan(Parameters parameters, StepContext context) {
+        return StepPlan.PlannedActions.of(
+                List.of(createRequest(parameters, context.timeoutOrDefault(Duration.ofSeconds(30)), List.of())));
+    }
+
+    /** Returns the action that sends the request, with {@code curlOptions} after the options that the parameters select. */
+    public static RunCommandAction createRequest(Parameters parameters, Duration timeout, List<String> curlOptions) {
         var headers = new HashMap<>(parameters.headers());
         if (parameters.body().isPresent() && headers.keySet().stream().noneMatch("Content-Type"::equalsIgnoreCase)) {
             headers.put("Content-Type", SecretText.of("application/json"));
@@ -114,14 +120,16 @@ public final class UriStep extends AbstractStepType<UriStep.Parameters> {
                 parameters.noLog(),
                 Optional.of(new CommandOptions.HttpRequest(parameters.url(), headers, parameters.body())),
                 Optional.empty());
-        return StepPlan.PlannedActions.of(List.of(new RunCommandAction(
-                buildArguments(parameters),
+        var argv = buildArguments(parameters);
+        argv.addAll(curlOptions);
+        return new RunCommandAction(
+                argv,
                 Optional.empty(),
-                context.timeoutOrDefault(Duration.ofSeconds(30)),
+                timeout,
                 new RunCommandAction.CommandSideEffect.NoSideEffect(),
                 Optional.of("send " + parameters.method() + " "
                         + SecretMasker.maskSecrets(parameters.url().toString())),
-                Optional.of(options))));
+                Optional.of(options));
     }
 
     private static List<String> buildArguments(Parameters parameters) {

@@ -4,8 +4,6 @@ import dev.runbook.ansible.support.AbstractModule;
 import dev.runbook.ansible.support.Conversions;
 import dev.runbook.ansible.support.SharedNotes;
 import dev.runbook.ansible.support.Tasks;
-import dev.runbook.api.action.RunCommandAction;
-import dev.runbook.api.facts.Facts;
 import dev.runbook.api.model.CommandResult;
 import dev.runbook.api.module.AnsibleModule;
 import dev.runbook.api.module.ModuleCall;
@@ -15,16 +13,12 @@ import dev.runbook.api.module.ModuleSyntax;
 import dev.runbook.api.module.ModuleTrait;
 import dev.runbook.api.module.StepReport;
 import dev.runbook.api.step.RawStepParameter;
-import dev.runbook.api.step.StepContext;
-import dev.runbook.api.step.StepPlan;
 import dev.runbook.engine.jinja.JinjaException;
 import dev.runbook.engine.jinja.Values;
 import dev.runbook.system.GetUrlStep;
 import dev.runbook.system.UriStep;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -34,7 +28,6 @@ import java.util.function.Supplier;
 
 /** The module {@code uri}. */
 public final class UriModule extends AbstractModule<UriStep.Parameters> {
-    private static final UriStep STEP = new UriStep();
 
     public UriModule() {
         super("uri", ModuleTrait.SENDS_REQUEST);
@@ -77,7 +70,7 @@ public final class UriModule extends AbstractModule<UriStep.Parameters> {
                         "follow_redirects",
                         redirects.matches("all|urllib2|yes|true")
                                 || (redirects.equals("safe") && method.matches("GET|HEAD")));
-        return context.bind(STEP.parameters());
+        return context.bind(UriStep.Parameters.class);
     }
 
     @Override
@@ -92,36 +85,14 @@ public final class UriModule extends AbstractModule<UriStep.Parameters> {
         }
         var seconds = String.valueOf(context.givenArguments().get("timeout"))
                 .replaceFirst("(?s)^(?:([1-9]\\d{0,5})|.*)$", "$1");
-        // The step consists of one request, which needs no facts.
-        var host = context.hostName();
-        var planning = new StepContext(
-                host,
-                0,
-                List.of(host),
-                new Facts(new LinkedHashMap<>(), Map.of()),
-                Map.of(),
-                context.run(),
-                _ -> Optional.empty(),
-                Set.of(),
-                Set.of(),
-                Optional.of(context.keywords()
-                        .timeout()
-                        .orElse(Duration.ofSeconds(seconds.isEmpty() ? 30 : 30 + 2 * Long.parseLong(seconds)))));
-        var action = (RunCommandAction) ((StepPlan.PlannedActions) STEP.plan(parameters, planning))
-                .actions()
-                .getFirst();
-        if (!seconds.isEmpty()) {
-            // As in Ansible, the argument limits the time without progress.
-            var argv = new ArrayList<>(action.argv());
-            argv.addAll(List.of("--connect-timeout", seconds, "--speed-limit", "1", "--speed-time", seconds));
-            action = new RunCommandAction(
-                    argv,
-                    action.workingDirectory(),
-                    action.deadline(),
-                    action.effect(),
-                    action.description(),
-                    action.options());
-        }
+        var timeout = context.keywords()
+                .timeout()
+                .orElse(Duration.ofSeconds(seconds.isEmpty() ? 30 : 30 + 2 * Long.parseLong(seconds)));
+        // As in Ansible, the argument limits the time without progress.
+        List<String> limits = seconds.isEmpty()
+                ? List.of()
+                : List.of("--connect-timeout", seconds, "--speed-limit", "1", "--speed-time", seconds);
+        var action = UriStep.createRequest(parameters, timeout, limits);
         return new ModuleCall.Command(action, ModuleCall.Purpose.REQUEST, UriModule::describeResponse)
                 .returningOnly("status", "content");
     }
