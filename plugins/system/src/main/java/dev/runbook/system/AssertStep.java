@@ -52,18 +52,15 @@ public final class AssertStep extends AbstractStepType<AssertStep.Parameters> {
 
         var notes = new ArrayList<String>();
         for (var condition : parameters.that()) {
-            if (condition.holds()) {
-                notes.add("`" + condition.source() + "` is true");
-            } else {
-                var violation = "`" + condition.source() + "` is false";
-                return context.createPlanningFailure(
-                        "assertion-failed",
-                        parameters
-                                .failMsg()
-                                .map(message -> message + " (" + violation + ")")
-                                .orElse(violation),
-                        "");
+            var outcome = condition.describe();
+            if (!condition.holds()) {
+                var summary = parameters
+                        .failMsg()
+                        .map(message -> message + " (" + outcome + ")")
+                        .orElse(outcome);
+                return context.createPlanningFailure("assertion-failed", summary, "");
             }
+            notes.add(outcome);
         }
         return StepPlan.PlannedActions.of(List.of(), notes);
     }

@@ -2,6 +2,7 @@ package dev.runbook.ansible.play;
 
 import dev.runbook.ansible.support.AbstractModule;
 import dev.runbook.ansible.support.SharedNotes;
+import dev.runbook.api.model.EvaluatedCondition;
 import dev.runbook.api.module.InvalidArgumentException;
 import dev.runbook.api.module.ModuleCall;
 import dev.runbook.api.module.ModuleContext;
@@ -50,7 +51,7 @@ public final class AssertModule extends AbstractModule<AssertModule.Arguments> {
         }
         var message = arguments.message().map(Messages::format);
         return new ModuleCall.Failure(
-                message.orElse("`" + condition + "` is false"),
+                message.orElse(new EvaluatedCondition(condition, /* holds= */ false).describe()),
                 Map.of("msg", message.orElse("Assertion failed"), "assertion", condition, "evaluated_to", false));
     }
 
