@@ -9,7 +9,6 @@ import dev.runbook.api.step.Default;
 import dev.runbook.api.step.Doc;
 import dev.runbook.api.step.FileStepType;
 import dev.runbook.api.step.OctalMode;
-import dev.runbook.system.LineInFileStep.State;
 import java.util.List;
 import java.util.Optional;
 
@@ -24,7 +23,7 @@ public final class BlockInFileStep extends FileStepType<BlockInFileStep.Paramete
             Optional<SecretText> block,
 
             @Doc("`absent` removes the block and its markers.") @Default("present")
-            State state,
+            Presence state,
 
             @Doc("The line before and after the block. The default finds the blocks that Ansible has written.")
             @Default("'# {mark} ANSIBLE MANAGED BLOCK'")
@@ -56,14 +55,15 @@ public final class BlockInFileStep extends FileStepType<BlockInFileStep.Paramete
             @Doc(PathSteps.SELEVEL_DOC) Optional<String> selevel,
             @Doc(PathSteps.VALIDATE_DOC) Optional<String> validate,
             @Doc(PathSteps.BACKUP_DOC) @Default("false") boolean backup,
-            @Doc(Encodings.DOC) @Default("utf-8") String encoding) {
+            @Doc(Encodings.DOC) @Default("utf-8") String encoding)
+            implements AttributeParameters {
         public Parameters {
             var _ = Encodings.findCharset(encoding);
             PathSteps.checkEditParameters(path, insertafter, insertbefore, validate);
             var attributes = RequestedFileAttributes.parse(mode, owner, group)
                     .withLabel(new SelinuxLabel(seuser, serole, setype, selevel));
             var text = SecretText.of("");
-            if (block.isPresent() && state == State.PRESENT) {
+            if (block.isPresent() && state == Presence.PRESENT) {
                 text = block.get();
                 PathSteps.requirePrivateModeForSecrets(text, attributes);
             }
@@ -79,7 +79,7 @@ public final class BlockInFileStep extends FileStepType<BlockInFileStep.Paramete
         }
 
         PathAction toChange() {
-            boolean isPresent = state == State.PRESENT;
+            boolean isPresent = state == Presence.PRESENT;
             var edit = new BlockEdit(
                     isPresent && block.isPresent() ? block.get() : SecretText.of(""),
                     marker.replace(MARK, markerBegin),
@@ -90,8 +90,7 @@ public final class BlockInFileStep extends FileStepType<BlockInFileStep.Paramete
                     isPresent && appendNewline);
             var ifMissing = !create ? IfMissing.FAIL : isPresent ? IfMissing.CREATE : IfMissing.SKIP;
             return PathAction.edit(path, EncodedEdit.of(edit, encoding), ifMissing)
-                    .withAttributes(RequestedFileAttributes.parse(mode, owner, group)
-                            .withLabel(new SelinuxLabel(seuser, serole, setype, selevel)))
+                    .withAttributes(attributes())
                     .validatedBy(validate);
         }
     }

@@ -87,7 +87,7 @@ public final class FileStep extends FileStepType<FileStep.Parameters> {
 
             @Doc("Whether `state: link` fails if the target does not exist.") @Default("false")
             boolean requireTarget)
-            implements PathScope.Provider {
+            implements AttributeParameters, PathScope.Provider {
         @Override
         public PathScope pathScope() {
             return switch (state.orElse(DesiredState.FILE)) {
@@ -145,11 +145,6 @@ public final class FileStep extends FileStepType<FileStep.Parameters> {
                         "specify `mode`, `owner` or `group`, or set `state` to `directory`, `link`, `touch` or"
                                 + " `absent`");
             }
-        }
-
-        RequestedFileAttributes attributes() {
-            return RequestedFileAttributes.parse(mode, owner, group)
-                    .withLabel(new SelinuxLabel(seuser, serole, setype, selevel));
         }
     }
 

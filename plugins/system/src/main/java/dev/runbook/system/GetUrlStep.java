@@ -90,7 +90,8 @@ public final class GetUrlStep extends AbstractStepType<GetUrlStep.Parameters> {
                     + " server. Set this key at the step level, next to the step type.")
             Optional<Integer> retries,
 
-            @Doc(CommandSettings.DELAY_DOC) @Default("5s") Duration delay) {
+            @Doc(CommandSettings.DELAY_DOC) @Default("5s") Duration delay)
+            implements AttributeParameters {
         public Parameters {
             if (url.parts().stream().limit(1).noneMatch(SecretText.SecretTextPart::secret)
                     && !URL.matcher(url.toString().strip()).matches()) {
@@ -110,13 +111,7 @@ public final class GetUrlStep extends AbstractStepType<GetUrlStep.Parameters> {
         }
 
         Destination destination() {
-            return new Destination(
-                    dest,
-                    RequestedFileAttributes.parse(mode, owner, group)
-                            .withLabel(new SelinuxLabel(seuser, serole, setype, selevel)),
-                    /* force= */ true,
-                    Optional.empty(),
-                    Optional.empty());
+            return new Destination(dest, attributes(), /* force= */ true, Optional.empty(), Optional.empty());
         }
 
         String fileName() {

@@ -50,7 +50,8 @@ public final class IniFileStep extends FileStepType<IniFileStep.Parameters> {
             @Doc(PathSteps.SEUSER_DOC) Optional<String> seuser,
             @Doc(PathSteps.SEROLE_DOC) Optional<String> serole,
             @Doc(PathSteps.SETYPE_DOC) Optional<String> setype,
-            @Doc(PathSteps.SELEVEL_DOC) Optional<String> selevel) {
+            @Doc(PathSteps.SELEVEL_DOC) Optional<String> selevel)
+            implements AttributeParameters {
         public Parameters {
             PathSteps.validatePath("path", path);
             PathSteps.requireSingleLine("section", section);
@@ -66,11 +67,6 @@ public final class IniFileStep extends FileStepType<IniFileStep.Parameters> {
                 throw new IllegalArgumentException(
                         "a value is required, except with `state: absent` or `allow_no_value: true`");
             }
-        }
-
-        RequestedFileAttributes attributes() {
-            return RequestedFileAttributes.parse(mode, owner, group)
-                    .withLabel(new SelinuxLabel(seuser, serole, setype, selevel));
         }
     }
 

@@ -14,10 +14,6 @@ import java.util.Optional;
 
 /** Sets or removes a line in a file on a host. */
 public final class LineInFileStep extends FileStepType<LineInFileStep.Parameters> {
-    public enum State {
-        PRESENT,
-        ABSENT
-    }
 
     public record Parameters(
             @Doc(PathSteps.EDITED_PATH_DOC) String path,
@@ -28,7 +24,7 @@ public final class LineInFileStep extends FileStepType<LineInFileStep.Parameters
             @Doc("`absent` removes all matching lines. Without `regexp` and `search_string`, it removes the lines"
                     + " that equal `line`.")
             @Default("present")
-            State state,
+            Presence state,
 
             @Doc("Python regular expression that selects lines.")
             Optional<String> regexp,
@@ -57,7 +53,8 @@ public final class LineInFileStep extends FileStepType<LineInFileStep.Parameters
             @Doc(PathSteps.SELEVEL_DOC) Optional<String> selevel,
             @Doc(PathSteps.VALIDATE_DOC) Optional<String> validate,
             @Doc(PathSteps.BACKUP_DOC) @Default("false") boolean backup,
-            @Doc(Encodings.DOC) @Default("utf-8") String encoding) {
+            @Doc(Encodings.DOC) @Default("utf-8") String encoding)
+            implements AttributeParameters {
         public Parameters {
             var _ = Encodings.findCharset(encoding);
             PathSteps.checkEditParameters(path, insertafter, insertbefore, validate);
@@ -71,7 +68,7 @@ public final class LineInFileStep extends FileStepType<LineInFileStep.Parameters
                         "an empty `regexp` or `search_string` would match every line; check whether a variable is"
                                 + " empty, or use regexp: '^'");
             }
-            if (state == State.PRESENT) {
+            if (state == Presence.PRESENT) {
                 PathSteps.requirePrivateModeForSecrets(
                         line.orElseThrow(
                                 () -> new IllegalArgumentException("`line` is required, except with `state: absent`")),
@@ -80,7 +77,7 @@ public final class LineInFileStep extends FileStepType<LineInFileStep.Parameters
                 throw new IllegalArgumentException("`state: absent` requires `line`, `regexp` or `search_string`");
             }
             new LineEdit(
-                            state == State.PRESENT,
+                            state == Presence.PRESENT,
                             line.orElse(SecretText.of("")),
                             regexp,
                             searchString,
@@ -89,11 +86,6 @@ public final class LineInFileStep extends FileStepType<LineInFileStep.Parameters
                             backrefs,
                             firstmatch)
                     .validate();
-        }
-
-        RequestedFileAttributes attributes() {
-            return RequestedFileAttributes.parse(mode, owner, group)
-                    .withLabel(new SelinuxLabel(seuser, serole, setype, selevel));
         }
     }
 
@@ -107,7 +99,7 @@ public final class LineInFileStep extends FileStepType<LineInFileStep.Parameters
 
     @Override
     protected List<PathAction> listChanges(Parameters parameters) {
-        boolean isPresent = parameters.state() == State.PRESENT;
+        boolean isPresent = parameters.state() == Presence.PRESENT;
         var edit = new LineEdit(
                 isPresent,
                 parameters.line().orElse(SecretText.of("")),

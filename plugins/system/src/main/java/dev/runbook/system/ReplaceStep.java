@@ -4,9 +4,7 @@ import dev.runbook.api.action.PathAction;
 import dev.runbook.api.action.PythonPattern;
 import dev.runbook.api.action.TextEdit;
 import dev.runbook.api.model.EvaluationGuard;
-import dev.runbook.api.model.RequestedFileAttributes;
 import dev.runbook.api.model.SecretMasker;
-import dev.runbook.api.model.SelinuxLabel;
 import dev.runbook.api.model.StoredName;
 import dev.runbook.api.step.Default;
 import dev.runbook.api.step.Doc;
@@ -42,7 +40,8 @@ public final class ReplaceStep extends FileStepType<ReplaceStep.Parameters> {
             @Doc(PathSteps.SELEVEL_DOC) Optional<String> selevel,
             @Doc(PathSteps.VALIDATE_DOC) Optional<String> validate,
             @Doc(PathSteps.BACKUP_DOC) @Default("false") boolean backup,
-            @Doc(Encodings.DOC) @Default("utf-8") String encoding) {
+            @Doc(Encodings.DOC) @Default("utf-8") String encoding)
+            implements AttributeParameters {
         public Parameters {
             var _ = Encodings.findCharset(encoding);
             PathSteps.checkEditParameters(path, Optional.empty(), Optional.empty(), validate);
@@ -52,11 +51,6 @@ public final class ReplaceStep extends FileStepType<ReplaceStep.Parameters> {
             after = after.filter(text -> !text.isEmpty());
             before = before.filter(text -> !text.isEmpty());
             var _ = PythonPattern.forText(regexp, "m").expand(replace, _ -> "");
-        }
-
-        RequestedFileAttributes attributes() {
-            return RequestedFileAttributes.parse(mode, owner, group)
-                    .withLabel(new SelinuxLabel(seuser, serole, setype, selevel));
         }
     }
 

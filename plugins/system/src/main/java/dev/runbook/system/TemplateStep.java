@@ -37,7 +37,8 @@ public final class TemplateStep extends FileStepType<TemplateStep.Parameters> {
             @Doc(PathSteps.VALIDATE_DOC) Optional<String> validate,
             @Doc(PathSteps.BACKUP_DOC) @Default("false") boolean backup,
             @Doc(PathSteps.FORCE_DOC) @Default("true") boolean force,
-            @Doc(Encodings.DOC) @Default("utf-8") String outputEncoding) {
+            @Doc(Encodings.DOC) @Default("utf-8") String outputEncoding)
+            implements AttributeParameters {
         public Parameters {
             PathSteps.validatePath("dest", dest);
             var attributes = RequestedFileAttributes.parse(mode, owner, group)
@@ -45,11 +46,6 @@ public final class TemplateStep extends FileStepType<TemplateStep.Parameters> {
             var _ = Encodings.findCharset(outputEncoding);
             PathSteps.checkValidator(validate);
             PathSteps.requirePrivateModeForSecrets(src.text(), attributes);
-        }
-
-        RequestedFileAttributes attributes() {
-            return RequestedFileAttributes.parse(mode, owner, group)
-                    .withLabel(new SelinuxLabel(seuser, serole, setype, selevel));
         }
     }
 

@@ -92,7 +92,8 @@ public final class UnarchiveStep extends AbstractStepType<UnarchiveStep.Paramete
             @Doc("Whether the server of a URL must have a certificate that the host trusts.") @Default("true")
             boolean validateCerts,
 
-            @Doc(CommandSettings.ENVIRONMENT_DOC) Map<String, SecretText> environment) {
+            @Doc(CommandSettings.ENVIRONMENT_DOC) Map<String, SecretText> environment)
+            implements AttributeParameters {
         public Parameters {
             CommandOptions.validate(environment, List.of(0));
             if (GetUrlStep.isUrl(src.text())) {
@@ -119,11 +120,6 @@ public final class UnarchiveStep extends AbstractStepType<UnarchiveStep.Paramete
             extraOpts = extraOpts.stream().filter(word -> word.startsWith("-")).toList();
             new ExtractionOptions(include, exclude, extraOpts).validate();
             var _ = RequestedFileAttributes.parse(mode, owner, group)
-                    .withLabel(new SelinuxLabel(seuser, serole, setype, selevel));
-        }
-
-        RequestedFileAttributes attributes() {
-            return RequestedFileAttributes.parse(mode, owner, group)
                     .withLabel(new SelinuxLabel(seuser, serole, setype, selevel));
         }
 

@@ -14,6 +14,7 @@ import dev.runbook.api.module.StepReport;
 import dev.runbook.system.LineInFileStep;
 import dev.runbook.system.ListUpdateStep;
 import dev.runbook.system.PackageStep;
+import dev.runbook.system.Presence;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -73,7 +74,7 @@ public final class AptRepositoryModule extends StepModule<LineInFileStep.Paramet
     @Override
     public ModuleCall call(LineInFileStep.Parameters parameters, ModuleContext context) {
         var matches = searchExistingSources(context).orElse("");
-        boolean isPresent = parameters.state() == LineInFileStep.State.PRESENT;
+        boolean isPresent = parameters.state() == Presence.PRESENT;
         var step = (ModuleCall.Step) super.call(parameters, context);
         boolean changes = isPresent;
         if (!matches.isBlank()) {
