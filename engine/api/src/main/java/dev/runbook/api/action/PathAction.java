@@ -154,14 +154,7 @@ public record PathAction(String path, Goal goal, RequestedFileAttributes attribu
     /** Sets whether a write leaves an existing path as it is, including its owner and mode. */
     public PathAction keepingExisting(boolean keeps) {
         requireSupport("keepingExisting", !keeps || isWrite());
-        return with(new WriteOptions(
-                keeps,
-                options.validator(),
-                options.expectedSha256(),
-                options.workPath(),
-                options.permanentChange(),
-                options.concealed(),
-                options.user()));
+        return with(options.keepingExisting(keeps));
     }
 
     /**
@@ -176,14 +169,7 @@ public record PathAction(String path, Goal goal, RequestedFileAttributes attribu
 
     public PathAction withValidator(Optional<WriteOptions.Validator> other) {
         requireSupport("a validator", other.isEmpty() || isWrite() || goal instanceof Edit);
-        return with(new WriteOptions(
-                options.keepsExisting(),
-                other,
-                options.expectedSha256(),
-                options.workPath(),
-                options.permanentChange(),
-                options.concealed(),
-                options.user()));
+        return with(options.withValidator(other));
     }
 
     /**
@@ -193,14 +179,7 @@ public record PathAction(String path, Goal goal, RequestedFileAttributes attribu
      */
     public PathAction expecting(String sha256) {
         requireSupport("an expected hash", isWrite());
-        return with(new WriteOptions(
-                options.keepsExisting(),
-                options.validator(),
-                Optional.of(sha256),
-                options.workPath(),
-                options.permanentChange(),
-                options.concealed(),
-                options.user()));
+        return with(options.expecting(sha256));
     }
 
     /**
@@ -211,26 +190,12 @@ public record PathAction(String path, Goal goal, RequestedFileAttributes attribu
      */
     public PathAction retainingOriginalAt(String workPath) {
         requireSupport("a work path", isWrite() || goal instanceof Edit || goal instanceof WorkFile);
-        return with(new WriteOptions(
-                options.keepsExisting(),
-                options.validator(),
-                options.expectedSha256(),
-                Optional.of(workPath),
-                options.permanentChange(),
-                options.concealed(),
-                options.user()));
+        return with(options.withWorkPath(workPath));
     }
 
     /** Makes a rollback keep the change, and report it as a {@link RollbackStrategy.PermanentChange}. */
     public PathAction withoutUndo(String difference) {
-        return with(new WriteOptions(
-                options.keepsExisting(),
-                options.validator(),
-                options.expectedSha256(),
-                options.workPath(),
-                Optional.of(difference),
-                options.concealed(),
-                options.user()));
+        return with(options.withoutUndo(difference));
     }
 
     /**
@@ -238,26 +203,12 @@ public record PathAction(String path, Goal goal, RequestedFileAttributes attribu
      * Archives, hard links, work files and validators are not supported, and the host refuses to copy a directory.
      */
     public PathAction asUser(String name) {
-        return with(new WriteOptions(
-                options.keepsExisting(),
-                options.validator(),
-                options.expectedSha256(),
-                options.workPath(),
-                options.permanentChange(),
-                options.concealed(),
-                Optional.of(name)));
+        return with(options.asUser(name));
     }
 
     @Override
     public PathAction conceal() {
-        return with(new WriteOptions(
-                options.keepsExisting(),
-                options.validator(),
-                options.expectedSha256(),
-                options.workPath(),
-                options.permanentChange(),
-                Optional.of(true),
-                options.user()));
+        return with(options.conceal());
     }
 
     @Override

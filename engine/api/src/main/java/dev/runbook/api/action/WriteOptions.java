@@ -56,6 +56,39 @@ public record WriteOptions(
         }
     }
 
+    WriteOptions keepingExisting(boolean keeps) {
+        return new WriteOptions(keeps, validator, expectedSha256, workPath, permanentChange, concealed, user);
+    }
+
+    WriteOptions withValidator(Optional<Validator> other) {
+        return new WriteOptions(keepsExisting, other, expectedSha256, workPath, permanentChange, concealed, user);
+    }
+
+    WriteOptions expecting(String sha256) {
+        return new WriteOptions(
+                keepsExisting, validator, Optional.of(sha256), workPath, permanentChange, concealed, user);
+    }
+
+    WriteOptions withWorkPath(String path) {
+        return new WriteOptions(
+                keepsExisting, validator, expectedSha256, Optional.of(path), permanentChange, concealed, user);
+    }
+
+    WriteOptions withoutUndo(String reason) {
+        return new WriteOptions(
+                keepsExisting, validator, expectedSha256, workPath, Optional.of(reason), concealed, user);
+    }
+
+    WriteOptions conceal() {
+        return new WriteOptions(
+                keepsExisting, validator, expectedSha256, workPath, permanentChange, Optional.of(true), user);
+    }
+
+    WriteOptions asUser(String name) {
+        return new WriteOptions(
+                keepsExisting, validator, expectedSha256, workPath, permanentChange, concealed, Optional.of(name));
+    }
+
     /** Returns the second name that a replaced file gets in a working directory. */
     public Optional<String> findRetainedPath() {
         return workPath.map(path -> path + ".before");
