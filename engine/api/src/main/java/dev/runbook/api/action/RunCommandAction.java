@@ -7,6 +7,7 @@ import dev.runbook.api.model.StoredName;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -47,6 +48,18 @@ public record RunCommandAction(
         if (argv.isEmpty()) {
             throw new IllegalArgumentException("the command must not be empty");
         }
+    }
+
+    /** Returns a command that changes nothing, succeeds with status 0, and is shown as {@code description}. */
+    public static RunCommandAction createReadOnly(
+            List<String> argv, Optional<String> workingDirectory, Duration deadline, String description) {
+        return new RunCommandAction(
+                argv,
+                workingDirectory,
+                deadline,
+                new CommandSideEffect.NoSideEffect(),
+                Optional.of(description),
+                Optional.of(CommandOptions.of(Map.of(), List.of(0))));
     }
 
     /** The effect of a command on a host, as declared by the runbook author. */

@@ -1,8 +1,6 @@
 package dev.runbook.api.module;
 
-import dev.runbook.api.action.CommandOptions;
 import dev.runbook.api.action.RunCommandAction;
-import dev.runbook.api.action.RunCommandAction.CommandSideEffect;
 import dev.runbook.api.model.CommandResult;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,13 +17,8 @@ public interface ModuleHost {
     static RunCommandAction createScript(String script, String... words) {
         var argv = new ArrayList<>(List.of("sh", "-c", script));
         argv.addAll(List.of(words));
-        return new RunCommandAction(
-                argv,
-                Optional.empty(),
-                Duration.ofMinutes(2),
-                new CommandSideEffect.NoSideEffect(),
-                Optional.of("read the state of the host"),
-                Optional.of(CommandOptions.of(Map.of(), List.of(0))));
+        return RunCommandAction.createReadOnly(
+                argv, Optional.empty(), Duration.ofMinutes(2), "read the state of the host");
     }
 
     /** Returns whether the host is the controller. */
@@ -48,13 +41,7 @@ public interface ModuleHost {
      * @param description what the plan shows, such as {@code list the packages}
      */
     default RunCommandAction createRead(String description, Optional<String> directory, List<String> argv) {
-        return new RunCommandAction(
-                asTaskUser(argv),
-                directory,
-                Duration.ofMinutes(10),
-                new CommandSideEffect.NoSideEffect(),
-                Optional.of(description),
-                Optional.of(CommandOptions.of(Map.of(), List.of(0))));
+        return RunCommandAction.createReadOnly(asTaskUser(argv), directory, Duration.ofMinutes(10), description);
     }
 
     /** Replaces environment variables and a leading tilde. A variable that is not set stays as it is. */

@@ -2,9 +2,7 @@ package dev.runbook.ansible.commands;
 
 import dev.runbook.ansible.support.AbstractModule;
 import dev.runbook.api.action.Action;
-import dev.runbook.api.action.CommandOptions;
 import dev.runbook.api.action.RunCommandAction;
-import dev.runbook.api.action.RunCommandAction.CommandSideEffect;
 import dev.runbook.api.module.ModuleCall;
 import dev.runbook.api.module.ModuleContext;
 import dev.runbook.api.module.ModuleReference;
@@ -30,13 +28,8 @@ public final class PingModule extends AbstractModule<PingModule.Arguments> {
         if (arguments.data().equals("crash")) {
             return new ModuleCall.Failure("Task failed: Module failed: boom");
         }
-        var action = new RunCommandAction(
-                List.of("sleep", "0"),
-                Optional.empty(),
-                Action.NO_DEADLINE,
-                new CommandSideEffect.NoSideEffect(),
-                Optional.of("check the connection"),
-                Optional.of(CommandOptions.of(Map.of(), List.of(0))));
+        var action = RunCommandAction.createReadOnly(
+                List.of("sleep", "0"), Optional.empty(), Action.NO_DEADLINE, "check the connection");
         return new ModuleCall.Command(action, ModuleCall.Purpose.REQUEST, _ -> Map.of("ping", arguments.data()));
     }
 
