@@ -6,7 +6,6 @@ import dev.runbook.api.step.StepPlan;
 import dev.runbook.api.step.StepType;
 import dev.runbook.engine.formats.yaml.YamlValue.MappingEntry;
 import dev.runbook.engine.language.bind.StepInvocation;
-import dev.runbook.engine.language.inventory.pattern.HostPattern;
 import java.util.Map;
 import java.util.Optional;
 
@@ -22,21 +21,12 @@ public final class AnsibleContent extends AbstractStepType<AnsibleContent.Parame
     }
 
     static Step createStep(int index, MappingEntry call, StepSettings settings) {
-        return new Step(
+        var invocation = StepInvocation.ofValues(new AnsibleContent(call), Map.of("", new Parameters()), call.key());
+        return settings.createStep(
                 index,
-                settings.name().orElse(call.name()),
                 Optional.empty(),
-                settings.hosts().orElseGet(HostPattern::all),
-                settings.delegate(),
-                settings.when(),
-                settings.timeout(),
-                settings.runOnce(),
-                false,
-                settings.tags(),
-                settings.onFailure(),
-                settings.suppressions(),
-                StepInvocation.ofValues(new AnsibleContent(call), Map.of("", new Parameters()), call.key()),
-                settings.blocks(),
+                /* ifPresent= */ false,
+                invocation,
                 call.key().position());
     }
 

@@ -88,22 +88,8 @@ record StepParser(
                     "use `on_failure: rollback` or `on_failure: stop` for this step. Only some steps can"
                             + " continue, such as a command without `changes` and `restarts`"));
         }
-        return Optional.of(new Step(
-                index,
-                settings.name().orElse(call.get().type().name()),
-                id,
-                settings.hosts().get(),
-                settings.delegate(),
-                settings.when(),
-                settings.timeout(),
-                settings.runOnce(),
-                ifPresent,
-                settings.tags(),
-                settings.onFailure(),
-                settings.suppressions(),
-                call.get().withEnvironment(environment),
-                settings.blocks(),
-                mapping.position()));
+        return Optional.of(
+                settings.createStep(index, id, ifPresent, call.get().withEnvironment(environment), mapping.position()));
     }
 
     void requireHosts(Mapping step, StepSettings settings) {

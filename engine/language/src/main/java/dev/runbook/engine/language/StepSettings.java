@@ -1,6 +1,8 @@
 package dev.runbook.engine.language;
 
+import dev.runbook.api.model.SourcePosition;
 import dev.runbook.engine.language.Step.FailurePolicy;
+import dev.runbook.engine.language.bind.StepInvocation;
 import dev.runbook.engine.language.inventory.pattern.HostPattern;
 import java.time.Duration;
 import java.util.List;
@@ -73,5 +75,26 @@ record StepSettings(
         var all = Stream.concat(blocks.stream(), Stream.of(block)).toList();
         return new StepSettings(
                 name, hosts, declaresHosts, delegate, when, timeout, runOnce, tags, onFailure, suppressions, all);
+    }
+
+    /** Returns a step with these settings. Without a name, the step is named after its type. */
+    Step createStep(
+            int index, Optional<String> id, boolean ifPresent, StepInvocation<?> call, SourcePosition position) {
+        return new Step(
+                index,
+                name.orElse(call.type().name()),
+                id,
+                hosts.orElseGet(HostPattern::all),
+                delegate,
+                when,
+                timeout,
+                runOnce,
+                ifPresent,
+                tags,
+                onFailure,
+                suppressions,
+                call,
+                blocks,
+                position);
     }
 }
