@@ -1,5 +1,6 @@
 package dev.runbook.engine.language;
 
+import dev.runbook.api.step.ValueType;
 import dev.runbook.engine.language.CommandLineValues.ProvidedValue;
 import dev.runbook.engine.language.RunbookLoadRequest.InputArgument;
 import dev.runbook.engine.language.inventory.source.InvocationEnvironment;
@@ -71,11 +72,7 @@ public final class AllowedProblems {
     }
 
     private static List<?> listCodes(ProvidedValue provided) {
-        var value = switch (provided) {
-            case ProvidedValue.RawValue(var text, var origin) -> RunbookInputBinder.parseList(text, origin);
-            case ProvidedValue.TypedValue(var _, var typed) -> typed;
-        };
-        var plain = value.toJavaValue();
+        var plain = provided.toYaml(ValueType.STRING_LIST).toJavaValue();
         return plain instanceof List<?> codes ? codes : List.of(String.valueOf(plain));
     }
 }

@@ -1,7 +1,7 @@
 package dev.runbook.engine.language;
 
 import dev.runbook.api.model.Problem;
-import dev.runbook.api.model.SourcePosition;
+import dev.runbook.api.step.ValueType;
 import dev.runbook.engine.formats.yaml.YamlDialect;
 import dev.runbook.engine.formats.yaml.YamlDocument;
 import dev.runbook.engine.formats.yaml.YamlValue;
@@ -32,6 +32,14 @@ final class CommandLineValues {
 
         /** A value provided on the command line through a YAML file or an inline YAML mapping. */
         record TypedValue(Scalar key, YamlValue value) implements ProvidedValue {}
+
+        /** Returns the value as YAML. A raw value is read as the given type. */
+        default YamlValue toYaml(ValueType type) {
+            return switch (this) {
+                case RawValue(var text, var origin) -> RunbookInputBinder.toYamlValue(text, origin, type);
+                case TypedValue(var _, var value) -> value;
+            };
+        }
     }
 
     private final InvocationEnvironment environment;
@@ -60,13 +68,7 @@ final class CommandLineValues {
         Map<String, YamlValue> variables = new LinkedHashMap<>();
         values.forEach((name, provided) -> {
             if (name.startsWith(HOST_VARIABLE_PREFIX)) {
-                variables.put(
-                        name,
-                        switch (provided) {
-                            case ProvidedValue.RawValue(var text, var origin) ->
-                                YamlDocument.createStringScalar(origin, text);
-                            case ProvidedValue.TypedValue(var key, var value) -> value;
-                        });
+                variables.put(name, provided.toYaml(ValueType.STRING));
             }
         });
         return variables;
@@ -74,16 +76,9 @@ final class CommandLineValues {
 
     /** Removes the quoted source line from an error in a {@code -e @FILE} file, because it may contain a secret. */
     Problem hideSourceLine(Problem problem) {
-        if (!(problem.where() instanceof Problem.ProblemLocation.FileLocation(var at)) || !files.contains(at.file())) {
-            return problem;
-        }
-        var position = new SourcePosition(at.file(), at.line(), at.column(), at.length(), "");
-        return new Problem(
-                problem.severity(),
-                problem.code(),
-                new Problem.ProblemLocation.FileLocation(position),
-                problem.summary(),
-                problem.next());
+        boolean isInFile =
+                problem.where() instanceof Problem.ProblemLocation.FileLocation(var at) && files.contains(at.file());
+        return isInFile ? Concealment.FILE_CONTENT.applyTo(problem) : problem;
     }
 
     private void addArgument(InputArgument provided) {

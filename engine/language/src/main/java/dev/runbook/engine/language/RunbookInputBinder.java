@@ -68,10 +68,7 @@ record RunbookInputBinder(InvocationEnvironment environment, Consumer<Problem> p
     }
 
     private Optional<Object> bindSecret(String name, ProvidedValue provided) {
-        var value = switch (provided) {
-            case ProvidedValue.RawValue(var text, var origin) -> toYamlValue(text, origin, ValueType.SECRET);
-            case ProvidedValue.TypedValue(var _, var typed) -> typed;
-        };
+        var value = provided.toYaml(ValueType.SECRET);
         if (value.position().file().equals("-e")) {
             problems.accept(Problem.onCommandLine(
                             "secret-in-arguments",
@@ -119,7 +116,7 @@ record RunbookInputBinder(InvocationEnvironment environment, Consumer<Problem> p
     }
 
     /** Converts a command-line string to a YAML value of the input's type. */
-    private static YamlValue toYamlValue(String text, String origin, ValueType type) {
+    static YamlValue toYamlValue(String text, String origin, ValueType type) {
         return switch (type) {
             case STRING, PATH, DURATION, SECRET -> YamlDocument.createStringScalar(origin, text);
             // A number on the command line is decimal, also with leading zeros.
@@ -129,7 +126,7 @@ record RunbookInputBinder(InvocationEnvironment environment, Consumer<Problem> p
     }
 
     /** Parses a list written as {@code A,B} or in the runbook syntax {@code ["A", "B"]}. */
-    static YamlValue parseList(String text, String origin) {
+    private static YamlValue parseList(String text, String origin) {
         if (text.strip().startsWith("[")) {
             var document = YamlDocument.parse(origin, text, YamlDialect.RUNBOOK);
             if (document.root().isPresent() && document.problems().isEmpty()) {
