@@ -375,17 +375,9 @@ record ParameterReader(
             return reportTypeMismatch(
                     value, shape, AnsibleEquivalents.findFieldHint(noun, "cmd").orElse(""));
         }
-        List<ParameterValue> components = new ArrayList<>();
-        for (var field : shape.fields()) {
-            if (field.equals(only.get())) {
-                forField(field.name()).read(value, field.shape()).ifPresent(components::add);
-            } else {
-                components.add(readDefault(field));
-            }
-        }
-        return components.size() < shape.fields().size()
-                ? Optional.empty()
-                : buildRecordParameter(shape, components, position, value);
+        var key = YamlDocument.createStringScalar(position.file(), only.get().name());
+        return readFields(
+                shape, new Mapping(position, List.of(new YamlValue.MappingEntry(key, value))), position, noun);
     }
 
     private Optional<ParameterValue> buildRecordParameter(

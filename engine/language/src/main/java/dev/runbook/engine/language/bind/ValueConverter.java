@@ -10,9 +10,7 @@ import dev.runbook.api.model.TextParseException;
 import dev.runbook.engine.formats.text.Durations;
 import dev.runbook.engine.formats.text.SpellingSuggester;
 import dev.runbook.engine.formats.yaml.YamlValue;
-import dev.runbook.engine.formats.yaml.YamlValue.Mapping;
 import dev.runbook.engine.formats.yaml.YamlValue.Scalar;
-import dev.runbook.engine.formats.yaml.YamlValue.Sequence;
 import dev.runbook.engine.jinja.JinjaValue;
 import dev.runbook.engine.language.bind.ParameterSchema.BooleanSchema;
 import dev.runbook.engine.language.bind.ParameterSchema.DurationSchema;
@@ -177,18 +175,11 @@ record ValueConverter(
         }
     }
 
+    /** Returns the first scalar that has the given text. */
     private static Optional<Scalar> findScalar(YamlValue value, String text) {
-        return switch (value) {
-            case Scalar scalar -> Optional.of(scalar).filter(it -> it.text().equals(text));
-            case Mapping mapping ->
-                mapping.entries().stream()
-                        .flatMap(entry -> findScalar(entry.value(), text).stream())
-                        .findFirst();
-            case Sequence sequence ->
-                sequence.items().stream()
-                        .flatMap(item -> findScalar(item, text).stream())
-                        .findFirst();
-        };
+        return value.streamScalars()
+                .filter(scalar -> scalar.text().equals(text))
+                .findFirst();
     }
 
     Optional<Object> reject(String code, String summary, String hint) {
