@@ -106,28 +106,34 @@ final class AnsibleVarsFileLoader {
 
     private List<Path> listFilesRecursively(Path path) {
         List<Path> files = new ArrayList<>();
-        try (var entries = Files.newDirectoryStream(path)) {
-            List<Path> sorted = new ArrayList<>();
-            entries.forEach(sorted::add);
-            sorted.sort(null);
-            for (var entry : sorted) {
-                var file = entry.getFileName().toString();
-                if (file.startsWith(".") || file.endsWith("~")) {
-                    continue;
-                }
-                if (Files.isDirectory(entry)) {
-                    files.addAll(listFilesRecursively(entry));
-                } else if (isVariablesFile(file)) {
-                    files.add(entry);
+        for (var entry : listVisibleEntries(path, formatPath(path), problems)) {
+            if (Files.isDirectory(entry)) {
+                files.addAll(listFilesRecursively(entry));
+            } else if (isVariablesFile(entry.getFileName().toString())) {
+                files.add(entry);
+            }
+        }
+        return files;
+    }
+
+    /** Lists a directory in the order of the names, without hidden files and the backups of editors. */
+    static List<Path> listVisibleEntries(Path directory, String displayName, Consumer<Problem> problems) {
+        List<Path> entries = new ArrayList<>();
+        try (var listed = Files.newDirectoryStream(directory)) {
+            for (var entry : listed) {
+                var name = entry.getFileName().toString();
+                if (!name.startsWith(".") && !name.endsWith("~")) {
+                    entries.add(entry);
                 }
             }
         } catch (IOException failed) {
             problems.accept(Problem.onCommandLine(
                     "file-unreadable",
-                    "cannot read " + formatPath(path) + ": " + failed.getMessage(),
+                    "cannot read " + displayName + ": " + failed.getMessage(),
                     "check the directory permissions"));
         }
-        return files;
+        entries.sort(null);
+        return entries;
     }
 
     private static boolean isVariablesFile(String file) {

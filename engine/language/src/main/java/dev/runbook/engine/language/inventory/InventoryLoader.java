@@ -14,11 +14,9 @@ import dev.runbook.engine.language.inventory.sops.SopsDecryptor;
 import dev.runbook.engine.language.inventory.source.InvocationEnvironment;
 import dev.runbook.engine.language.inventory.source.SudoPasswordAvailability;
 import dev.runbook.engine.language.inventory.source.TextFile;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -454,21 +452,9 @@ public final class InventoryLoader {
     }
 
     private void collectFiles(Path directory, int depth, List<Path> files, String displayName) {
-        List<Path> entries = new ArrayList<>();
-        try (var listed = Files.newDirectoryStream(directory)) {
-            listed.forEach(entries::add);
-        } catch (IOException failed) {
-            problems.accept(Problem.onCommandLine(
-                    "file-unreadable",
-                    "cannot read " + displayName + ": " + failed.getMessage(),
-                    "check the directory permissions"));
-            return;
-        }
-        entries.sort(Comparator.comparing(InventoryLoader::getFileName));
-        for (var entry : entries) {
+        for (var entry : AnsibleVarsFileLoader.listVisibleEntries(directory, displayName, problems)) {
             var name = getFileName(entry);
-            if (name.startsWith(".")
-                    || IGNORED_DIRECTORIES.contains(name)
+            if (IGNORED_DIRECTORIES.contains(name)
                     || IGNORED_EXTENSIONS.stream().anyMatch(name::endsWith)) {
                 continue;
             }
