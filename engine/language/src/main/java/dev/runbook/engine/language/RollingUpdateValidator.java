@@ -1,7 +1,6 @@
 package dev.runbook.engine.language;
 
 import dev.runbook.api.model.Problem;
-import dev.runbook.api.step.HostStateFlag;
 import dev.runbook.engine.formats.yaml.YamlValue;
 import java.util.List;
 import java.util.Map;
@@ -45,8 +44,7 @@ record RollingUpdateValidator(Consumer<Problem> problems) {
             return;
         }
         var type = step.call().type();
-        if (step.call().resolvePreconditionsAndEffects(Map.of()).listStateFlagsSetOrCleared().stream()
-                .anyMatch(HostStateFlag::mustChangeOnAllHostsTogether)) {
+        if (StepSafeguards.changesAllHostsTogether(step.call().resolvePreconditionsAndEffects(Map.of()))) {
             boolean serial = step.findEnclosingRollingUpdateBlock().isPresent();
             problems.accept(Problem.at(
                     step.position(),

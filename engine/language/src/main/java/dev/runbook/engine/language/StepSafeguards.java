@@ -29,7 +29,7 @@ public final class StepSafeguards {
         return limitsRollback(step) || changesAllHostsTogether(step.call().resolvePreconditionsAndEffects(Map.of()));
     }
 
-    private static boolean changesAllHostsTogether(StepConditions conditions) {
+    static boolean changesAllHostsTogether(StepConditions conditions) {
         return conditions.listStateFlagsSetOrCleared().stream().anyMatch(HostStateFlag::mustChangeOnAllHostsTogether);
     }
 

@@ -31,10 +31,6 @@ public record VariableDeclarations(
         public static Declaration of(VariableDefinition definition) {
             return new Declaration(definition, 0);
         }
-
-        public ExpressionType type() {
-            return definition.type();
-        }
     }
 
     private static final Declaration RUN_ID = Declaration.of(VariableDefinition.ofScopeVariable(

@@ -388,7 +388,7 @@ record AnsibleConnectionParser(InvocationEnvironment environment, SudoPasswordAv
                     reject(
                             scalar,
                             OPAQUE_VARIABLE_CODE,
-                            describeUnreadableVariable(name, scalar),
+                            InventoryDecryptor.explainUnreadableVariable(name, scalar),
                             buildHintForEncryptedOrTemplatedValue(name, scalar));
                 } else if (value instanceof Scalar scalar && !scalar.isNull()) {
                     return Optional.of(scalar);
@@ -416,14 +416,13 @@ record AnsibleConnectionParser(InvocationEnvironment environment, SudoPasswordAv
             for (var name : names) {
                 if (vars.get(name) instanceof Scalar scalar && scalar.isEncryptedOrTemplated()) {
                     return Optional.of(Problem.at(
-                            scalar.position(), OPAQUE_VARIABLE_CODE, describeUnreadableVariable(name, scalar), hint));
+                            scalar.position(),
+                            OPAQUE_VARIABLE_CODE,
+                            InventoryDecryptor.explainUnreadableVariable(name, scalar),
+                            hint));
                 }
             }
             return Optional.empty();
-        }
-
-        private static String describeUnreadableVariable(String name, Scalar scalar) {
-            return InventoryDecryptor.explainUnreadableVariable(name, scalar);
         }
 
         /**

@@ -1,7 +1,6 @@
 package dev.runbook.engine.language.inventory;
 
 import dev.runbook.api.model.Problem;
-import dev.runbook.api.model.SecretText;
 import dev.runbook.api.model.SensitiveString;
 import dev.runbook.engine.formats.text.Secrets;
 import dev.runbook.engine.formats.yaml.YamlDocument;
@@ -13,7 +12,6 @@ import java.util.HashMap;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -64,16 +62,6 @@ public record SecretResolver(Inventory inventory, Secrets inputs) {
             }
         }
         return new Secrets(values);
-    }
-
-    /** Returns the plain value of a text. A single secret keeps its type. Throws {@link JinjaException}. */
-    public Object reveal(SecretText text) {
-        var parts = text.parts().stream()
-                .map(part -> part.secret() ? evaluate(part.value()) : part.value())
-                .toList();
-        return parts.size() == 1
-                ? parts.getFirst()
-                : parts.stream().map(Values::toText).collect(Collectors.joining());
     }
 
     private Object evaluate(String name) {
