@@ -33,7 +33,7 @@ public record BackupVerifier(BackupFetcher fetcher, Clock clock) {
         try {
             return createCheckResult(backup, true, verifyBackupParts(backup, scratch));
         } catch (InvalidSnapshotException e) {
-            return createCheckResult(backup, false, e.reason().describeProblem());
+            return createCheckResult(backup, false, e.reason());
         } catch (ManifestMismatchException e) {
             return createCheckResult(backup, false, String.valueOf(e.getMessage()));
         } catch (BackupCryptoException e) {

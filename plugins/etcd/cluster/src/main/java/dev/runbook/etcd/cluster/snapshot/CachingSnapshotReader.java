@@ -6,7 +6,6 @@ import dev.runbook.api.model.SensitiveString;
 import dev.runbook.api.step.ControllerFileAccess;
 import dev.runbook.api.step.RemoteFileResolver;
 import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
-import dev.runbook.etcd.core.bbolt.InvalidSnapshotException.UnreadableFileReason;
 import dev.runbook.etcd.core.bbolt.RemoteBboltFile;
 import dev.runbook.etcd.core.bbolt.SnapshotChecksumResult;
 import dev.runbook.etcd.core.copies.DatabaseSampler;
@@ -198,16 +197,13 @@ public final class CachingSnapshotReader implements SnapshotReader {
         return switch (getOrLoadEntry(path)) {
             case CacheEntry.LoadedSnapshot good -> good.contents();
             case CacheEntry.ExaminedSnapshot examined ->
-                throw new InvalidSnapshotException(
-                        path, new UnreadableFileReason("the snapshot is only on " + examined.host()));
+                throw InvalidSnapshotException.forUnreadableFile(path, "the snapshot is only on " + examined.host());
             case CacheEntry.RemoteSnapshot _ ->
-                throw new InvalidSnapshotException(
-                        path,
-                        new UnreadableFileReason(
-                                "the snapshot was not downloaded from the store because of --no-download"));
+                throw InvalidSnapshotException.forUnreadableFile(
+                        path, "the snapshot was not downloaded from the store because of --no-download");
             case CacheEntry.InvalidSnapshot bad ->
-                throw new InvalidSnapshotException(
-                        path, new UnreadableFileReason(bad.problem().summary()));
+                throw InvalidSnapshotException.forUnreadableFile(
+                        path, bad.problem().summary());
         };
     }
 

@@ -144,9 +144,7 @@ public record SnapshotOnHost(
             try {
                 return readValues(database, keys);
             } catch (NodeUnreachableException | CorruptPageException e) {
-                throw new InvalidSnapshotException(
-                        Path.of(path),
-                        new InvalidSnapshotException.UnreadableFileReason("on " + host + ": " + e.getMessage()));
+                throw InvalidSnapshotException.forUnreadableFile(Path.of(path), "on " + host + ": " + e.getMessage());
             }
         };
     }

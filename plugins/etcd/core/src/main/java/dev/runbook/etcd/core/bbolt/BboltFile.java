@@ -2,12 +2,6 @@ package dev.runbook.etcd.core.bbolt;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.runbook.etcd.core.bbolt.InvalidSnapshotException.ConcurrentModificationReason;
-import dev.runbook.etcd.core.bbolt.InvalidSnapshotException.EmptyFileReason;
-import dev.runbook.etcd.core.bbolt.InvalidSnapshotException.InvalidSizeReason;
-import dev.runbook.etcd.core.bbolt.InvalidSnapshotException.NonRegularFileReason;
-import dev.runbook.etcd.core.bbolt.InvalidSnapshotException.TruncatedFileReason;
-import dev.runbook.etcd.core.bbolt.InvalidSnapshotException.UnreadableFileReason;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -61,11 +55,19 @@ public final class BboltFile implements AutoCloseable {
                                 () -> new InvalidSnapshotException(path, MetaPageSelector.diagnoseInvalidFile(file))));
         long size = file.byteSize();
         if (size < meta.usedBytes()) {
-            var evidence = "the meta page specifies " + meta.highWater() + " pages of " + meta.pageSize() + " bytes";
-            throw new InvalidSnapshotException(path, new TruncatedFileReason(size, meta.usedBytes(), evidence));
+            throw new InvalidSnapshotException(
+                    path,
+                    "the snapshot is truncated to " + size + " of at least " + meta.usedBytes() + " bytes ("
+                            + size * 100 / meta.usedBytes() + "%); the meta page specifies " + meta.highWater()
+                            + " pages of " + meta.pageSize() + " bytes");
         }
         if (size % 512 != 0 && !hasChecksumTrailer(size)) {
-            throw new InvalidSnapshotException(path, new InvalidSizeReason(size));
+            throw new InvalidSnapshotException(
+                    path,
+                    "the snapshot has an invalid size of " + size
+                            + " bytes, so it was truncated or has extra data appended. A valid file contains a whole"
+                            + " number of pages, followed by a 32-byte SHA-256 checksum unless it is a copy of"
+                            + " member/snap/db. Copy the file again");
         }
         return new BboltFile(path, arena, file, new BboltPageReader(file, meta, Optional.empty()));
     }
@@ -73,24 +75,22 @@ public final class BboltFile implements AutoCloseable {
     private static MemorySegment mapFile(Path path, Arena arena) throws InvalidSnapshotException {
         try {
             BasicFileAttributes attributes = Files.readAttributes(path, BasicFileAttributes.class);
-            if (attributes.isDirectory()) {
-                throw new InvalidSnapshotException(path, new NonRegularFileReason("directory"));
-            }
             if (!attributes.isRegularFile()) {
-                throw new InvalidSnapshotException(path, new NonRegularFileReason("device, pipe or socket"));
+                var kind = attributes.isDirectory() ? "directory" : "device, pipe or socket";
+                throw new InvalidSnapshotException(path, "the path refers to a " + kind + ", not a snapshot file");
             }
             try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
                 if (channel.size() == 0) {
-                    throw new InvalidSnapshotException(path, new EmptyFileReason());
+                    throw new InvalidSnapshotException(path, "the snapshot is empty (0 bytes)");
                 }
                 return channel.map(FileChannel.MapMode.READ_ONLY, 0, channel.size(), arena);
             }
         } catch (NoSuchFileException missing) {
-            throw new InvalidSnapshotException(path, new UnreadableFileReason("no such file"));
+            throw InvalidSnapshotException.forUnreadableFile(path, "no such file");
         } catch (AccessDeniedException denied) {
-            throw new InvalidSnapshotException(path, new UnreadableFileReason("permission denied"));
+            throw InvalidSnapshotException.forUnreadableFile(path, "permission denied");
         } catch (IOException failure) {
-            throw new InvalidSnapshotException(path, new UnreadableFileReason(String.valueOf(failure.getMessage())));
+            throw InvalidSnapshotException.forUnreadableFile(path, String.valueOf(failure.getMessage()));
         }
     }
 
@@ -154,11 +154,13 @@ public final class BboltFile implements AutoCloseable {
         try {
             return read.read();
         } catch (CorruptPageException damaged) {
-            throw new InvalidSnapshotException(path, damaged.reason());
+            throw damaged.toInvalidSnapshotException(path);
         } catch (InternalError fault) {
             // The JVM reports SIGBUS as an InternalError. Either the mapped file was truncated or the disk failed.
             throw new InvalidSnapshotException(
-                    path, new ConcurrentModificationReason(String.valueOf(fault.getMessage())));
+                    path,
+                    "the snapshot could not be read because the file was modified during the read or the disk failed: "
+                            + fault.getMessage());
         }
     }
 

@@ -1,11 +1,5 @@
 package dev.runbook.etcd.core.bbolt;
 
-import dev.runbook.etcd.core.bbolt.InvalidSnapshotException.CompressedFileReason;
-import dev.runbook.etcd.core.bbolt.InvalidSnapshotException.EncryptedFileReason;
-import dev.runbook.etcd.core.bbolt.InvalidSnapshotException.EtcdctlLogOutputReason;
-import dev.runbook.etcd.core.bbolt.InvalidSnapshotException.FailureReason;
-import dev.runbook.etcd.core.bbolt.InvalidSnapshotException.InvalidMagicNumberReason;
-import dev.runbook.etcd.core.bbolt.InvalidSnapshotException.InvalidMetaPageReason;
 import dev.runbook.etcd.core.bbolt.MetaPage.DamagedMetaPage;
 import dev.runbook.etcd.core.bbolt.MetaPage.MissingMetaPage;
 import dev.runbook.etcd.core.bbolt.MetaPage.ValidMetaPage;
@@ -23,20 +17,36 @@ final class MetaPageSelector {
     private static final int PAGE_SIZE_CANDIDATES = 15;
 
     /** The signatures of file formats that are often mistaken for snapshots. Each character represents a byte. */
-    private static final Map<String, FailureReason> OTHER_FORMATS = Map.ofEntries(
-            Map.entry("\u001f\u008b", new CompressedFileReason("gzip", "gunzip")),
-            Map.entry("(\u00b5/\u00fd", new CompressedFileReason("zstd", "unzstd")),
-            Map.entry("\u00fd7zXZ\0", new CompressedFileReason("xz", "unxz")),
-            Map.entry("BZh", new CompressedFileReason("bzip2", "bunzip2")),
-            Map.entry("\4\"M\u0018", new CompressedFileReason("lz4", "unlz4")),
-            Map.entry("PK\3\4", new CompressedFileReason("zip", "unzip")),
-            Map.entry("age-encryption.org/v1", new EncryptedFileReason("age", "age -d -i KEY")),
-            Map.entry("-----BEGIN AGE ENCRYPTED FILE-----", new EncryptedFileReason("age", "age -d -i KEY")),
-            Map.entry("-----BEGIN PGP MESSAGE-----", new EncryptedFileReason("PGP", "gpg -d")),
-            Map.entry("Salted__", new EncryptedFileReason("openssl", "openssl enc -d")),
-            Map.entry("Snapshot saved at ", new EtcdctlLogOutputReason()));
+    private static final Map<String, String> OTHER_FORMATS = Map.ofEntries(
+            Map.entry("\u001f\u008b", describeCompression("gzip", "gunzip")),
+            Map.entry("(\u00b5/\u00fd", describeCompression("zstd", "unzstd")),
+            Map.entry("\u00fd7zXZ\0", describeCompression("xz", "unxz")),
+            Map.entry("BZh", describeCompression("bzip2", "bunzip2")),
+            Map.entry("\4\"M\u0018", describeCompression("lz4", "unlz4")),
+            Map.entry("PK\3\4", describeCompression("zip", "unzip")),
+            Map.entry("age-encryption.org/v1", describeEncryption("age", "age -d -i KEY")),
+            Map.entry("-----BEGIN AGE ENCRYPTED FILE-----", describeEncryption("age", "age -d -i KEY")),
+            Map.entry("-----BEGIN PGP MESSAGE-----", describeEncryption("PGP", "gpg -d")),
+            Map.entry("Salted__", describeEncryption("openssl", "openssl enc -d")),
+            // See findings/etcdctl-snapshot-to-stdout.sh.
+            Map.entry(
+                    "Snapshot saved at ",
+                    "the file contains only the success message of etcdctl, not a snapshot. `etcdctl snapshot save"
+                            + " /dev/stdout` does not write the snapshot to the pipe, but to a regular file that"
+                            + " replaces /dev/stdout. To recover the snapshot, copy that file before the host restarts."
+                            + " For a container, copy /proc/PID/root/dev/stdout before the container exits"));
+
+    static final String NOT_BBOLT = "the file is not an etcd snapshot because it is not a bbolt database: ";
 
     private MetaPageSelector() {}
+
+    private static String describeCompression(String format, String command) {
+        return "the snapshot is compressed with " + format + "; decompress it first with `" + command + "`";
+    }
+
+    private static String describeEncryption(String format, String command) {
+        return "the snapshot is encrypted with " + format + "; decrypt it first with `" + command + "`";
+    }
 
     /** Returns the most recent valid meta page, or empty if the file has none. */
     static Optional<MetaPage> selectNewestValidMetaPage(MemorySegment file) {
@@ -71,15 +81,16 @@ final class MetaPageSelector {
     }
 
     /** Returns the reason why the file has no valid meta page. */
-    static FailureReason diagnoseInvalidFile(MemorySegment file) {
+    static String diagnoseInvalidFile(MemorySegment file) {
         var first = MetaPage.readAt(file, 0);
         var second = findSecondMetaPage(file);
         return first instanceof MissingMetaPage && second instanceof MissingMetaPage
-                ? detectNonBboltFormat(file).orElseGet(() -> new InvalidMagicNumberReason(first.validationError()))
-                : new InvalidMetaPageReason(first.validationError(), second.validationError());
+                ? detectNonBboltFormat(file).orElse(NOT_BBOLT + first.validationError())
+                : "the snapshot has two corrupt meta pages: " + first.validationError() + "; "
+                        + second.validationError();
     }
 
-    private static Optional<FailureReason> detectNonBboltFormat(MemorySegment file) {
+    private static Optional<String> detectNonBboltFormat(MemorySegment file) {
         var start = MappedMemoryReader.copyToByteArray(file.asSlice(0, Math.min(file.byteSize(), 64)));
         var text = new String(start, StandardCharsets.ISO_8859_1);
         return OTHER_FORMATS.keySet().stream()

@@ -2,9 +2,6 @@ package dev.runbook.etcd.core.bbolt;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.runbook.etcd.core.bbolt.InvalidSnapshotException.CorruptPageReason;
-import dev.runbook.etcd.core.bbolt.InvalidSnapshotException.InvalidMagicNumberReason;
-import dev.runbook.etcd.core.bbolt.InvalidSnapshotException.MissingBucketReason;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -179,7 +176,7 @@ public final class StreamingLastKeyFinder {
         if (meta.isEmpty() || root.isEmpty()) {
             throw new InvalidSnapshotException(
                     name,
-                    new InvalidMagicNumberReason("the downloaded snapshot has no valid bbolt meta page or root page"));
+                    MetaPageSelector.NOT_BBOLT + "the downloaded snapshot has no valid bbolt meta page or root page");
         }
         long number = meta.get().rootPage();
         var buckets = BboltPage.read(root.get(), number, number * meta.get().pageSize());
@@ -192,7 +189,7 @@ public final class StreamingLastKeyFinder {
                         : findLastKeyInTree(name, page);
             }
         }
-        throw new InvalidSnapshotException(name, new MissingBucketReason(MappedMemoryReader.decodeUtf8(bucket)));
+        throw InvalidSnapshotException.forMissingBucket(name, MappedMemoryReader.decodeUtf8(bucket));
     }
 
     /** Returns a value in a bucket that is small enough to be stored within the root page. */
@@ -229,9 +226,8 @@ public final class StreamingLastKeyFinder {
             }
             page = next;
         }
-        throw new InvalidSnapshotException(
-                name,
-                new CorruptPageReason(
-                        page, 0, "the snapshot's B+tree is incomplete, so the last key of the bucket cannot be found"));
+        throw new CorruptPageException(
+                        page, 0, "the snapshot's B+tree is incomplete, so the last key of the bucket cannot be found")
+                .toInvalidSnapshotException(name);
     }
 }

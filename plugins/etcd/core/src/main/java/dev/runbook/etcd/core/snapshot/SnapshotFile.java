@@ -4,8 +4,6 @@ import dev.runbook.etcd.core.bbolt.BboltBucket;
 import dev.runbook.etcd.core.bbolt.BboltCursor;
 import dev.runbook.etcd.core.bbolt.BboltFile;
 import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
-import dev.runbook.etcd.core.bbolt.InvalidSnapshotException.MissingBucketReason;
-import dev.runbook.etcd.core.bbolt.InvalidSnapshotException.MissingRevisionReason;
 import dev.runbook.etcd.core.bbolt.MappedMemoryReader;
 import dev.runbook.etcd.core.store.KeyRevision;
 import java.lang.foreign.MemorySegment;
@@ -108,7 +106,11 @@ public final class SnapshotFile implements AutoCloseable {
 
     void checkRevision(long revision, long compacted, long last) throws InvalidSnapshotException {
         if (revision < 1 || revision < compacted || revision > Math.max(last, Math.max(compacted, 1))) {
-            throw new InvalidSnapshotException(path(), new MissingRevisionReason(revision, compacted, last));
+            throw new InvalidSnapshotException(
+                    path(),
+                    "the snapshot does not contain revision " + revision + ": "
+                            + (compacted < 0 ? "" : "it was compacted at revision " + compacted + ", and ")
+                            + "the last revision is " + last);
         }
     }
 
@@ -129,8 +131,7 @@ public final class SnapshotFile implements AutoCloseable {
     }
 
     BboltBucket requireBucket(String name) throws InvalidSnapshotException {
-        return database.findBucket(name)
-                .orElseThrow(() -> new InvalidSnapshotException(path(), new MissingBucketReason(name)));
+        return database.findBucket(name).orElseThrow(() -> InvalidSnapshotException.forMissingBucket(path(), name));
     }
 
     <T> T readWithCorruptionCheck(BboltFile.ReadOperation<T> read) throws InvalidSnapshotException {

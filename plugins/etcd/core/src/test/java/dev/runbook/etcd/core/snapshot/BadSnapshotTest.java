@@ -26,23 +26,21 @@ class BadSnapshotTest {
 
     @Test
     void rejectsPathThatIsNotReadableFile() {
-        assertThat(openAndGetError(directory))
-                .isEqualTo(new InvalidSnapshotException.NonRegularFileReason("directory"));
-        assertThat(openAndGetError(directory.resolve("none")))
-                .isEqualTo(new InvalidSnapshotException.UnreadableFileReason("no such file"));
+        assertThat(openAndGetError(directory)).isEqualTo("the path refers to a directory, not a snapshot file");
+        assertThat(openAndGetError(directory.resolve("none"))).isEqualTo("the snapshot cannot be read: no such file");
         assertThat(openAndGetError(Path.of("/dev/null")))
-                .isInstanceOf(InvalidSnapshotException.NonRegularFileReason.class);
+                .isEqualTo("the path refers to a device, pipe or socket, not a snapshot file");
     }
 
     @Test
     void rejectsFileThatIsNotSnapshot() throws Exception {
-        assertThat(openAndGetError(new byte[0])).isEqualTo(new InvalidSnapshotException.EmptyFileReason());
+        assertThat(openAndGetError(new byte[0])).isEqualTo("the snapshot is empty (0 bytes)");
         assertThat(openAndGetError("hello".getBytes(StandardCharsets.UTF_8)))
-                .isInstanceOf(InvalidSnapshotException.InvalidMagicNumberReason.class);
+                .startsWith("the file is not an etcd snapshot because it is not a bbolt database: ");
         assertThat(openAndGetError(new byte[PAGE * 4]))
-                .isInstanceOf(InvalidSnapshotException.InvalidMagicNumberReason.class);
+                .startsWith("the file is not an etcd snapshot because it is not a bbolt database: ");
         assertThat(openAndGetError("Snapshot saved at /dev/stdout\n".getBytes(StandardCharsets.UTF_8)))
-                .isEqualTo(new InvalidSnapshotException.EtcdctlLogOutputReason());
+                .startsWith("the file contains only the success message of etcdctl");
     }
 
     @Test
@@ -53,13 +51,11 @@ class BadSnapshotTest {
         }
 
         assertThat(openAndGetError(compressed.toByteArray()))
-                .isEqualTo(new InvalidSnapshotException.CompressedFileReason("gzip", "gunzip"));
-        assertThat(openAndGetError(new byte[] {0x28, (byte) 0xb5, 0x2f, (byte) 0xfd, 1, 2, 3})
-                        .describeProblem())
+                .isEqualTo("the snapshot is compressed with gzip; decompress it first with `gunzip`");
+        assertThat(openAndGetError(new byte[] {0x28, (byte) 0xb5, 0x2f, (byte) 0xfd, 1, 2, 3}))
                 .contains("zstd")
                 .contains("unzstd");
-        assertThat(openAndGetError("age-encryption.org/v1\n-> X25519".getBytes(StandardCharsets.US_ASCII))
-                        .describeProblem())
+        assertThat(openAndGetError("age-encryption.org/v1\n-> X25519".getBytes(StandardCharsets.US_ASCII)))
                 .contains("encrypted with age", "age -d -i KEY");
     }
 
@@ -78,12 +74,12 @@ class BadSnapshotTest {
 
     @Test
     void reportsSizeOfTruncatedSnapshot() throws Exception {
-        assertThat(openAndGetError(Arrays.copyOf(validSnapshot(), PAGE * 13)).describeProblem())
+        assertThat(openAndGetError(Arrays.copyOf(validSnapshot(), PAGE * 13)))
                 .isEqualTo(
                         "the snapshot is truncated to 53248 of at least 106496 bytes (50%); the meta page specifies 26"
                                 + " pages of 4096 bytes");
         assertThat(openAndGetError(Arrays.copyOf(validSnapshot(), validSnapshot().length - 1)))
-                .isInstanceOf(InvalidSnapshotException.InvalidSizeReason.class);
+                .startsWith("the snapshot has an invalid size of ");
     }
 
     @Test
@@ -103,9 +99,7 @@ class BadSnapshotTest {
         bytes[30] ^= 1;
         bytes[PAGE + 30] ^= 1;
 
-        assertThat(openAndGetError(bytes).describeProblem())
-                .contains("two corrupt meta pages")
-                .contains("checksum mismatch at byte 72");
+        assertThat(openAndGetError(bytes)).contains("two corrupt meta pages").contains("checksum mismatch at byte 72");
     }
 
     @Test
@@ -114,7 +108,8 @@ class BadSnapshotTest {
         ByteBuffer file = BboltEdits.of(bytes);
         file.putShort(Math.toIntExact(BboltEdits.rootPage(file) * PAGE) + 10, (short) 0);
 
-        assertThat(openAndGetError(bytes)).isEqualTo(new InvalidSnapshotException.MissingBucketReason("key"));
+        assertThat(openAndGetError(bytes))
+                .isEqualTo("the file is not an etcd snapshot because the bbolt database has no bucket 'key'");
     }
 
     @Test
@@ -125,8 +120,8 @@ class BadSnapshotTest {
         file.putLong(Math.toIntExact(root * PAGE), 99);
 
         assertThat(openAndGetError(bytes))
-                .isEqualTo(new InvalidSnapshotException.CorruptPageReason(
-                        root, root * PAGE, "the bbolt page header contains the wrong page number 99"));
+                .isEqualTo("the snapshot is corrupt at page " + root + " (byte " + root * PAGE
+                        + "): the bbolt page header contains the wrong page number 99");
     }
 
     private byte[] validSnapshot() throws Exception {
@@ -137,11 +132,11 @@ class BadSnapshotTest {
         return Files.write(directory.resolve("file"), bytes);
     }
 
-    private InvalidSnapshotException.FailureReason openAndGetError(byte[] bytes) throws Exception {
+    private String openAndGetError(byte[] bytes) throws Exception {
         return openAndGetError(write(bytes));
     }
 
-    private static InvalidSnapshotException.FailureReason openAndGetError(Path path) {
+    private static String openAndGetError(Path path) {
         InvalidSnapshotException[] thrown = new InvalidSnapshotException[1];
         assertThatExceptionOfType(InvalidSnapshotException.class)
                 .isThrownBy(() -> SnapshotFile.open(path).close())
