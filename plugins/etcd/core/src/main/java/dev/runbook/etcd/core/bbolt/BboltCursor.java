@@ -19,16 +19,41 @@ public final class BboltCursor {
      */
     private static final int MAX_DEPTH = 64;
 
+    private static final int BUCKET_HEADER = 16;
+
     private final BboltFile owner;
     private final BboltPageReader pages;
     private final Deque<CursorFrame> path = new ArrayDeque<>();
     private long pagesSeen;
     private @Nullable MemorySegment previous;
 
-    BboltCursor(BboltFile owner, BboltPageReader pages, BboltPage root) {
+    private BboltCursor(BboltFile owner, BboltPageReader pages, BboltPage root) {
         this.owner = owner;
         this.pages = pages;
         path.push(new CursorFrame(root, Subtree.forRootPage(root.number())));
+    }
+
+    /** Returns a cursor before the first entry of the root bucket, which contains the top-level buckets. */
+    public static BboltCursor openRootBucket(BboltFile owner, BboltPageReader pages) {
+        return new BboltCursor(owner, pages, pages.readPage(pages.meta().rootPage()));
+    }
+
+    /** Returns a cursor before the first entry of the bucket at the current position. */
+    public BboltCursor openBucket() {
+        MemorySegment value = value();
+        if (!currentFrame().page.isBucket(currentFrame().index)) {
+            throw createCorruptionError("expected a bbolt bucket, but found a plain value");
+        }
+        if (value.byteSize() < BUCKET_HEADER) {
+            throw createCorruptionError(
+                    "a bbolt bucket of " + value.byteSize() + " bytes is too small to contain a header");
+        }
+        long rootPage = MappedMemoryReader.readLittleEndian64(value, 0);
+        BboltPage root = rootPage == 0
+                ? pages.readInlinePage(
+                        value.asSlice(BUCKET_HEADER), currentFrame().page.number())
+                : pages.readPage(rootPage);
+        return new BboltCursor(owner, pages, root);
     }
 
     /** Moves the cursor to the next entry in the bucket. Returns false if there are no more entries. */
@@ -60,11 +85,6 @@ public final class BboltCursor {
         return currentFrame().page.value(currentFrame().index);
     }
 
-    /** Returns whether the current entry is a bucket. In etcd, only the root bucket contains buckets. */
-    public boolean isBucket() {
-        return currentFrame().page.isBucket(currentFrame().index);
-    }
-
     /** Returns a view of the current key followed by its value. */
     public MemorySegment currentKeyAndValue() {
         return currentFrame().page.readKeyAndValue(currentFrame().index);
@@ -76,10 +96,6 @@ public final class BboltCursor {
      */
     public long elementOffset() {
         return currentFrame().page.elementOffset(currentFrame().index);
-    }
-
-    long page() {
-        return currentFrame().page.number();
     }
 
     public CorruptPageException createCorruptionError(String detail) {

@@ -116,26 +116,16 @@ public final class BboltFile implements AutoCloseable {
         return arena;
     }
 
-    /** Returns the root bucket, which contains the top-level buckets. */
-    public BboltBucket root() throws InvalidSnapshotException {
-        return readWithCorruptionCheck(() -> BboltBucket.openRootBucket(this, pages));
-    }
-
-    /** Returns the top-level bucket with the given name, such as {@code key}, {@code meta} or {@code members}. */
-    public Optional<BboltBucket> findBucket(String name) throws InvalidSnapshotException {
+    /** Returns a cursor over the top-level bucket with the given name, such as {@code key}, {@code meta} or {@code members}. */
+    public Optional<BboltCursor> findBucket(String name) throws InvalidSnapshotException {
         MemorySegment wanted = MemorySegment.ofArray(name.getBytes(UTF_8));
-        BboltCursor cursor = root().cursor();
+        BboltCursor cursor = readWithCorruptionCheck(() -> BboltCursor.openRootBucket(this, pages));
         while (cursor.next()) {
             if (MappedMemoryReader.compare(cursor.key(), wanted) == 0) {
-                return Optional.of(bucketAt(cursor));
+                return Optional.of(readWithCorruptionCheck(cursor::openBucket));
             }
         }
         return Optional.empty();
-    }
-
-    /** Returns the top-level bucket at the current position of a cursor over the root bucket. */
-    public BboltBucket bucketAt(BboltCursor cursor) throws InvalidSnapshotException {
-        return readWithCorruptionCheck(() -> BboltBucket.openAtCursor(this, pages, cursor));
     }
 
     /** Computes the SHA-256 of the file and verifies the checksum trailer. */
@@ -174,7 +164,7 @@ public final class BboltFile implements AutoCloseable {
         return size % 512 == SnapshotFileHash.TRAILER;
     }
 
-    /** Unmaps the file. Buckets and cursors of this file can no longer be used. */
+    /** Unmaps the file. Cursors of this file can no longer be used. */
     @Override
     public void close() {
         arena.close();

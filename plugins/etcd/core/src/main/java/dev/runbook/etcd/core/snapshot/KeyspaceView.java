@@ -58,7 +58,7 @@ public final class KeyspaceView {
     /** Returns a view of the snapshot's keys at a revision. Fails for a compacted or future revision. */
     public static KeyspaceView openAtRevision(SnapshotFile snapshot, long revision) throws InvalidSnapshotException {
         return snapshot.readWithCorruptionCheck(
-                () -> buildFromKeyBucket(snapshot, snapshot.requireBucket("key").cursor(), revision));
+                () -> buildFromKeyBucket(snapshot, snapshot.requireBucket("key"), revision));
     }
 
     static KeyspaceView buildFromKeyBucket(SnapshotFile snapshot, BboltCursor keys, long limit)
@@ -175,7 +175,7 @@ public final class KeyspaceView {
     /** Visits every stored revision of every key, including deletions, in file order. */
     public void forEachRevision(KeyVisitor visitor) throws InvalidSnapshotException {
         snapshot.<Boolean>readWithCorruptionCheck(() -> {
-            var cursor = snapshot.requireBucket("key").cursor();
+            var cursor = snapshot.requireBucket("key");
             while (cursor.advanceWithoutCorruptionCheck()) {
                 visitor.visit(MvccKeyValue.parseProtobuf(cursor.value(), cursor::createCorruptionError));
             }
@@ -187,7 +187,7 @@ public final class KeyspaceView {
     public void forEachChange(long after, BiConsumer<KeyRevision, MvccKeyValue> visitor)
             throws InvalidSnapshotException {
         snapshot.<Boolean>readWithCorruptionCheck(() -> {
-            var cursor = snapshot.requireBucket("key").cursor();
+            var cursor = snapshot.requireBucket("key");
             while (cursor.advanceWithoutCorruptionCheck()) {
                 var changed = KeyRevision.readAt(cursor);
                 if (changed.main() > after) {
@@ -250,7 +250,7 @@ public final class KeyspaceView {
     public Map<String, MemorySegment> readBucket(String name) throws InvalidSnapshotException {
         return snapshot.readWithCorruptionCheck(() -> {
             var entries = new HashMap<String, MemorySegment>();
-            var cursor = snapshot.requireBucket(name).cursor();
+            var cursor = snapshot.requireBucket(name);
             while (cursor.advanceWithoutCorruptionCheck()) {
                 entries.put(
                         new String(MappedMemoryReader.copyToByteArray(cursor.key()), StandardCharsets.ISO_8859_1),

@@ -1,6 +1,5 @@
 package dev.runbook.etcd.core.snapshot;
 
-import dev.runbook.etcd.core.bbolt.BboltBucket;
 import dev.runbook.etcd.core.bbolt.BboltCursor;
 import dev.runbook.etcd.core.bbolt.BboltFile;
 import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
@@ -62,7 +61,7 @@ public final class SnapshotFile implements AutoCloseable {
     public long readRevision() throws InvalidSnapshotException {
         return readWithCorruptionCheck(() -> {
             long revision = Math.max(1, readCompactRevision());
-            BboltCursor cursor = requireBucket("key").cursor();
+            BboltCursor cursor = requireBucket("key");
             cursor.skipToLastLeaf();
             while (cursor.next()) {
                 revision = Math.max(revision, KeyRevision.readAt(cursor).main());
@@ -120,7 +119,7 @@ public final class SnapshotFile implements AutoCloseable {
      */
     long readCompactRevision() throws InvalidSnapshotException {
         long compacted = -1;
-        BboltCursor cursor = requireBucket("meta").cursor();
+        BboltCursor cursor = requireBucket("meta");
         while (cursor.next()) {
             String name = MappedMemoryReader.decodeUtf8(cursor.key());
             if (name.equals("scheduledCompactRev") || name.equals("finishedCompactRev")) {
@@ -130,7 +129,7 @@ public final class SnapshotFile implements AutoCloseable {
         return compacted;
     }
 
-    BboltBucket requireBucket(String name) throws InvalidSnapshotException {
+    BboltCursor requireBucket(String name) throws InvalidSnapshotException {
         return database.findBucket(name).orElseThrow(() -> InvalidSnapshotException.forMissingBucket(path(), name));
     }
 

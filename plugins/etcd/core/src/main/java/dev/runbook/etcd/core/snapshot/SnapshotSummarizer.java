@@ -1,6 +1,5 @@
 package dev.runbook.etcd.core.snapshot;
 
-import dev.runbook.etcd.core.bbolt.BboltBucket;
 import dev.runbook.etcd.core.bbolt.BboltCursor;
 import dev.runbook.etcd.core.bbolt.BboltFile;
 import dev.runbook.etcd.core.bbolt.BboltPageReader;
@@ -75,11 +74,10 @@ final class SnapshotSummarizer {
 
     private KeyspaceView walkBuckets(BboltPageReader pages) throws InvalidSnapshotException {
         Optional<KeyspaceView> keys = Optional.empty();
-        BboltCursor buckets = BboltBucket.openRootBucket(database, pages).cursor();
+        BboltCursor buckets = BboltCursor.openRootBucket(database, pages);
         while (buckets.advanceWithoutCorruptionCheck()) {
             String name = MappedMemoryReader.decodeUtf8(buckets.key());
-            BboltCursor bucket =
-                    BboltBucket.openAtCursor(database, pages, buckets).cursor();
+            BboltCursor bucket = buckets.openBucket();
             statusHash = Crc32c.extendChecksum(statusHash, buckets.key());
             if (name.equals("key")) {
                 keys = Optional.of(KeyspaceView.buildFromKeyBucket(file, bucket, Long.MAX_VALUE));
