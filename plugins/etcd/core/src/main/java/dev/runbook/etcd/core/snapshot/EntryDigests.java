@@ -1,13 +1,10 @@
 package dev.runbook.etcd.core.snapshot;
 
 import dev.runbook.etcd.core.store.MvccKeyValue;
-import java.lang.foreign.MemorySegment;
+import dev.runbook.etcd.core.store.OffHeapLongList;
 import java.lang.foreign.SegmentAllocator;
-import java.lang.foreign.ValueLayout;
-import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
@@ -20,7 +17,6 @@ import java.util.function.Predicate;
  * <p>A single thread adds the entries, after which multiple threads may read them.
  */
 final class EntryDigests {
-    private static final int CHUNK = 1 << 12;
     private static final long DIRECTORY_MASK = 0xFFFF;
     private static final long MULTIPLIER = 0x9E3779B97F4A7C15L;
 
@@ -32,13 +28,11 @@ final class EntryDigests {
     /** The number of every directory that exceeds a limit. */
     private static final int UNKNOWN_DIRECTORY = MAX_DIRECTORIES;
 
-    private final SegmentAllocator allocator;
-    private final List<MemorySegment> chunks = new ArrayList<>();
+    private final OffHeapLongList digests;
     private final Map<String, Integer> directories = new HashMap<>();
-    private int size;
 
     EntryDigests(SegmentAllocator allocator) {
-        this.allocator = allocator;
+        digests = new OffHeapLongList(allocator);
     }
 
     static String getDirectory(MvccKeyValue key) {
@@ -48,13 +42,10 @@ final class EntryDigests {
 
     /** Adds the next entry of the bucket. {@code nameHash} is a 64-bit hash of its key. */
     void add(MvccKeyValue key, long nameHash) {
-        if (size % CHUNK == 0) {
-            chunks.add(allocator.allocate((long) CHUNK * Long.BYTES, Long.BYTES));
-        }
+
         long digest = computeFingerprint(nameHash, key.createRevision(), key.modRevision(), key.version())
                 | numberDirectory(getDirectory(key));
-        chunks.getLast().setAtIndex(ValueLayout.JAVA_LONG, size % CHUNK, digest);
-        size++;
+        digests.add(digest);
     }
 
     private int numberDirectory(String directory) {
@@ -80,7 +71,7 @@ final class EntryDigests {
     }
 
     boolean hasFingerprint(int entry, long fingerprint) {
-        return (get(entry) & ~DIRECTORY_MASK) == fingerprint;
+        return (digests.get(entry) & ~DIRECTORY_MASK) == fingerprint;
     }
 
     /** Returns a test that accepts the entries in the selected directories, and those whose directory is unknown. */
@@ -88,10 +79,6 @@ final class EntryDigests {
         var selected = new BitSet();
         selected.set(UNKNOWN_DIRECTORY);
         directories.forEach((directory, number) -> selected.set(number, isSelected.test(directory)));
-        return entry -> selected.get((int) (get(entry) & DIRECTORY_MASK));
-    }
-
-    private long get(int entry) {
-        return chunks.get(entry / CHUNK).getAtIndex(ValueLayout.JAVA_LONG, entry % CHUNK);
+        return entry -> selected.get((int) (digests.get(entry) & DIRECTORY_MASK));
     }
 }

@@ -8,6 +8,7 @@ import dev.runbook.etcd.core.store.LiveKeyIndex;
 import dev.runbook.etcd.core.store.MvccKeyValue;
 import dev.runbook.etcd.core.store.OffHeapLongList;
 import dev.runbook.etcd.core.store.ProtobufView;
+import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.charset.StandardCharsets;
 import java.util.AbstractList;
@@ -64,9 +65,12 @@ public final class KeyspaceView {
     static KeyspaceView buildFromKeyBucket(SnapshotFile snapshot, BboltCursor keys, long limit)
             throws InvalidSnapshotException {
         var index = new LiveKeyIndex(snapshot.bytes());
-        try (var entryChecksums = new OffHeapLongList()) {
+        try (var arena = Arena.ofConfined()) {
             var scan = new KeyBucketScan(
-                    snapshot.readCompactRevision(), index, entryChecksums, new EntryDigests(snapshot.allocator()));
+                    snapshot.readCompactRevision(),
+                    index,
+                    new OffHeapLongList(arena),
+                    new EntryDigests(snapshot.allocator()));
             scan.read(keys, limit);
             return new KeyspaceView(snapshot, index, scan, limit);
         }
@@ -143,8 +147,9 @@ public final class KeyspaceView {
     private void visit(LongPredicate slots, Predicate<MvccKeyValue> filter, boolean sorted, KeyVisitor visitor)
             throws InvalidSnapshotException {
         snapshot.<Boolean>readWithCorruptionCheck(() -> {
-            try (var all = new OffHeapLongList();
-                    var chosen = new OffHeapLongList()) {
+            try (var arena = Arena.ofConfined()) {
+                var all = new OffHeapLongList(arena);
+                var chosen = new OffHeapLongList(arena);
                 index.forEach(slot -> {
                     if (slots.test(slot)) {
                         all.add(index.elementOffset(slot));
@@ -214,7 +219,8 @@ public final class KeyspaceView {
     /** Returns the live keys in byte order. The list reads from the file, and needs 8 bytes of heap for each key. */
     public List<MvccKeyValue> listSortedKeys() throws InvalidSnapshotException {
         long[] elements = snapshot.readWithCorruptionCheck(() -> {
-            try (var all = new OffHeapLongList()) {
+            try (var arena = Arena.ofConfined()) {
+                var all = new OffHeapLongList(arena);
                 index.forEach(slot -> all.add(index.elementOffset(slot)));
                 all.sort(this::compareKeys);
                 return IntStream.range(0, all.size()).mapToLong(all::get).toArray();

@@ -1,22 +1,27 @@
 package dev.runbook.etcd.core.store;
 
-import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.lang.foreign.SegmentAllocator;
 import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A growable list of longs in off-heap memory. Not thread-safe. */
-public final class OffHeapLongList implements AutoCloseable {
+/** A growable list of longs in off-heap memory. It can be read by several threads while no thread changes it. */
+public final class OffHeapLongList {
     private static final int CHUNK = 1 << 12;
 
-    private final Arena arena = Arena.ofConfined();
+    private final SegmentAllocator allocator;
     private final List<MemorySegment> chunks = new ArrayList<>();
     private int size;
 
+    /** Creates a list that is valid for as long as the memory of the allocator. */
+    public OffHeapLongList(SegmentAllocator allocator) {
+        this.allocator = allocator;
+    }
+
     public void add(long number) {
         if (size % CHUNK == 0) {
-            chunks.add(arena.allocate((long) CHUNK * Long.BYTES, Long.BYTES));
+            chunks.add(allocator.allocate((long) CHUNK * Long.BYTES, Long.BYTES));
         }
         chunks.getLast().setAtIndex(ValueLayout.JAVA_LONG, size % CHUNK, number);
         size++;
@@ -32,11 +37,6 @@ public final class OffHeapLongList implements AutoCloseable {
 
     public int size() {
         return size;
-    }
-
-    @Override
-    public void close() {
-        arena.close();
     }
 
     /** Compares two longs and returns a negative value if the left value sorts first. */
