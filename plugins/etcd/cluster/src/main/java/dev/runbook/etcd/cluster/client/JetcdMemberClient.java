@@ -5,7 +5,6 @@ import dev.runbook.etcd.cluster.facts.MemberUnreachableReason;
 import dev.runbook.etcd.core.client.EtcdClientException;
 import dev.runbook.etcd.core.client.KeyEntry;
 import dev.runbook.etcd.core.client.ReadOnlyEtcdClient;
-import dev.runbook.etcd.core.client.ReadOnlyEtcdClient.ReadConsistency;
 import dev.runbook.etcd.core.copies.SampledWrite;
 import dev.runbook.etcd.core.objects.RegistryKey;
 import java.time.Duration;
@@ -90,7 +89,7 @@ record JetcdMemberClient(ReadOnlyEtcdClient reader, MetricsClient metrics, Optio
 
     @Override
     public List<String> listKeys(String prefix, int limit) throws MemberUnreachableException {
-        return executeRequest(() -> reader.listKeys(ByteString.copyFromUtf8(prefix), ReadConsistency.LOCAL)).stream()
+        return executeRequest(() -> reader.listKeys(ByteString.copyFromUtf8(prefix))).stream()
                 .limit(limit)
                 .map(entry -> entry.key().toStringUtf8())
                 .toList();
@@ -103,8 +102,7 @@ record JetcdMemberClient(ReadOnlyEtcdClient reader, MetricsClient metrics, Optio
 
     @Override
     public long visitKeys(long revision, String prefix, Consumer<KeyEntry> visitor) throws MemberUnreachableException {
-        return executeRequest(
-                () -> reader.visitKeys(revision, ByteString.copyFromUtf8(prefix), ReadConsistency.LOCAL, visitor));
+        return executeRequest(() -> reader.visitKeys(revision, ByteString.copyFromUtf8(prefix), visitor));
     }
 
     @Override
@@ -122,7 +120,7 @@ record JetcdMemberClient(ReadOnlyEtcdClient reader, MetricsClient metrics, Optio
 
     @Override
     public long countKeys(long revision) throws MemberUnreachableException {
-        return executeRequest(() -> reader.countKeys(revision, ReadConsistency.LOCAL));
+        return executeRequest(() -> reader.countKeys(revision));
     }
 
     @Override
@@ -139,7 +137,7 @@ record JetcdMemberClient(ReadOnlyEtcdClient reader, MetricsClient metrics, Optio
 
     @Override
     public Optional<byte[]> readValue(String key) throws MemberUnreachableException {
-        return executeRequest(() -> reader.getKeyEntry(ByteString.copyFromUtf8(key), ReadConsistency.LOCAL))
+        return executeRequest(() -> reader.getKeyEntry(ByteString.copyFromUtf8(key)))
                 .map(entry -> entry.value().toByteArray());
     }
 

@@ -1,8 +1,6 @@
 package dev.runbook.etcd.core.client;
 
 import com.google.protobuf.ByteString;
-import io.etcd.jetcd.api.KeyValue;
-import io.etcd.jetcd.api.RangeRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -18,12 +16,12 @@ final class ApiServerLeases {
     private static final int MAX_REQUESTS = 200;
     private static final int MAX_LEASES = 100;
 
-    private final KeyPrefixCounter.RangeReader ranges;
+    private final KeyPrefixCounter keys;
     private final List<String> addresses = new ArrayList<>();
     private int requestCount;
 
     ApiServerLeases(KeyPrefixCounter.RangeReader ranges) {
-        this.ranges = ranges;
+        keys = new KeyPrefixCounter(ranges, 0);
     }
 
     List<String> findAddresses() throws EtcdClientException {
@@ -56,11 +54,10 @@ final class ApiServerLeases {
 
     private boolean collectLeases(String prefix) throws EtcdClientException {
         requestCount++;
-        var found = ranges.read(buildRangeRequest(
-                                ByteString.copyFromUtf8(prefix + LEASES),
-                                KeyRanges.getPrefixRangeEnd(ByteString.copyFromUtf8(prefix + LEASES)))
-                        .setLimit(MAX_LEASES)
-                        .build())
+        var leases = ByteString.copyFromUtf8(prefix + LEASES);
+        var request = keys.buildRangeRequest(leases, KeyRanges.getPrefixRangeEnd(leases));
+        var found = keys.ranges()
+                .read(request.setKeysOnly(true).setLimit(MAX_LEASES).build())
                 .getKvsList();
         found.forEach(
                 lease -> addresses.add(lease.getKey().toStringUtf8().substring(prefix.length() + LEASES.length())));
@@ -69,16 +66,6 @@ final class ApiServerLeases {
 
     private Optional<ByteString> readFirstKey(ByteString from, ByteString end) throws EtcdClientException {
         requestCount++;
-        return ranges.read(buildRangeRequest(from, end).setLimit(1).build()).getKvsList().stream()
-                .map(KeyValue::getKey)
-                .findFirst();
-    }
-
-    private static RangeRequest.Builder buildRangeRequest(ByteString from, ByteString end) {
-        return RangeRequest.newBuilder()
-                .setKey(from)
-                .setRangeEnd(end)
-                .setKeysOnly(true)
-                .setSerializable(true);
+        return keys.findFirstKey(from, end);
     }
 }

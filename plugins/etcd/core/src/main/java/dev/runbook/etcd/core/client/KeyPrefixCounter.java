@@ -31,13 +31,13 @@ record KeyPrefixCounter(RangeReader ranges, long revision) {
         return counts;
     }
 
-    private Optional<ByteString> findFirstKey(ByteString from, ByteString end) throws EtcdClientException {
+    Optional<ByteString> findFirstKey(ByteString from, ByteString end) throws EtcdClientException {
         var found = ranges.read(
                 buildRangeRequest(from, end).setKeysOnly(true).setLimit(1).build());
         return found.getKvsList().stream().map(KeyValue::getKey).findFirst();
     }
 
-    private RangeRequest.Builder buildRangeRequest(ByteString from, ByteString end) {
+    RangeRequest.Builder buildRangeRequest(ByteString from, ByteString end) {
         return RangeRequest.newBuilder()
                 .setKey(from)
                 .setRangeEnd(end)

@@ -2,7 +2,6 @@ package dev.runbook.etcd.core.client;
 
 import dev.runbook.etcd.core.identity.ClusterId;
 import dev.runbook.etcd.core.identity.MemberId;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -12,7 +11,6 @@ import java.util.Optional;
  * @param version the etcd version, such as {@code 3.5.16}
  * @param dbSize the size of the database file in bytes
  * @param dbSizeInUse the number of bytes in the file that hold data
- * @param errors the alarms and problems as etcd reports them
  */
 public record MemberStatus(
         MemberId member,
@@ -24,9 +22,4 @@ public record MemberStatus(
         String version,
         long dbSize,
         long dbSizeInUse,
-        boolean learner,
-        List<String> errors) {
-    public MemberStatus {
-        errors = List.copyOf(errors);
-    }
-}
+        boolean learner) {}

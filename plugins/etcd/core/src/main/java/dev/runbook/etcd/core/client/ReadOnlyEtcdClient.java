@@ -85,16 +85,6 @@ public final class ReadOnlyEtcdClient implements AutoCloseable {
         this.keyUsageWarning = keyUsageWarning;
     }
 
-    public enum ReadConsistency {
-        /**
-         * A linearizable read, in which the member first confirms with the other members that its data is current. This
-         * read requires a quorum.
-         */
-        LINEARIZABLE,
-        /** A serializable read, in which the member returns its local data. The data may be stale. */
-        LOCAL
-    }
-
     /**
      * Creates a client, which connects on the first call.
      *
@@ -146,8 +136,7 @@ public final class ReadOnlyEtcdClient implements AutoCloseable {
                 status.getVersion(),
                 status.getDbSize(),
                 status.getDbSizeInUse(),
-                status.getIsLearner(),
-                status.getErrorsList());
+                status.getIsLearner());
     }
 
     /** Returns the member list. Since etcd 3.5, the read is linearizable and requires a quorum. */
@@ -224,18 +213,16 @@ public final class ReadOnlyEtcdClient implements AutoCloseable {
     }
 
     /** Returns the entry for a key, or empty if the key does not exist. */
-    public Optional<KeyEntry> getKeyEntry(ByteString key, ReadConsistency consistency) throws EtcdClientException {
-        RangeRequest request = RangeRequest.newBuilder()
-                .setKey(key)
-                .setSerializable(consistency == ReadConsistency.LOCAL)
-                .build();
+    public Optional<KeyEntry> getKeyEntry(ByteString key) throws EtcdClientException {
+        RangeRequest request =
+                RangeRequest.newBuilder().setKey(key).setSerializable(true).build();
         return readRange(request).getKvsList().stream().map(KeyEntry::of).findFirst();
     }
 
     /** Lists all keys with the given prefix in byte order, at a single revision and without their values. */
-    public List<KeyEntry> listKeys(ByteString prefix, ReadConsistency consistency) throws EtcdClientException {
+    public List<KeyEntry> listKeys(ByteString prefix) throws EtcdClientException {
         List<KeyEntry> keys = new ArrayList<>();
-        visitKeys(0, prefix, consistency, keys::add);
+        visitKeys(0, prefix, keys::add);
         return List.copyOf(keys);
     }
 
@@ -246,10 +233,8 @@ public final class ReadOnlyEtcdClient implements AutoCloseable {
      * @param revision the revision to read, or 0 for the current revision
      * @return the revision that was read
      */
-    public long visitKeys(long revision, ByteString prefix, ReadConsistency consistency, Consumer<KeyEntry> visitor)
-            throws EtcdClientException {
-        return new PagedKeyLister(this::readRange, revision, prefix, consistency == ReadConsistency.LOCAL)
-                .visitKeys(visitor);
+    public long visitKeys(long revision, ByteString prefix, Consumer<KeyEntry> visitor) throws EtcdClientException {
+        return new PagedKeyLister(this::readRange, revision, prefix, true).visitKeys(visitor);
     }
 
     /**
@@ -294,13 +279,13 @@ public final class ReadOnlyEtcdClient implements AutoCloseable {
      * Returns the number of keys at a revision. The count excludes the empty key that {@code etcdutl snapshot restore
      * --bump-revision} writes.
      */
-    public long countKeys(long revision, ReadConsistency consistency) throws EtcdClientException {
+    public long countKeys(long revision) throws EtcdClientException {
         return readRange(RangeRequest.newBuilder()
                         .setKey(KeyRanges.FIRST)
                         .setRangeEnd(KeyRanges.getPrefixRangeEnd(ByteString.EMPTY))
                         .setRevision(revision)
                         .setCountOnly(true)
-                        .setSerializable(consistency == ReadConsistency.LOCAL)
+                        .setSerializable(true)
                         .build())
                 .getCount();
     }

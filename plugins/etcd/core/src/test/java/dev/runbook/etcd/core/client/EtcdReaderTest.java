@@ -65,17 +65,15 @@ class EtcdReaderTest {
                             List.of("http://127.0.0.1:" + etcd.clientPort),
                             false));
             assertThat(reader.listAlarms()).isEmpty();
-            assertThat(reader.getKeyEntry(bytes("/a/2"), ReadOnlyEtcdClient.ReadConsistency.LINEARIZABLE))
+            assertThat(reader.getKeyEntry(bytes("/a/2")))
                     .get()
                     .extracting(KeyEntry::value, KeyEntry::modRevision)
                     .containsExactly(bytes("y"), 3L);
-            assertThat(reader.getKeyEntry(bytes("/none"), ReadOnlyEtcdClient.ReadConsistency.LOCAL))
-                    .isEmpty();
-            assertThat(reader.listKeys(bytes("/a/"), ReadOnlyEtcdClient.ReadConsistency.LOCAL))
+            assertThat(reader.getKeyEntry(bytes("/none"))).isEmpty();
+            assertThat(reader.listKeys(bytes("/a/")))
                     .extracting(KeyEntry::key)
                     .containsExactly(bytes("/a/1"), bytes("/a/2"));
-            assertThat(reader.listKeys(ByteString.EMPTY, ReadOnlyEtcdClient.ReadConsistency.LOCAL))
-                    .hasSize(3);
+            assertThat(reader.listKeys(ByteString.EMPTY)).hasSize(3);
             assertThat(captureFailureReason(() -> reader.hashKv(99)))
                     .isEqualTo(new EtcdClientException.FutureRevisionReason(99));
             etcd.etcdctl("compact", "4");
@@ -204,12 +202,10 @@ class EtcdReaderTest {
             b.awaitReady();
             b.kill();
             c.kill();
-            assertThat(captureFailureReason(
-                            () -> reader.getKeyEntry(bytes("/x"), ReadOnlyEtcdClient.ReadConsistency.LINEARIZABLE)))
+            assertThat(captureFailureReason(() -> reader.visitValues(bytes("/x"), _ -> {})))
                     .isInstanceOfAny(
                             EtcdClientException.QuorumLossReason.class, EtcdClientException.RequestTimeoutReason.class);
-            assertThat(reader.getKeyEntry(bytes("/x"), ReadOnlyEtcdClient.ReadConsistency.LOCAL))
-                    .isEmpty();
+            assertThat(reader.getKeyEntry(bytes("/x"))).isEmpty();
         }
     }
 
@@ -221,8 +217,7 @@ class EtcdReaderTest {
             etcd.etcdctl("user", "add", "root:pw");
             etcd.etcdctl("user", "grant-role", "root", "root");
             etcd.etcdctl("auth", "enable");
-            assertThat(captureFailureReason(
-                            () -> reader.getKeyEntry(bytes("/x"), ReadOnlyEtcdClient.ReadConsistency.LINEARIZABLE)))
+            assertThat(captureFailureReason(() -> reader.visitValues(bytes("/x"), _ -> {})))
                     .isInstanceOf(EtcdClientException.PermissionDeniedReason.class);
         }
     }
