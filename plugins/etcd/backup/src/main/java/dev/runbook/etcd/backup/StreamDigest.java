@@ -12,13 +12,9 @@ import java.util.function.LongConsumer;
 
 /** Computes the size and SHA-256 of the bytes that pass through a stream. */
 public final class StreamDigest {
-    private final MessageDigest digest;
+    private final MessageDigest digest = Sha256.newDigest();
     private long size;
     private String hex = "";
-
-    public StreamDigest() {
-        digest = Sha256.newDigest();
-    }
 
     public static StreamDigest of(byte[] bytes) {
         var result = new StreamDigest();

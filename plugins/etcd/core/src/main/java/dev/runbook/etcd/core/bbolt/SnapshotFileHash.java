@@ -1,8 +1,8 @@
 package dev.runbook.etcd.core.bbolt;
 
+import dev.runbook.api.model.Sha256;
 import java.lang.foreign.MemorySegment;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Optional;
 
@@ -24,24 +24,20 @@ public record SnapshotFileHash(Optional<String> sha256, SnapshotChecksumResult t
      */
     static SnapshotFileHash of(MemorySegment file, long body) {
         var hex = HexFormat.of();
-        try {
-            MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            updateDigest(digest, file.asSlice(0, body));
-            if (body == file.byteSize()) {
-                return new SnapshotFileHash(
-                        Optional.of(hex.formatHex(digest.digest())), new SnapshotChecksumResult.NoTrailer());
-            }
-            String computed = hex.formatHex(((MessageDigest) digest.clone()).digest());
-            String stored = hex.formatHex(MappedMemoryReader.copyToByteArray(file.asSlice(body)));
-            updateDigest(digest, file.asSlice(body));
+        MessageDigest digest = Sha256.newDigest();
+        updateDigest(digest, file.asSlice(0, body));
+        if (body == file.byteSize()) {
             return new SnapshotFileHash(
-                    Optional.of(hex.formatHex(digest.digest())),
-                    stored.equals(computed)
-                            ? new SnapshotChecksumResult.TrailerVerified(stored)
-                            : new SnapshotChecksumResult.Mismatch(stored, computed));
-        } catch (NoSuchAlgorithmException | CloneNotSupportedException impossible) {
-            throw new IllegalStateException("this JDK does not provide a cloneable SHA-256 digest", impossible);
+                    Optional.of(hex.formatHex(digest.digest())), new SnapshotChecksumResult.NoTrailer());
         }
+        String computed = hex.formatHex(Sha256.copy(digest).digest());
+        String stored = hex.formatHex(MappedMemoryReader.copyToByteArray(file.asSlice(body)));
+        updateDigest(digest, file.asSlice(body));
+        return new SnapshotFileHash(
+                Optional.of(hex.formatHex(digest.digest())),
+                stored.equals(computed)
+                        ? new SnapshotChecksumResult.TrailerVerified(stored)
+                        : new SnapshotChecksumResult.Mismatch(stored, computed));
     }
 
     private static void updateDigest(MessageDigest digest, MemorySegment bytes) {

@@ -162,7 +162,7 @@ final class SnapshotTransfer {
 
         /** Returns the checksum trailer that etcd would append to the snapshot bytes received so far. */
         byte[] computeTrailer() {
-            var all = cloneDigest();
+            var all = Sha256.copy(digest);
             all.update(held, 0, heldBytes);
             return all.digest();
         }
@@ -173,19 +173,10 @@ final class SnapshotTransfer {
                 throw newDownloadException("the snapshot transfer was incomplete (" + size
                         + " bytes received, expected a whole number of pages plus a SHA-256 checksum); try again");
             }
-            if (!MessageDigest.isEqual(cloneDigest().digest(), held)) {
+            if (!MessageDigest.isEqual(Sha256.copy(digest).digest(), held)) {
                 throw newDownloadException("SHA-256 checksum mismatch; try again");
             }
             return HexFormat.of().formatHex(digest.digest(held));
-        }
-
-        /** Clones the digest, so that several results can be computed without hashing gigabytes again. */
-        private MessageDigest cloneDigest() {
-            try {
-                return (MessageDigest) digest.clone();
-            } catch (CloneNotSupportedException impossible) {
-                throw new IllegalStateException("cannot clone the SHA-256 digest", impossible);
-            }
         }
 
         static EtcdClientException newDownloadException(String detail) {

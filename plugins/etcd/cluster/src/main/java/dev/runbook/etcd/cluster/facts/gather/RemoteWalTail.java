@@ -106,11 +106,6 @@ public record RemoteWalTail(HostConnection host) {
     }
 
     private static Checkpoint copy(Checkpoint state, long bytes) {
-        try {
-            return new Checkpoint(
-                    bytes, (MessageDigest) state.digest().clone(), state.log().copy());
-        } catch (CloneNotSupportedException e) {
-            throw new IllegalStateException("the SHA-256 of this JDK cannot be copied", e);
-        }
+        return new Checkpoint(bytes, Sha256.copy(state.digest()), state.log().copy());
     }
 }
