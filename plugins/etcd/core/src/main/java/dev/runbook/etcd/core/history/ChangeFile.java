@@ -310,9 +310,4 @@ public final class ChangeFile implements ChangeHistory {
     public long lastRevision() {
         return lastRevision;
     }
-
-    @Override
-    public Optional<Instant> firstTime() {
-        return clock.first();
-    }
 }

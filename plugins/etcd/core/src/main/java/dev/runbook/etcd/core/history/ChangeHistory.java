@@ -38,7 +38,9 @@ public interface ChangeHistory {
     long lastRevision();
 
     /** Returns the first known time in the period. */
-    Optional<Instant> firstTime();
+    default Optional<Instant> firstTime() {
+        return clock().first();
+    }
 
     /** Returns the revision of the last change that may have happened up to a time. */
     default long findRevisionAt(Instant time) throws InvalidSnapshotException {

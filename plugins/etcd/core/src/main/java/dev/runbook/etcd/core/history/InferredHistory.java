@@ -7,7 +7,6 @@ import dev.runbook.etcd.core.snapshot.SnapshotFile.SnapshotContents;
 import dev.runbook.etcd.core.wal.WalRequest;
 import dev.runbook.etcd.core.wal.WriteAheadLog;
 import java.lang.foreign.MemorySegment;
-import java.time.Instant;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collections;
@@ -271,10 +270,5 @@ public final class InferredHistory implements ChangeHistory {
     @Override
     public long lastRevision() {
         return database.map(KeyspaceView::revision).orElse(revisions.length == 0 ? 0 : revisions[revisions.length - 1]);
-    }
-
-    @Override
-    public Optional<Instant> firstTime() {
-        return clock.first();
     }
 }

@@ -56,11 +56,6 @@ public record SelectedChanges(List<LoggedChange> changes, LogClock clock) implem
     }
 
     @Override
-    public Optional<Instant> firstTime() {
-        return clock.first();
-    }
-
-    @Override
     public String describe() {
         return "some changes of " + ChangeHistory.super.describe();
     }

@@ -77,10 +77,16 @@ public record UnstructuredObject(ObjectNode fields, List<String> undecoded) {
         return tryDecode(StoredObject.of(value)).map(UnstructuredObject::fields);
     }
 
-    public static boolean isFinishedJob(JsonNode job) {
-        return job.at("/status/conditions")
+    /** Returns the status conditions of an object that are true. */
+    public static List<JsonNode> listTrueConditions(JsonNode object) {
+        return object.at("/status/conditions")
                 .valueStream()
                 .filter(condition -> condition.path("status").asString("").equals("True"))
+                .toList();
+    }
+
+    public static boolean isFinishedJob(JsonNode job) {
+        return listTrueConditions(job).stream()
                 .anyMatch(condition -> condition.path("type").asString("").matches("Complete|Failed"));
     }
 

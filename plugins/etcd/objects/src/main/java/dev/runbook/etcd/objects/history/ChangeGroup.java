@@ -1,5 +1,6 @@
 package dev.runbook.etcd.objects.history;
 
+import dev.runbook.engine.formats.text.CountFormatter;
 import dev.runbook.etcd.core.history.LoggedChange;
 import dev.runbook.etcd.core.history.ObjectState;
 import dev.runbook.etcd.core.objects.RegistryKey;
@@ -84,7 +85,7 @@ public final class ChangeGroup {
     }
 
     /** Returns the changes and their consequences. */
-    List<ObjectChange> listAll() {
+    public List<ObjectChange> listAll() {
         return Stream.concat(changes.stream(), consequences.stream()).toList();
     }
 
@@ -231,7 +232,7 @@ public final class ChangeGroup {
 
     /** Returns the first 20 keys. */
     public List<String> keys() {
-        return Stream.concat(changes.stream(), consequences.stream())
+        return listAll().stream()
                 .map(each -> each.change().keyAsText())
                 .distinct()
                 .limit(MAX_KEYS)
@@ -268,22 +269,24 @@ public final class ChangeGroup {
         var head = changes.getFirst();
         var object = first().object();
         if (first().kind() == LoggedChange.Kind.RANGE_DELETION) {
-            return first().describe() + (count() == 1 ? "" : ": at least " + formatCount(count() - 1, "key"));
+            return first().describe() + (count() == 1 ? "" : ": at least " + CountFormatter.format(count() - 1, "key"));
         }
         if (repetitive) {
             return object + " changed " + changes.size() + " times";
         }
         if (changes.size() == 1 && isContainerDeletion(head)) {
             return describeDeletedContainers().getFirst()
-                    + (consequences.isEmpty() ? "" : ": " + formatCount(consequences.size(), "object"));
+                    + (consequences.isEmpty() ? "" : ": " + CountFormatter.format(consequences.size(), "object"));
         }
         if (changes.size() > 1 && object.resource().isEmpty()) {
             boolean onlyDeletes = !has(ObjectChange.Type.CHANGED) && !has(ObjectChange.Type.CREATED);
-            return object + " and " + formatCount(changes.size() - 1, "other key")
+            return object + " and " + CountFormatter.format(changes.size() - 1, "other key")
                     + (onlyDeletes ? " deleted" : " changed");
         }
         return (changes.size() == 1 ? head.describe() : countObjects())
-                + (consequences.isEmpty() ? "" : ", with " + formatCount(consequences.size(), "dependent object"));
+                + (consequences.isEmpty()
+                        ? ""
+                        : ", with " + CountFormatter.format(consequences.size(), "dependent object"));
     }
 
     private static boolean isContainerDeletion(ObjectChange change) {
@@ -325,7 +328,7 @@ public final class ChangeGroup {
             if (!kinds.isEmpty()) {
                 var noun = type == ObjectChange.Type.DELETED && !containers.isEmpty() ? "other object" : "object";
                 parts.add((kinds.size() > 2
-                                ? formatCount(
+                                ? CountFormatter.format(
                                         kinds.stream().mapToLong(List::size).sum(), noun)
                                 : kinds.stream()
                                         .map(same -> same.getFirst().formatCount(same.size()))
@@ -353,9 +356,5 @@ public final class ChangeGroup {
                         && createdKeys.contains(latest.change().key())
                 ? ObjectChange.Type.CREATED
                 : latest.type();
-    }
-
-    private static String formatCount(long number, String noun) {
-        return number + " " + noun + (number == 1 ? "" : "s");
     }
 }

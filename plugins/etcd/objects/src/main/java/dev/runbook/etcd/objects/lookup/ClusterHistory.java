@@ -36,7 +36,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
  * The history of a running cluster, and the one lookup of old values. The sources are, from cheapest to most expensive:
@@ -160,8 +159,7 @@ public final class ClusterHistory {
     public void keepRows(List<ChangeGroup> rows) throws InvalidSnapshotException {
         var revisions = new HashSet<Long>();
         for (var row : rows) {
-            row.changes().forEach(each -> revisions.add(each.change().revision()));
-            row.consequences().forEach(each -> revisions.add(each.change().revision()));
+            row.listAll().forEach(each -> revisions.add(each.change().revision()));
             revisions.add(row.last().revision());
         }
         keep(change -> revisions.contains(change.revision()));
@@ -370,7 +368,7 @@ public final class ClusterHistory {
 
     /** Returns the changes of a row that cannot be undone with the values that have been found. */
     public static List<LoggedChange> listWithoutOldValue(ChangeGroup row) {
-        return Stream.concat(row.changes().stream(), row.consequences().stream())
+        return row.listAll().stream()
                 .map(ObjectChange::change)
                 // The write that begins a deletion contains the object.
                 .filter(change -> change.previousValue().isEmpty()

@@ -3,10 +3,10 @@ package dev.runbook.etcd.objects.search;
 import dev.runbook.etcd.core.objects.ObjectMetaDecoder;
 import dev.runbook.etcd.core.objects.RegistryKey;
 import dev.runbook.etcd.core.objects.StoredObject;
+import dev.runbook.etcd.core.store.Crc32c;
 import dev.runbook.etcd.core.store.MvccKeyValue;
 import java.io.IOException;
 import java.util.Map;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,9 +23,7 @@ public record ObjectIndexEntry(String key, long revision, int checksum, int byte
      */
     public static ObjectIndexEntry of(String name, MvccKeyValue key, @Nullable ObjectIndexEntry previous) {
         var value = key.valueBytes();
-        var sum = new CRC32C();
-        sum.update(value);
-        int checksum = (int) sum.getValue();
+        int checksum = (int) Crc32c.of(key.value());
         return previous != null && previous.revision == key.modRevision() && previous.checksum == checksum
                 ? previous
                 : new ObjectIndexEntry(name, key.modRevision(), checksum, value.length, labels(StoredObject.of(value)));

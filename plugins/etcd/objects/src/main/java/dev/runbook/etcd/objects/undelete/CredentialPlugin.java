@@ -8,7 +8,6 @@ import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -18,7 +17,6 @@ import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.Base64;
 import java.util.HashMap;
-import java.util.Map;
 import org.apache.commons.exec.CommandLine;
 import org.apache.commons.exec.DefaultExecutor;
 import org.apache.commons.exec.ExecuteWatchdog;
@@ -42,22 +40,12 @@ final class CredentialPlugin {
     private final ExecConfig exec;
     private final Path kubeconfig;
     private final Cluster cluster;
-    private final Map<String, String> inheritedEnvironment;
-    private final Path workingDirectory;
-    private final OutputStream errors;
+    private final Kubeconfig settings;
     private JsonNode credential = MissingNode.getInstance();
     private Instant expiry = Instant.MAX;
 
-    CredentialPlugin(
-            ExecConfig exec,
-            Path kubeconfig,
-            Cluster cluster,
-            Map<String, String> inheritedEnvironment,
-            Path workingDirectory,
-            OutputStream errors) {
-        this.workingDirectory = workingDirectory;
-        this.inheritedEnvironment = inheritedEnvironment;
-        this.errors = errors;
+    CredentialPlugin(ExecConfig exec, Path kubeconfig, Cluster cluster, Kubeconfig settings) {
+        this.settings = settings;
         this.exec = exec;
         this.kubeconfig = kubeconfig;
         this.cluster = cluster;
@@ -106,12 +94,12 @@ final class CredentialPlugin {
         Kubeconfig.streamOrEmpty(exec.getArgs()).forEach(argument -> command.addArgument(argument, false));
         var output = new ByteArrayOutputStream();
         var executor = DefaultExecutor.builder()
-                .setWorkingDirectory(workingDirectory.toAbsolutePath())
-                .setExecuteStreamHandler(new PumpStreamHandler(output, errors))
+                .setWorkingDirectory(settings.workingDirectory().toAbsolutePath())
+                .setExecuteStreamHandler(new PumpStreamHandler(output, settings.pluginErrors()))
                 .get();
         executor.setWatchdog(ExecuteWatchdog.builder().setTimeout(TIMEOUT).get());
         try {
-            var environment = new HashMap<>(inheritedEnvironment);
+            var environment = new HashMap<>(settings.environment());
             Kubeconfig.streamOrEmpty(exec.getEnv())
                     .forEach(variable -> environment.put(variable.getName(), variable.getValue()));
             environment.put("KUBERNETES_EXEC_INFO", createRequest().toString());

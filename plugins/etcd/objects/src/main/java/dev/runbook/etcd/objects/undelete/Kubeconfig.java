@@ -153,8 +153,7 @@ public record Kubeconfig(
             }
         }
         if (user.getExec() != null) {
-            new CredentialPlugin(user.getExec(), kubeconfig, cluster, environment, workingDirectory, pluginErrors)
-                    .configureClientCredentials(user, config);
+            new CredentialPlugin(user.getExec(), kubeconfig, cluster, this).configureClientCredentials(user, config);
             user.setExec(null);
         }
     }

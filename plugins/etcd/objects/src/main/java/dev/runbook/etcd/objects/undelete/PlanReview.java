@@ -1,6 +1,7 @@
 package dev.runbook.etcd.objects.undelete;
 
 import dev.runbook.api.model.CommandText;
+import dev.runbook.etcd.core.objects.UnstructuredObject;
 import dev.runbook.etcd.objects.history.HelmRecord;
 import dev.runbook.etcd.objects.undelete.PlannedObject.Action;
 import java.util.ArrayList;
@@ -56,11 +57,7 @@ final class PlanReview {
     }
 
     private static UndeleteException createNamespaceTerminatingError(ApiObject namespace) {
-        var obstacles = namespace
-                .fields()
-                .at("/status/conditions")
-                .valueStream()
-                .filter(condition -> condition.path("status").asString("").equals("True"))
+        var obstacles = UnstructuredObject.listTrueConditions(namespace.fields()).stream()
                 .map(condition -> condition.path("message").asString(""))
                 .toList();
         return obstacles.isEmpty()

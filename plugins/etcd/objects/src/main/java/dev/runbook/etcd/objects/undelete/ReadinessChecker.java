@@ -1,5 +1,6 @@
 package dev.runbook.etcd.objects.undelete;
 
+import dev.runbook.etcd.core.objects.UnstructuredObject;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.Set;
@@ -29,14 +30,9 @@ final class ReadinessChecker {
         return switch (live.type()) {
             case "CustomResourceDefinition.apiextensions.k8s.io" ->
                 toNotReadyReason(
-                        live.fields()
-                                .at("/status/conditions")
-                                .valueStream()
-                                .anyMatch(condition -> condition
-                                                .path("type")
-                                                .asString("")
-                                                .equals("Established")
-                                        && condition.path("status").asString("").equals("True")),
+                        UnstructuredObject.listTrueConditions(live.fields()).stream()
+                                .anyMatch(condition ->
+                                        condition.path("type").asString("").equals("Established")),
                         "the CustomResourceDefinition does not have the Established condition yet");
             // A ResourceQuota takes effect only after kube-controller-manager has copied its limits from the spec to
             // the status.
@@ -63,9 +59,8 @@ final class ReadinessChecker {
      * that cannot be created. The other kinds report such problems only in Events.
      */
     static Optional<String> findCause(ApiObject live, ApiClient client) {
-        for (var condition : live.fields().at("/status/conditions")) {
-            if (condition.path("type").asString("").equals("ReplicaFailure")
-                    && condition.path("status").asString("").equals("True")) {
+        for (var condition : UnstructuredObject.listTrueConditions(live.fields())) {
+            if (condition.path("type").asString("").equals("ReplicaFailure")) {
                 return Optional.of(condition.path("message").asString(""));
             }
         }
