@@ -20,6 +20,7 @@ import dev.runbook.etcd.core.client.SnapshotProgressListener;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /** Read-only actions that stream backup data from a host through the runbook controller to a backup store. */
 public sealed interface BackupAction extends ControlPlaneAction, TimedAction permits BackUpSnapshot, BackUpFiles {
@@ -54,12 +55,15 @@ public sealed interface BackupAction extends ControlPlaneAction, TimedAction per
     private ActionResult writeBackup(Execution.Context context, String run) {
         var watch = Stopwatch.createStarted();
         var node = TunnelledMemberConnector.of(context.host()).node();
-        return node.findService(BackupActionExecutor.class)
-                .map(backups -> backups.execute(this, run, watch, context::reportTransfer))
-                .orElseGet(() -> ActionResultParser.createFailedResult(
-                        "failed to write backup " + target()
-                                + ": writing backups to a store is not supported by this command",
-                        watch));
+        try {
+            var writer = node.findService(BackupWriter.class)
+                    .orElseThrow(() -> new IOException("writing backups to a store is not supported by this command"));
+            var summary = write(writer, node, run, context::reportTransfer);
+            return new ActionResult.SuccessResult(watch.elapsed(), Optional.of(summary));
+        } catch (IOException | NodeUnreachableException | MemberUnreachableException e) {
+            return ActionResultParser.createFailedResult(
+                    "failed to write backup " + target() + ": " + e.getMessage(), watch);
+        }
     }
 
     /** Simulates a backup without writing to a real store, because a backup of simulated data would be unusable. */

@@ -1,8 +1,7 @@
 package dev.runbook.etcd.backup.actions;
 
 import dev.runbook.api.action.NodeUnreachableException;
-import dev.runbook.api.model.BackupStoreFile;
-import dev.runbook.engine.transport.shell.DownloadUrlProvider.DownloadUrl;
+import dev.runbook.engine.transport.shell.DownloadUrlProvider;
 import dev.runbook.engine.transport.shell.HostService;
 import dev.runbook.engine.transport.shell.RemoteShellNode;
 import dev.runbook.etcd.backup.BackupSide;
@@ -14,7 +13,7 @@ import java.io.OutputStream;
 import java.util.Optional;
 
 /** Writes the parts of a backup to a backup store. Hosts only supply the data. Implementations are thread-safe. */
-public interface BackupWriter extends HostService.Factory {
+public interface BackupWriter extends HostService.Factory, DownloadUrlProvider {
     interface SnapshotStreamSource {
         /** Returns the host's name in the inventory. */
         String host();
@@ -54,16 +53,8 @@ public interface BackupWriter extends HostService.Factory {
     /** Backs up files in the same way as {@link #write(BackUpSnapshot, SnapshotStreamSource)}. */
     String write(BackUpFiles action, HostFileSource source) throws IOException, NodeUnreachableException;
 
-    /**
-     * Returns a temporary download URL for a backup file. Returns empty if the backup store does not support such URLs
-     * or cannot be opened.
-     */
-    default Optional<DownloadUrl> createDownloadUrl(BackupStoreFile file) {
-        return Optional.empty();
-    }
-
     @Override
     default HostService createService(RemoteShellNode node) {
-        return new BackupActionExecutor(node, this);
+        return this;
     }
 }

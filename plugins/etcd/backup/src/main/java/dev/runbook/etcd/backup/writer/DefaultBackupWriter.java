@@ -9,7 +9,6 @@ import dev.runbook.engine.crypto.BackupCryptoException;
 import dev.runbook.engine.crypto.EncodingStreams;
 import dev.runbook.engine.crypto.SshSigner;
 import dev.runbook.engine.formats.text.CountFormatter;
-import dev.runbook.engine.transport.shell.DownloadUrlProvider.DownloadUrl;
 import dev.runbook.etcd.backup.BackupJsonCodec;
 import dev.runbook.etcd.backup.BackupManifest;
 import dev.runbook.etcd.backup.BackupManifest.StoredObjectInfo;

@@ -7,6 +7,7 @@ import dev.runbook.api.action.FileAction;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.action.RollbackStrategy;
 import dev.runbook.api.model.ActionResult;
+import dev.runbook.api.model.BackupStoreFile;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.engine.formats.ssh.HostConnectionConfig.PrivilegeEscalation;
 import dev.runbook.engine.transport.ActionBatch;
@@ -110,6 +111,11 @@ class PkiRoundTripTest {
 
     /** A backup writer that stores the archive as a plain file, like a backup that has been fetched and decrypted. */
     private final class PlainFileBackupWriter implements BackupWriter {
+        @Override
+        public Optional<DownloadUrl> createDownloadUrl(BackupStoreFile file) {
+            return Optional.empty();
+        }
+
         @Override
         public String write(BackUpSnapshot action, SnapshotStreamSource source) {
             throw new AssertionError("no snapshot is taken here");
