@@ -74,6 +74,11 @@ public record Backup(
         return checks.isEmpty() ? Optional.empty() : Optional.of(checks.getLast());
     }
 
+    /** Returns whether the backup has been checked, and its last check has failed. */
+    public boolean hasFailedCheck() {
+        return lastCheck().filter(check -> !check.passed()).isPresent();
+    }
+
     public IntegrityStatus determineIntegrityStatus() {
         if (findProblem().isPresent()) {
             return IntegrityStatus.INCOMPLETE;
@@ -122,10 +127,13 @@ public record Backup(
         return directory.isEmpty() ? fileName : directory + "/" + fileName;
     }
 
+    public Optional<BackupManifest> findSnapshotManifest() {
+        return snapshot().flatMap(BackupPart::parsedManifest);
+    }
+
     /** Returns what the manifest records about the snapshot, or empty if the snapshot has no readable manifest. */
     public Optional<BackupManifest.Snapshot> findSnapshotContent() {
-        return snapshot()
-                .flatMap(BackupPart::parsedManifest)
+        return findSnapshotManifest()
                 .map(BackupManifest::content)
                 .filter(BackupManifest.Snapshot.class::isInstance)
                 .map(BackupManifest.Snapshot.class::cast);

@@ -1,6 +1,5 @@
 package dev.runbook.etcd.backup.catalog;
 
-import dev.runbook.etcd.backup.BackupCheckResult;
 import dev.runbook.etcd.backup.BackupManifest;
 import dev.runbook.etcd.backup.BackupManifest.Snapshot;
 import dev.runbook.etcd.backup.BackupName;
@@ -154,12 +153,7 @@ public final class BackupContinuity {
                     .filter(backup ->
                             backup.hasCompleteSnapshot() && BackupName.OLDEST_FIRST.compare(backup.name(), name) <= 0)
                     .toList();
-            Stream.of(
-                            earlier.stream(),
-                            earlier.stream()
-                                    .filter(backup -> backup.lastCheck()
-                                            .map(BackupCheckResult::passed)
-                                            .orElse(true)))
+            Stream.of(earlier.stream(), earlier.stream().filter(backup -> !backup.hasFailedCheck()))
                     .forEach(candidates ->
                             candidates.findFirst().map(Backup::name).ifPresent(kept::add));
         }

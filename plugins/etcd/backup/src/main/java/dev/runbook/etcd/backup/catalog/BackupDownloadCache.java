@@ -138,7 +138,7 @@ public final class BackupDownloadCache implements RemoteFileResolver, BackupReso
             return Optional.of(
                     e instanceof BackupStoreException failure && !failure.isCausedByInput()
                             ? Problem.onCommandLine(STORE_ACCESS_FAILED, summary, failure.hint())
-                            : Problem.onCommandLine("no-backup", summary, extractHint(e)));
+                            : Problem.onCommandLine("no-backup", summary, BackupException.extractHint(e)));
         }
     }
 
@@ -224,7 +224,7 @@ public final class BackupDownloadCache implements RemoteFileResolver, BackupReso
             }
             return snapshots;
         } catch (IOException e) {
-            throw appendHint(e);
+            throw BackupException.appendHint(e);
         }
     }
 
@@ -246,7 +246,7 @@ public final class BackupDownloadCache implements RemoteFileResolver, BackupReso
                     notes.accept("cannot look for deleted pieces of the log: " + e.getMessage());
                 }
             } catch (IOException e) {
-                throw appendHint(e);
+                throw BackupException.appendHint(e);
             }
             logs.put(url, log);
         }
@@ -305,7 +305,7 @@ public final class BackupDownloadCache implements RemoteFileResolver, BackupReso
                     .fetchHostArchives(backup)
                     .forEach((host, part) -> archives.put(host, part.tar().array()));
         } catch (IOException e) {
-            throw appendHint(e);
+            throw BackupException.appendHint(e);
         }
         return archives;
     }
@@ -323,7 +323,7 @@ public final class BackupDownloadCache implements RemoteFileResolver, BackupReso
             }
             return new SignatureStatus.ValidSignature();
         } catch (IOException e) {
-            return new SignatureStatus.InvalidSignature(String.valueOf(e.getMessage()), extractHint(e));
+            return new SignatureStatus.InvalidSignature(String.valueOf(e.getMessage()), BackupException.extractHint(e));
         }
     }
 
@@ -332,20 +332,6 @@ public final class BackupDownloadCache implements RemoteFileResolver, BackupReso
         scratch.ensureExists();
         var file = Files.createTempDirectory(scratch.path(), "file").resolve(name);
         return Files.write(Files.createFile(file, OwnerOnly.FILE), content);
-    }
-
-    private static IOException appendHint(IOException cause) {
-        var hint = extractHint(cause);
-        return hint.isEmpty() ? cause : new IOException(cause.getMessage() + "; " + hint, cause);
-    }
-
-    private static String extractHint(Exception cause) {
-        return switch (cause) {
-            case BackupStoreException failure -> failure.hint();
-            case BackupCryptoException failure -> failure.hint();
-            case BackupException failure -> failure.hint();
-            default -> "";
-        };
     }
 
     @Override
@@ -385,7 +371,8 @@ public final class BackupDownloadCache implements RemoteFileResolver, BackupReso
             decompressedCopies.put(file, copy);
             return Optional.empty();
         } catch (BackupCryptoException | BackupException e) {
-            return Optional.of(Problem.onCommandLine("bad-snapshot", String.valueOf(e.getMessage()), extractHint(e)));
+            return Optional.of(Problem.onCommandLine(
+                    "bad-snapshot", String.valueOf(e.getMessage()), BackupException.extractHint(e)));
         } catch (IOException e) {
             return Optional.of(Problem.onCommandLine(
                     "bad-snapshot",

@@ -1,7 +1,6 @@
 package dev.runbook.etcd.backup.catalog;
 
 import dev.runbook.engine.crypto.AllowedSigners;
-import dev.runbook.etcd.backup.BackupCheckResult;
 import dev.runbook.etcd.backup.BackupName;
 import dev.runbook.etcd.backup.BackupSide;
 import dev.runbook.etcd.backup.BackupSide.Standing;
@@ -220,7 +219,7 @@ public final class BackupSides {
                 if (entry.standing != Standing.CURRENT) {
                     kept.add(entry.backup.name());
                 }
-                if (entry.backup.lastCheck().map(BackupCheckResult::passed).orElse(true)) {
+                if (!entry.backup.hasFailedCheck()) {
                     covered.add(entry.side);
                 }
             }

@@ -90,10 +90,8 @@ public record BackupVerifier(BackupFetcher fetcher, Clock clock) {
 
     private String describeSignatureStatus(Backup backup) {
         if (fetcher.isSignatureCheckEnabled()) {
-            boolean listsParts = backup.snapshot()
-                    .flatMap(BackupPart::parsedManifest)
-                    .flatMap(BackupManifest::parts)
-                    .isPresent();
+            boolean listsParts =
+                    backup.findSnapshotManifest().flatMap(BackupManifest::parts).isPresent();
             return "every part is signed by an allowed signer"
                     + (listsParts
                             ? ""

@@ -4,7 +4,6 @@ import dev.runbook.engine.crypto.AllowedSigners;
 import dev.runbook.engine.crypto.BackupCryptoException;
 import dev.runbook.engine.formats.text.CountFormatter;
 import dev.runbook.engine.transport.NodeSet;
-import dev.runbook.etcd.backup.BackupCheckResult;
 import dev.runbook.etcd.backup.BackupManifest;
 import dev.runbook.etcd.backup.catalog.LogPiece.History;
 import dev.runbook.etcd.backup.store.BackupStore;
@@ -216,7 +215,7 @@ public final class StoredLog {
                 .flatMap(BackupManifest.Snapshot::raftIndex);
     }
 
-    static String getClusterId(Backup backup) {
+    public static String getClusterId(Backup backup) {
         return backup.findSnapshotContent()
                 .map(BackupManifest.Snapshot::clusterId)
                 .orElse("");
@@ -324,10 +323,7 @@ public final class StoredLog {
             revision = Math.max(revision, piece.revision());
             end = piece.time().isAfter(end) && !piece.time().isAfter(latestTime) ? piece.time() : end;
         }
-        var start = base.snapshot()
-                .flatMap(BackupPart::parsedManifest)
-                .orElseThrow()
-                .taken();
+        var start = base.findSnapshotManifest().orElseThrow().taken();
         var standing = sides.isCurrent(base) ? Timeline.Standing.OTHER : Timeline.Standing.OBSOLETE;
         return Optional.of(new Period(
                 base,
@@ -348,8 +344,7 @@ public final class StoredLog {
             boolean isWithinPeriod = periods.stream()
                     .anyMatch(period -> findIndex(backup).orElse(0L) <= period.lastIndex()
                             && listHistoriesOf(period.base()).containsAll(listHistoriesOf(backup)));
-            if (!isWithinPeriod
-                    && backup.lastCheck().map(BackupCheckResult::passed).orElse(true)) {
+            if (!isWithinPeriod && !backup.hasFailedCheck()) {
                 findPeriod(backup).ifPresent(periods::add);
             }
         }

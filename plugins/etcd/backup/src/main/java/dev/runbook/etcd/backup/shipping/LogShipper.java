@@ -4,7 +4,6 @@ import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.engine.formats.text.OutputStyle;
 import dev.runbook.engine.runtime.text.ControlCharacterEscaper;
-import dev.runbook.etcd.backup.BackupCheckResult;
 import dev.runbook.etcd.backup.BackupManifest;
 import dev.runbook.etcd.backup.BackupSide;
 import dev.runbook.etcd.backup.catalog.Backup;
@@ -431,12 +430,7 @@ public final class LogShipper implements AutoCloseable {
 
     private Optional<String> findReasonForBackup(StoredLog log, LogAppender.End end) {
         var base = log.findNewestBase().orElse(null);
-        if (base == null
-                || !base.findSnapshotContent()
-                        .orElseThrow()
-                        .clusterId()
-                        .equals(end.history().clusterId())
-                || !base.lastCheck().map(BackupCheckResult::passed).orElse(true)) {
+        if (base == null || !StoredLog.getClusterId(base).equals(end.history().clusterId()) || base.hasFailedCheck()) {
             return Optional.of("the newest backup is not a usable backup of this cluster");
         }
         long reach = log.findPeriod(base)

@@ -43,7 +43,7 @@ public record ShippingTarget(BackupStore store, List<String> recipients, Optiona
                     "pass --encrypt-to with the public key of the backups");
         }
         var keys = backups.stream()
-                .flatMap(backup -> backup.snapshot().flatMap(BackupPart::parsedManifest).stream())
+                .flatMap(backup -> backup.findSnapshotManifest().stream())
                 .findFirst()
                 .map(manifest -> manifest.stored().recipients())
                 .orElse(List.of());

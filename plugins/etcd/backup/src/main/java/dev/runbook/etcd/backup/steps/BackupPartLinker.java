@@ -11,11 +11,9 @@ import java.util.List;
  * parts, so only the complete plan has this information. Each signed manifest then lists every part, and nobody can
  * delete a part unnoticed.
  */
-final class BackupPartLinker {
-    private final List<BackupTarget> targets;
-
-    private BackupPartLinker(List<PlannedStep> steps) {
-        targets = steps.stream()
+record BackupPartLinker(List<BackupTarget> targets) {
+    static List<BackupTarget> listTargets(List<PlannedStep> steps) {
+        return steps.stream()
                 .flatMap(step -> step.hosts().values().stream())
                 .flatMap(host -> host.actions().stream())
                 .filter(BackupAction.class::isInstance)
@@ -24,7 +22,7 @@ final class BackupPartLinker {
     }
 
     static List<PlannedStep> linkParts(List<PlannedStep> steps) {
-        var linker = new BackupPartLinker(steps);
+        var linker = new BackupPartLinker(listTargets(steps));
         return linker.targets.isEmpty()
                 ? steps
                 : steps.stream().map(linker::link).toList();

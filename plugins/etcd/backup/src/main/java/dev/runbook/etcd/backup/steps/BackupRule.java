@@ -8,7 +8,6 @@ import dev.runbook.engine.controller.stages.PlanPreflight;
 import dev.runbook.engine.language.RunbookLoadResult;
 import dev.runbook.engine.runtime.plan.Plan;
 import dev.runbook.engine.runtime.plan.PlanRule;
-import dev.runbook.etcd.backup.actions.BackupAction;
 import dev.runbook.etcd.backup.writer.BackupTransport;
 import dev.runbook.etcd.cluster.model.ControlPlaneRoles;
 import dev.runbook.etcd.cluster.snapshot.BackupResolver;
@@ -42,14 +41,9 @@ public final class BackupRule implements PlanRule, PlanPreflight {
     /** Returns the problems that would make the plan's backups fail. */
     @Override
     public List<Problem> checkControllerAccess(Plan plan, HostConnector connector) throws UsageException {
-        var targets = plan.steps().stream()
-                .flatMap(step -> step.hosts().values().stream())
-                .flatMap(host -> host.actions().stream())
-                .filter(BackupAction.class::isInstance)
-                .map(action -> ((BackupAction) action).target())
-                .toList();
+
         var problems = new ArrayList<Problem>();
-        for (var target : targets) {
+        for (var target : BackupPartLinker.listTargets(plan.steps())) {
             try {
                 var controller = connector
                         .findController()

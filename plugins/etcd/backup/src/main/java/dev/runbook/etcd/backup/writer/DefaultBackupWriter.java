@@ -21,6 +21,7 @@ import dev.runbook.etcd.backup.actions.BackupTarget;
 import dev.runbook.etcd.backup.actions.BackupWriter;
 import dev.runbook.etcd.backup.bundle.HostFileTarArchive;
 import dev.runbook.etcd.backup.catalog.BackupContinuity;
+import dev.runbook.etcd.backup.catalog.BackupException;
 import dev.runbook.etcd.backup.catalog.BackupSides;
 import dev.runbook.etcd.backup.store.BackupStore;
 import dev.runbook.etcd.backup.store.BackupStoreException;
@@ -64,7 +65,7 @@ public record DefaultBackupWriter(BackupStoreFactory stores, Clock clock, String
                 SshSigner.read(target.signingKey().get(), Optional.empty());
             }
         } catch (BackupStoreException | BackupCryptoException e) {
-            throw appendHintToMessage(e);
+            throw BackupException.appendHint(e);
         }
     }
 
@@ -91,7 +92,7 @@ public record DefaultBackupWriter(BackupStoreFactory stores, Clock clock, String
             var snapshot = metadata.awaitResult();
             return writeManifest(store, insertRevision(target, snapshot.revision()), stored, snapshot, source.run());
         } catch (BackupStoreException | BackupCryptoException e) {
-            throw appendHintToMessage(e);
+            throw BackupException.appendHint(e);
         }
     }
 
@@ -156,7 +157,7 @@ public record DefaultBackupWriter(BackupStoreFactory stores, Clock clock, String
             var content = new BackupManifest.Files(source.host(), action.profile(), files.computeChecksumsByPath());
             return formatSummary(writeManifest(store, target, stored, content, source.run()));
         } catch (BackupStoreException | BackupCryptoException e) {
-            throw appendHintToMessage(e);
+            throw BackupException.appendHint(e);
         } catch (MemberUnreachableException impossible) {
             throw new IllegalStateException(
                     "internal error: a backup of host files does not connect to etcd, but reported an unreachable"
@@ -220,19 +221,6 @@ public record DefaultBackupWriter(BackupStoreFactory stores, Clock clock, String
                 stored.size() / 1e6,
                 stored.object(),
                 stored.recipients().isEmpty() ? ", not encrypted" : "");
-    }
-
-    /**
-     * Appends the hint to the exception message, because the code that reports failed actions does not know about store
-     * or encryption errors.
-     */
-    private static IOException appendHintToMessage(IOException failure) {
-        var hint = switch (failure) {
-            case BackupStoreException store -> store.hint();
-            case BackupCryptoException crypto -> crypto.hint();
-            default -> "";
-        };
-        return new IOException(failure.getMessage() + (hint.isEmpty() ? "" : "; " + hint), failure);
     }
 
     /** An output stream that also passes its bytes to the revision scanner. */

@@ -2,7 +2,6 @@ package dev.runbook.etcd.objects.search;
 
 import dev.runbook.etcd.backup.catalog.Backup;
 import dev.runbook.etcd.backup.catalog.BackupFetcher;
-import dev.runbook.etcd.backup.catalog.BackupPart;
 import dev.runbook.etcd.backup.catalog.SnapshotUnpacker;
 import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.core.snapshot.SnapshotFile;
@@ -49,10 +48,7 @@ public record TimestampedSnapshot(
 
     /** Creates a timestamped snapshot from a backup, which must contain a complete etcd snapshot. */
     public static TimestampedSnapshot of(Backup backup, String store, BackupFetcher fetcher) {
-        var stored = backup.snapshot()
-                .flatMap(BackupPart::parsedManifest)
-                .orElseThrow()
-                .stored();
+        var stored = backup.findSnapshotManifest().orElseThrow().stored();
         return new TimestampedSnapshot(
                 backup.name().baseName(),
                 backup.formatLocationIn(store),
