@@ -643,7 +643,7 @@ class UndeleteFromHistoryTest {
 
     private static ApiClient connect() throws IOException {
         return ApiClient.create(
-                new Kubeconfig(Optional.of(cluster.kubeconfig()), Optional.empty(), Map.of(), System.err));
+                new Kubeconfig(Optional.of(cluster.kubeconfig()), Optional.empty(), Map.of(), Path.of(""), System.err));
     }
 
     /** Empties the older entries, because etcd itself purges a log only after 320 MB. */

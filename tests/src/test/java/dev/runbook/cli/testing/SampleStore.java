@@ -59,7 +59,7 @@ public record SampleStore(Path directory, Path identity, String recipient) {
             throws IOException, GeneralSecurityException, InvalidSnapshotException {
         try (var opened = SnapshotFile.open(plain)) {
             long revision = opened.summarize().revisions().latest();
-            var stem = new BackupName(String.valueOf(directory.getFileName()), taken, revision).baseName();
+            var stem = new BackupName(String.valueOf(directory.getFileName()), taken, revision, "").baseName();
             var hash = opened.computeHashKv(revision);
             var content = new BackupManifest.Snapshot(
                     "cp1",

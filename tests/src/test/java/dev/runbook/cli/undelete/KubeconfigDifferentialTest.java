@@ -135,8 +135,8 @@ class KubeconfigDifferentialTest {
         var expected = List.copyOf(REQUESTS);
         REQUESTS.clear();
 
-        try (var client = ApiClient.create(
-                new Kubeconfig(Optional.of(file), Optional.empty(), Map.of(), OutputStream.nullOutputStream()))) {
+        try (var client = ApiClient.create(new Kubeconfig(
+                Optional.of(file), Optional.empty(), Map.of(), Path.of(""), OutputStream.nullOutputStream()))) {
             assertThat(client.isResponding()).isEqualTo(connects);
         }
         assertThat(REQUESTS).isEqualTo(expected);

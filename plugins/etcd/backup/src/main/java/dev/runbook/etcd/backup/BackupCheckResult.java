@@ -23,18 +23,6 @@ public record BackupCheckResult(
         Optional<TrialResult> trial) {
     public static final int FORMAT = 1;
 
-    /** Creates the result of a check that has no trial API server. */
-    public BackupCheckResult(
-            int format,
-            String backup,
-            CheckLevel kind,
-            Instant at,
-            boolean passed,
-            String result,
-            Optional<Duration> recovery) {
-        this(format, backup, kind, at, passed, result, recovery, Optional.empty());
-    }
-
     /** What the trial API server of a successful drill has found. */
     public enum TrialResult {
         /** The server became ready, and listed every stored resource. */

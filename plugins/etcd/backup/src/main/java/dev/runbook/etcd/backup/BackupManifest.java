@@ -5,7 +5,6 @@ import dev.runbook.etcd.core.copies.DataFingerprint;
 import dev.runbook.etcd.core.copies.SampledWrite;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -116,10 +115,6 @@ public record BackupManifest(
     public record Files(String host, String profile, SortedMap<String, String> files) implements BackupContent {
         public Files {
             files = new TreeMap<>(files);
-        }
-
-        public Files(String host, String profile, Map<String, String> files) {
-            this(host, profile, new TreeMap<>(files));
         }
     }
 

@@ -42,10 +42,6 @@ public record BackupName(String cluster, Instant taken, long revision, String wr
     private static final Pattern STEM =
             Pattern.compile("(" + CLUSTER + ")-(\\d{8}T\\d{6}Z)-r(?:X|(\\d{1,18}))(?:-([0-9a-f]{8}))?");
 
-    public BackupName(String cluster, Instant taken, long revision) {
-        this(cluster, taken, revision, "");
-    }
-
     /** Creates the name of a new backup from the cluster name in the store URL and the time. */
     public static BackupName generateForNewBackup(String store, Instant taken) {
         return generate(store, taken, UUID.randomUUID().toString());

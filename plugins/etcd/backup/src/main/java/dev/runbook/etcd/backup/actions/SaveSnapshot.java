@@ -42,10 +42,6 @@ public record SaveSnapshot(
             ShellScript.of(SaveSnapshot.class, "snapshot.sh").requiring(EtcdToolScript.SCRIPT);
     private static final String ETCDCTL = "etcdctl";
 
-    public SaveSnapshot(EtcdTool tool, EtcdConnectionConfig access, String path, Duration deadline) {
-        this(tool, access, path, deadline, Optional.empty());
-    }
-
     @Override
     public String describe() {
         return "save a snapshot of " + access.url() + " to " + path;

@@ -38,9 +38,6 @@ public record StreamSnapshot(
         Duration deadline,
         Optional<BackupSide> side)
         implements ControlPlaneAction, TimedAction, SnapshotAction {
-    public StreamSnapshot(EtcdConnectionConfig access, Optional<String> database, Path target, Duration deadline) {
-        this(access, database, target, deadline, Optional.empty());
-    }
 
     @Override
     public boolean isTransfer() {

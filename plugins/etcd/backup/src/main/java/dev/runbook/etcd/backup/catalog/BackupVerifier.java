@@ -65,6 +65,7 @@ public record BackupVerifier(BackupFetcher fetcher, Clock clock) {
                 clock.instant().truncatedTo(ChronoUnit.MILLIS),
                 passed,
                 result,
+                Optional.empty(),
                 Optional.empty());
     }
 

@@ -19,7 +19,7 @@ import java.util.TreeMap;
  * @param options the query parameters
  */
 public record BackupStoreUrl(
-        String scheme, Optional<String> user, String host, OptionalInt port, String path, Map<String, String> options) {
+        Optional<String> user, String host, OptionalInt port, String path, Map<String, String> options) {
     public BackupStoreUrl {
         options = Map.copyOf(options);
     }
@@ -49,7 +49,6 @@ public record BackupStoreUrl(
         var hasPort = colon > hostAndPort.lastIndexOf(']');
         var host = hasPort ? hostAndPort.substring(0, colon) : hostAndPort;
         return new BackupStoreUrl(
-                String.valueOf(uri.getScheme()),
                 user.map(BackupStoreUrl::percentDecode),
                 percentDecode(host.replaceAll("[\\[\\]]", "")),
                 hasPort ? parsePort(hostAndPort.substring(colon + 1)) : OptionalInt.empty(),

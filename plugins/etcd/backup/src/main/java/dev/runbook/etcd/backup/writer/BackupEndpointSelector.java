@@ -42,12 +42,8 @@ public record BackupEndpointSelector(MemberDialer dialer, Optional<MemberDialer.
      * @param side the side that the member belongs to
      */
     public record SelectedMember(
-            EtcdConnectionConfig access,
-            String name,
-            long revision,
-            long size,
-            List<String> warnings,
-            BackupSide side) {
+            EtcdConnectionConfig access, String name, long size, List<String> warnings, BackupSide side) {
+
         public SelectedMember {
             warnings = List.copyOf(warnings);
         }
@@ -128,7 +124,6 @@ public record BackupEndpointSelector(MemberDialer dialer, Optional<MemberDialer.
         return new SelectedMember(
                 chosen.endpoint(),
                 lookUpMemberName(chosen),
-                side.findSide().revision(),
                 chosen.status().map(MemberStatusReport::databaseSize).orElse(0L),
                 warnings,
                 side);

@@ -40,7 +40,8 @@ class CompressedDownloadTest extends HiddenCommandsTestBase {
         var target = directory.resolve("come");
         try (var node = openNode(hiddenCommands, "/dev/null", new DatabaseFileDialer())) {
             // The host compresses at the lowest priority, which gets less than 1% of a busy CPU.
-            var stream = new StreamSnapshot(access, Optional.of(database), target, Duration.ofMinutes(4));
+            var stream =
+                    new StreamSnapshot(access, Optional.of(database), target, Duration.ofMinutes(4), Optional.empty());
             assertThat(execute(node, stream)).isInstanceOf(ActionResult.SuccessResult.class);
         }
         assertThat(Files.readAllBytes(target)).isEqualTo(bytes);

@@ -150,7 +150,8 @@ class RestrictedMemberAccessTest {
         }
         assertThat(node.evaluateProbe(new MemberConsistencyProbe(List.of(access(), access(), access())), TIMEOUT))
                 .isEqualTo(new ProbeResult.ProbeSuccess());
-        assertThat(execute(new StreamSnapshot(access(), Optional.empty(), directory.resolve(file), TIMEOUT)))
+        assertThat(execute(new StreamSnapshot(
+                        access(), Optional.empty(), directory.resolve(file), TIMEOUT, Optional.empty())))
                 .isInstanceOf(ActionResult.SuccessResult.class);
         assertThat(Files.size(directory.resolve(file)) % 512).isEqualTo(32);
         etcd.kill();

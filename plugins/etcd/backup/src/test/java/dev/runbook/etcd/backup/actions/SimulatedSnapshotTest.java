@@ -36,7 +36,8 @@ class SimulatedSnapshotTest {
                                 "run",
                                 1,
                                 1,
-                                List.of(new StreamSnapshot(access, Optional.empty(), target, Duration.ofMinutes(1)))),
+                                List.of(new StreamSnapshot(
+                                        access, Optional.empty(), target, Duration.ofMinutes(1), Optional.empty()))),
                         (index, ended) -> {});
         assertThat(result.results()).first().isInstanceOf(ActionResult.SuccessResult.class);
         try (var file = SnapshotFile.open(target)) {

@@ -1,5 +1,6 @@
 package dev.runbook.etcd.backup.bundle;
 
+import java.util.TreeMap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -119,7 +120,7 @@ class HostArchiveTest {
                 "cp1",
                 Instant.EPOCH,
                 new BackupManifest.StoredObjectInfo("cp1.tar.zst.age", 1, "", 1, "", List.of()),
-                new BackupManifest.Files("cp1", "kubeadm", files),
+                new BackupManifest.Files("cp1", "kubeadm", new TreeMap<>(files)),
                 new BackupManifest.CreatorInfo("me@here", "run", "1"),
                 Optional.empty());
         JsonRecordMapper.createMapper().writeValue(path.toFile(), manifest);

@@ -50,7 +50,8 @@ class BackupCopierTest {
                         NAME.taken(),
                         true,
                         "restored",
-                        Optional.of(Duration.ofSeconds(7))));
+                        Optional.of(Duration.ofSeconds(7)),
+                        Optional.empty()));
     }
 
     private Backup backup() throws IOException {

@@ -126,7 +126,10 @@ class BackupPrunerTest {
                         SampleBackups.NOW)
                 .backup();
         BackupVerifier.saveCheckResult(
-                store, backup, new BackupCheckResult(1, name.baseName(), kind, at, true, "restored", Optional.empty()));
+                store,
+                backup,
+                new BackupCheckResult(
+                        1, name.baseName(), kind, at, true, "restored", Optional.empty(), Optional.empty()));
     }
 
     /** Prunes the backup store, and returns a message for each object that the store refused to delete. */

@@ -80,7 +80,7 @@ class BackupSidesTest {
     /** Adds a backup whose revision is higher than all earlier ones, so that it wins a tie in time. */
     private String add(int hour, String member, List<ObservedMember> seen, ClusterRecord... records) throws Exception {
         var side = describeSide(member, seen, records);
-        var name = new BackupName("prod", SampleBackups.NOW.minus(Duration.ofHours(24 - hour)), ++revision);
+        var name = new BackupName("prod", SampleBackups.NOW.minus(Duration.ofHours(24 - hour)), ++revision, "");
         var content = new BackupManifest.Snapshot(
                 member,
                 "3.5.16",

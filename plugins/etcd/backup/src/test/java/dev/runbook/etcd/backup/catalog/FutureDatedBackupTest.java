@@ -70,7 +70,7 @@ class FutureDatedBackupTest {
         assertThat(new BackupPruner(readCluster(later)).decideWhichBackupsToKeep(lastOne, later))
                 .allMatch(BackupPruner.PruneDecision::kept);
 
-        add(new BackupName("prod", later, 300), later);
+        add(new BackupName("prod", later, 300, ""), later);
         assertThat(readCluster(later).listFutureDatedBackups())
                 .as("once a newer backup exists")
                 .isEmpty();
@@ -104,6 +104,7 @@ class FutureDatedBackupTest {
                         FUTURE.taken(),
                         true,
                         "",
+                        Optional.empty(),
                         Optional.empty()));
 
         assertThat(readCluster(NOW).listCheckResults()).isEmpty();

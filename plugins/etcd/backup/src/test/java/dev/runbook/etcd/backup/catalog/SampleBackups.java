@@ -52,7 +52,7 @@ final class SampleBackups {
     }
 
     static BackupName name(String taken) {
-        return new BackupName("prod", Instant.parse(taken), 300);
+        return new BackupName("prod", Instant.parse(taken), 300, "");
     }
 
     /** Adds a backup that consists of a snapshot and the files of one host. */
@@ -72,7 +72,8 @@ final class SampleBackups {
         var tar = TarArchives.of(List.of(TarArchives.file(path, 0644, caCertificate)));
         var object = name.baseName() + "." + host + ".tar.zst";
         var stored = encrypted ? put(object + ".age", tar) : put(object, tar, List.of());
-        var content = new BackupManifest.Files(host, "kubeadm", Map.of(path, Hashes.sha256(caCertificate)));
+        var content =
+                new BackupManifest.Files(host, "kubeadm", new TreeMap<>(Map.of(path, Hashes.sha256(caCertificate))));
         return new BackupManifest(1, name.baseName(), host, name.taken(), stored, content, creator(), Optional.empty());
     }
 

@@ -23,7 +23,7 @@ class BackupMetricsTest {
     private static final List<ClusterBackupStatus> CLUSTERS = List.of(
             new ClusterBackupStatus(
                     "prod",
-                    Optional.of(new LatestBackup(new BackupName("prod", TAKEN, 81_234_567), 9_876_543_210L)),
+                    Optional.of(new LatestBackup(new BackupName("prod", TAKEN, 81_234_567, ""), 9_876_543_210L)),
                     List.of(
                             check(CheckLevel.VERIFIED, "2026-12-17T04:00:00Z", true),
                             check(CheckLevel.VERIFIED, "2026-12-18T04:00:00Z", false),

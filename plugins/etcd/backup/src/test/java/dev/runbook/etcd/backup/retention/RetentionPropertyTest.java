@@ -88,7 +88,10 @@ class RetentionPropertyTest {
         return Combinators.combine(
                         halfHoursAgo, Arbitraries.longs().between(0, 1000), Arbitraries.of(IntegrityStatus.class))
                 .as((ago, size, condition) -> new StoredBackup(
-                        new BackupName("prod", NOW.minus(Duration.ofMinutes(30L * ago)), 1000), size, condition, true))
+                        new BackupName("prod", NOW.minus(Duration.ofMinutes(30L * ago)), 1000, ""),
+                        size,
+                        condition,
+                        true))
                 .list()
                 .uniqueElements(StoredBackup::name)
                 .ofMaxSize(40);

@@ -43,7 +43,7 @@ class RetentionTest {
             .toList();
 
     private static StoredBackup backup(String time, IntegrityStatus condition) {
-        return new StoredBackup(new BackupName("prod", Instant.parse(time + ":00Z"), 7), 100, condition, true);
+        return new StoredBackup(new BackupName("prod", Instant.parse(time + ":00Z"), 7, ""), 100, condition, true);
     }
 
     /** The expected values come from {@code forget --keep-INTERVAL COUNT --dry-run --json} in restic 0.18. */

@@ -35,7 +35,11 @@ public record MemberId(long value) implements Comparable<MemberId> {
 
     /** Parses a hexadecimal member ID of at most 64 bits, or throws IllegalArgumentException. */
     public static MemberId parse(String hexadecimal) {
-        return new MemberId(parseHex("member ID", hexadecimal));
+        if (!hexadecimal.matches("[0-9a-fA-F]{1,16}")) {
+            throw new IllegalArgumentException(
+                    "member ID must be 1 to 16 hexadecimal digits, but is '" + hexadecimal + "'");
+        }
+        return new MemberId(Long.parseUnsignedLong(hexadecimal, 16));
     }
 
     @Override
@@ -56,13 +60,5 @@ public record MemberId(long value) implements Comparable<MemberId> {
         } catch (NoSuchAlgorithmException impossible) {
             throw new IllegalStateException("the SHA-1 algorithm is not available", impossible);
         }
-    }
-
-    static long parseHex(String description, String text) {
-        if (!text.matches("[0-9a-fA-F]{1,16}")) {
-            throw new IllegalArgumentException(
-                    description + " must be 1 to 16 hexadecimal digits, but is '" + text + "'");
-        }
-        return Long.parseUnsignedLong(text, 16);
     }
 }

@@ -33,11 +33,6 @@ public record Kubeconfig(
         Map<String, String> environment,
         Path workingDirectory,
         OutputStream pluginErrors) {
-    /** Creates a selection for the working directory of this process. */
-    public Kubeconfig(
-            Optional<Path> file, Optional<String> context, Map<String, String> environment, OutputStream pluginErrors) {
-        this(file, context, environment, Path.of(""), pluginErrors);
-    }
 
     /** Returns the Kubernetes client configuration for the selected kubeconfig context. */
     Config load() throws UndeleteException {

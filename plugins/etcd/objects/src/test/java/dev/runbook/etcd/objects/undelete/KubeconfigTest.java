@@ -146,7 +146,7 @@ class KubeconfigTest {
             clusters: [{name: prod, cluster: {%s}}]
             users: [{name: admin, user: {%s}}]
             """.formatted(cluster, user));
-        return new Kubeconfig(Optional.of(file), Optional.of("prod"), environment, pluginErrors).load();
+        return new Kubeconfig(Optional.of(file), Optional.of("prod"), environment, Path.of(""), pluginErrors).load();
     }
 
     private Config loadWithPlugin(String script) throws IOException {
@@ -159,6 +159,6 @@ class KubeconfigTest {
         var users = Files.writeString(directory.resolve("users"), "users: [{name: admin, user: " + user + "}]");
         var environment = Map.of(
                 "KUBECONFIG", contexts + ":" + directory.resolve("missing") + ":" + users, "PATH", "/usr/bin:/bin");
-        return new Kubeconfig(Optional.empty(), Optional.of(context), environment, pluginErrors).load();
+        return new Kubeconfig(Optional.empty(), Optional.of(context), environment, Path.of(""), pluginErrors).load();
     }
 }

@@ -128,7 +128,7 @@ class DiscoveredPlanTest {
     private Path saveSnapshot() {
         var target = directory.resolve("saved.db");
         var access = new EtcdConnectionConfig("127.0.0.1", 2379, Optional.empty());
-        var save = new StreamSnapshot(access, Optional.empty(), target, Duration.ofMinutes(1));
+        var save = new StreamSnapshot(access, Optional.empty(), target, Duration.ofMinutes(1), Optional.empty());
         assertThat(healthy.node("etcd1")
                         .execute(new ActionBatch("run", 1, 1, List.of(save)), (index, ended) -> {})
                         .results())

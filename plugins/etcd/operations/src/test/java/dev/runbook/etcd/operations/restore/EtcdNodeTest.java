@@ -281,8 +281,11 @@ class EtcdNodeTest {
     void savesAndRestoresSnapshotAndStartsMember() throws Exception {
         var snapshot = directory + "/snap.db";
         var tool = new EtcdTool.HostBinary("etcdctl", "etcdctl");
-        var save = new SaveSnapshot(tool, access(), snapshot, TIMEOUT);
-        assertSucceeds(save, new StreamSnapshot(access(), Optional.empty(), directory.resolve("streamed.db"), TIMEOUT));
+        var save = new SaveSnapshot(tool, access(), snapshot, TIMEOUT, Optional.empty());
+        assertSucceeds(
+                save,
+                new StreamSnapshot(
+                        access(), Optional.empty(), directory.resolve("streamed.db"), TIMEOUT, Optional.empty()));
         // Repeat the same action, as after a lost connection, and then run a new action that requests the same
         // membership change.
         number -= 2;

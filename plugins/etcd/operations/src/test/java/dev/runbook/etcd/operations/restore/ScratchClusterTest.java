@@ -150,7 +150,11 @@ class ScratchClusterTest {
                     TIMEOUT,
                     ActionExecutionPhase.FORWARD));
             assertSucceeds(new SaveSnapshot(
-                    new EtcdTool.HostBinary("etcdctl", "etcdctl"), live, scratch.path() + "/snapshot.db", TIMEOUT));
+                    new EtcdTool.HostBinary("etcdctl", "etcdctl"),
+                    live,
+                    scratch.path() + "/snapshot.db",
+                    TIMEOUT,
+                    Optional.empty()));
         }
         for (var member : members) {
             assertSucceeds(restoreAction(member, members));

@@ -15,9 +15,6 @@ import java.util.Map;
 
 /** Opens the type of store that matches the scheme of a URL. */
 public record DefaultBackupStoreFactory(SftpDialer dialer, LocalEnvironment environment) implements BackupStoreFactory {
-    public DefaultBackupStoreFactory(SftpDialer dialer) {
-        this(dialer, LocalEnvironment.INHERITED);
-    }
 
     @Override
     public BackupStore open(String url) throws BackupStoreException {

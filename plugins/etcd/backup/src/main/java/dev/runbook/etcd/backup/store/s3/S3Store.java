@@ -51,21 +51,12 @@ public final class S3Store implements BackupStore {
         this.bucket = bucket;
     }
 
-    /** Opens the store at {@code s3://bucket/prefix}, with the credentials that {@link S3Credentials} selects. */
-    public static S3Store open(String url) throws BackupStoreException {
-        return open(url, S3RequestSettings.DEFAULTS);
-    }
-
     /** Opens a store. An access key in the given environment variables takes precedence over that of this process. */
     public static S3Store open(String url, Map<String, String> variables) throws BackupStoreException {
         return open(url, S3RequestSettings.DEFAULTS, variables);
     }
 
-    static S3Store open(String url, S3RequestSettings limits) throws BackupStoreException {
-        return open(url, limits, Map.of());
-    }
-
-    private static S3Store open(String url, S3RequestSettings limits, Map<String, String> variables)
+    static S3Store open(String url, S3RequestSettings limits, Map<String, String> variables)
             throws BackupStoreException {
         var location = S3Location.parse(url);
         var provider = S3Credentials.select(location, variables);

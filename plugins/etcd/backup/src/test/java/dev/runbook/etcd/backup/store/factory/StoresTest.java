@@ -3,6 +3,7 @@ package dev.runbook.etcd.backup.store.factory;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import dev.runbook.engine.transport.local.LocalEnvironment;
 import dev.runbook.etcd.backup.store.BackupStore;
 import dev.runbook.etcd.backup.store.BackupStoreException;
 import java.io.IOException;
@@ -15,9 +16,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class StoresTest {
-    private final DefaultBackupStoreFactory stores = new DefaultBackupStoreFactory(location -> {
-        throw new IllegalStateException("dialled " + location);
-    });
+    private final DefaultBackupStoreFactory stores = new DefaultBackupStoreFactory(
+            location -> {
+                throw new IllegalStateException("dialled " + location);
+            },
+            LocalEnvironment.INHERITED);
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
@@ -95,9 +98,11 @@ class StoresTest {
     public static final class DirectoryListingTask implements Runnable {
         @Override
         public void run() {
-            try (BackupStore store = new DefaultBackupStoreFactory(location -> {
-                        throw new IllegalStateException();
-                    })
+            try (BackupStore store = new DefaultBackupStoreFactory(
+                            location -> {
+                                throw new IllegalStateException();
+                            },
+                            LocalEnvironment.INHERITED)
                     .open(System.getProperty("java.io.tmpdir"))) {
                 store.list("none/");
             } catch (BackupStoreException e) {

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.security.KeyStore;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.Map;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.BeforeEach;
@@ -44,7 +45,7 @@ class S3ConnectionTest {
                 Duration.ofSeconds(20),
                 Duration.ofSeconds(20),
                 1 << 20);
-        try (var store = S3Store.open("s3://backups/prod?endpoint=" + options, limits)) {
+        try (var store = S3Store.open("s3://backups/prod?endpoint=" + options, limits, Map.of())) {
             var failure = catchThrowableOfType(BackupStoreException.class, () -> store.list(""));
             assertThat(failure.kind()).isEqualTo(BackupStoreException.FailureKind.UNREACHABLE);
             return failure;
@@ -65,14 +66,15 @@ class S3ConnectionTest {
         try (var server = new FaultyS3(createSelfSignedServer(certificate))) {
             var url = "https://" + server.endpoint();
             assertThat(assertUnreachable(url).hint()).contains("ca=/path/ca.pem");
-            try (var store = S3Store.open("s3://backups/prod?endpoint=" + url + "&ca=" + certificate)) {
+            try (var store = S3Store.open("s3://backups/prod?endpoint=" + url + "&ca=" + certificate, Map.of())) {
                 StoreContractTest.write(store, "name", "text");
                 assertThat(store.read("name")).hasContent("text");
             }
         }
         assertThat(catchThrowableOfType(
                                 BackupStoreException.class,
-                                () -> S3Store.open("s3://backups?endpoint=https://localhost&ca=" + directory + "/none"))
+                                () -> S3Store.open(
+                                        "s3://backups?endpoint=https://localhost&ca=" + directory + "/none", Map.of()))
                         .kind())
                 .isEqualTo(BackupStoreException.FailureKind.INVALID);
     }

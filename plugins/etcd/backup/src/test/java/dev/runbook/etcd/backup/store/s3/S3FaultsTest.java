@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -45,7 +46,7 @@ class S3FaultsTest {
     private S3Store openStore(Duration readTimeout) throws IOException {
         var never = Duration.ofHours(1);
         var limits = new S3RequestSettings(ATTEMPTS, Duration.ofMillis(10), readTimeout, never, never, PART);
-        return S3Store.open("s3://backups/prod?endpoint=http://" + server.endpoint(), limits);
+        return S3Store.open("s3://backups/prod?endpoint=http://" + server.endpoint(), limits, Map.of());
     }
 
     @AfterEach
@@ -226,7 +227,7 @@ class S3FaultsTest {
         var never = Duration.ofHours(1);
         var limits = new S3RequestSettings(1, Duration.ofMillis(10), never, Duration.ofSeconds(1), never, 16 << 20);
         var content = new byte[limits.partSize()];
-        try (var stalled = S3Store.open("s3://backups/prod?endpoint=http://" + server.endpoint(), limits)) {
+        try (var stalled = S3Store.open("s3://backups/prod?endpoint=http://" + server.endpoint(), limits, Map.of())) {
             var bucket = stalled.bucket();
             assertThat(catchThrowableOfType(
                             BackupStoreException.class,
