@@ -272,11 +272,7 @@ public final class SnapshotStep extends ControlPlaneStep<SnapshotStep.Parameters
         if (parameters.encryptTo().isEmpty()) {
             unencrypted = Optional.of(createUnencryptedWarning(target));
         }
-        return PlannedActions.builder()
-                .actions(actions)
-                .outputs(outputs)
-                .warnings(listWarnings(parameters, context, unencrypted))
-                .build();
+        return planActions(parameters, context, actions, outputs, unencrypted);
     }
 
     private static List<SnapshotSource> selectOwn(ControlPlaneContext context, List<SnapshotSource> sources) {
@@ -285,14 +281,29 @@ public final class SnapshotStep extends ControlPlaneStep<SnapshotStep.Parameters
                 .toList();
     }
 
-    /** A safety snapshot has no destination, and needs no warning about the v2 API because a restore has its own. */
-    private static List<Problem> listWarnings(
-            Parameters parameters, ControlPlaneContext context, Optional<Problem> accepted) {
+    /** Plans the actions, unless the problem is an error that the user has not allowed. */
+    private static StepPlan planActions(
+            Parameters parameters,
+            ControlPlaneContext context,
+            List<Action> actions,
+            Map<String, Object> outputs,
+            Optional<Problem> problem) {
+        if (problem.isPresent()
+                && problem.get().isError()
+                && !parameters.allow().contains(problem.get().code())) {
+            return StepPlan.PlanningFailure.createFailure(problem.get());
+        }
+        // A safety snapshot has no destination, and needs no warning about the v2 API because a restore has its own.
         var v2 = parameters.to().flatMap(_ -> SnapshotFileChecks.checkV2Api(context.cluster()));
-        return Stream.of(accepted, v2, checkSidesOutsideRun(context.cluster()))
+        var warnings = Stream.of(problem, v2, checkSidesOutsideRun(context.cluster()))
                 .flatMap(Optional::stream)
                 .map(Problem::asWarning)
                 .toList();
+        return PlannedActions.builder()
+                .actions(actions)
+                .outputs(outputs)
+                .warnings(warnings)
+                .build();
     }
 
     /** The verify step warns of the sides on the hosts of the run. */
@@ -339,14 +350,7 @@ public final class SnapshotStep extends ControlPlaneStep<SnapshotStep.Parameters
         }
         var problem = checkDiskSpace(
                 context, context.facts().member().orElseThrow().data().databaseBytes(), target);
-        if (problem.isPresent() && !parameters.allow().contains(problem.get().code())) {
-            return StepPlan.PlanningFailure.createFailure(problem.get());
-        }
-        return PlannedActions.builder()
-                .actions(actions)
-                .outputs(outputs)
-                .warnings(listWarnings(parameters, context, problem))
-                .build();
+        return planActions(parameters, context, actions, outputs, problem);
     }
 
     /** The file of an earlier run is never overwritten, and does not prevent this backup either. */
@@ -395,9 +399,7 @@ public final class SnapshotStep extends ControlPlaneStep<SnapshotStep.Parameters
         }
         var actions = new ActionListBuilder(context.predictedHostState());
         Optional<Problem> noSpace = parameters.to().isEmpty() ? checkDiskSpace(context, member) : Optional.empty();
-        if (noSpace.isPresent() && !parameters.allow().contains(noSpace.get().code())) {
-            return StepPlan.PlanningFailure.createFailure(noSpace.get());
-        }
+
         if (parameters.to().isEmpty()) {
             actions.ensureDirectory(directory, layout.workDirectoryAttributes());
         }
@@ -409,11 +411,7 @@ public final class SnapshotStep extends ControlPlaneStep<SnapshotStep.Parameters
                     computeSnapshotTimeout(context, chosen),
                     source.findSideOfSplit().filter(_ -> parameters.isBackup())));
         }
-        return PlannedActions.builder()
-                .actions(actions.toList())
-                .outputs(outputs)
-                .warnings(listWarnings(parameters, context, noSpace))
-                .build();
+        return planActions(parameters, context, actions.toList(), outputs, noSpace);
     }
 
     /** Checks that the host has room for the saved snapshot, the snapshot to restore and the restored data. */
