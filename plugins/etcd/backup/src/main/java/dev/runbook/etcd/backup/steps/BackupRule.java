@@ -41,7 +41,6 @@ public final class BackupRule implements PlanRule, PlanPreflight {
     /** Returns the problems that would make the plan's backups fail. */
     @Override
     public List<Problem> checkControllerAccess(Plan plan, HostConnector connector) throws UsageException {
-
         var problems = new ArrayList<Problem>();
         for (var target : BackupPartLinker.listTargets(plan.steps())) {
             try {

@@ -399,7 +399,6 @@ public final class SnapshotStep extends ControlPlaneStep<SnapshotStep.Parameters
         }
         var actions = new ActionListBuilder(context.predictedHostState());
         Optional<Problem> noSpace = parameters.to().isEmpty() ? checkDiskSpace(context, member) : Optional.empty();
-
         if (parameters.to().isEmpty()) {
             actions.ensureDirectory(directory, layout.workDirectoryAttributes());
         }

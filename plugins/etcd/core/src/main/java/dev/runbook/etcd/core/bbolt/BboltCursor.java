@@ -7,7 +7,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Iterates over the entries of a {@link BboltBucket} in key order, using constant heap space. Not thread-safe.
+ * Iterates over the entries of a bbolt bucket in key order, using constant heap space. Not thread-safe.
  *
  * <p>A corrupt tree can contain cycles. Iteration therefore fails if it visits more pages than the file has, if the
  * tree is too deep, or if the keys are not ascending.

@@ -116,7 +116,7 @@ public final class BboltFile implements AutoCloseable {
         return arena;
     }
 
-    /** Returns a cursor over the top-level bucket with the given name, such as {@code key}, {@code meta} or {@code members}. */
+    /** Returns a cursor over the top-level bucket with the given name, such as {@code key} or {@code meta}. */
     public Optional<BboltCursor> findBucket(String name) throws InvalidSnapshotException {
         MemorySegment wanted = MemorySegment.ofArray(name.getBytes(UTF_8));
         BboltCursor cursor = readWithCorruptionCheck(() -> BboltCursor.openRootBucket(this, pages));

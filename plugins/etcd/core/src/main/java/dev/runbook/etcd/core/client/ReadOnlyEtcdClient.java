@@ -212,7 +212,7 @@ public final class ReadOnlyEtcdClient implements AutoCloseable {
         executeRpc(() -> withDeadline(LeaseGrpc.newBlockingStub(channel)).leaseRevoke(revoke));
     }
 
-    /** Returns the entry for a key, or empty if the key does not exist. */
+    /** Returns the entry for a key from the member's local data, or empty if the key does not exist. */
     public Optional<KeyEntry> getKeyEntry(ByteString key) throws EtcdClientException {
         RangeRequest request =
                 RangeRequest.newBuilder().setKey(key).setSerializable(true).build();
@@ -228,7 +228,7 @@ public final class ReadOnlyEtcdClient implements AutoCloseable {
 
     /**
      * Passes all keys with the given prefix to a visitor in byte order, at a single revision and without their values.
-     * Only one page of keys is held in memory at a time.
+     * Only one page of keys is held in memory at a time. The member returns its local data, which may be stale.
      *
      * @param revision the revision to read, or 0 for the current revision
      * @return the revision that was read

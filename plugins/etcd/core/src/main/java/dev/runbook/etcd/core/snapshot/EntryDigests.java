@@ -42,7 +42,6 @@ final class EntryDigests {
 
     /** Adds the next entry of the bucket. {@code nameHash} is a 64-bit hash of its key. */
     void add(MvccKeyValue key, long nameHash) {
-
         long digest = computeFingerprint(nameHash, key.createRevision(), key.modRevision(), key.version())
                 | numberDirectory(getDirectory(key));
         digests.add(digest);

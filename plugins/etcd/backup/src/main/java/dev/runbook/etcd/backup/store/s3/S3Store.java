@@ -51,7 +51,10 @@ public final class S3Store implements BackupStore {
         this.bucket = bucket;
     }
 
-    /** Opens a store. An access key in the given environment variables takes precedence over that of this process. */
+    /**
+     * Opens the store at {@code s3://bucket/prefix}. An access key in the given environment variables takes precedence
+     * over that of this process.
+     */
     public static S3Store open(String url, Map<String, String> variables) throws BackupStoreException {
         return open(url, S3RequestSettings.DEFAULTS, variables);
     }
