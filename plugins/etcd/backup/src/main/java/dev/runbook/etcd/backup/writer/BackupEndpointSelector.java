@@ -36,7 +36,6 @@ public record BackupEndpointSelector(MemberDialer dialer, Optional<MemberDialer.
      * The member selected for the backup.
      *
      * @param name the member's name in the cluster
-     * @param revision the highest revision of the members of its side
      * @param size the approximate snapshot size in bytes
      * @param warnings the reasons why other endpoints cannot be used or were not compared
      * @param side the side that the member belongs to
