@@ -458,6 +458,12 @@
       </dependency>
       <dependency>
         <groupId>dev.runbook</groupId>
+        <artifactId>runbook-interpreter</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>dev.runbook</groupId>
         <artifactId>runbook-transport</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>

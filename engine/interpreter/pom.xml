@@ -13,10 +13,33 @@
   <name>runbook: interpreter</name>
   <description>Turns the tasks of playbooks and runbooks into steps, one stage at a time.</description>
 
+  <properties>
+    <test.jar.skip>false</test.jar.skip>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.runbook</groupId>
       <artifactId>runbook-language</artifactId>
     </dependency>
   </dependencies>
+
+  <profiles>
+    <profile>
+      <id>tests</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>dev.runbook</groupId>
+          <artifactId>runbook-api</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

@@ -67,6 +67,12 @@
         </dependency>
         <dependency>
           <groupId>dev.runbook</groupId>
+          <artifactId>runbook-interpreter</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>dev.runbook</groupId>
           <artifactId>runbook-api</artifactId>
           <type>test-jar</type>
           <scope>test</scope>

@@ -183,7 +183,7 @@ language:
     unaffected: '- {hosts: all, gather_facts: true, serial: 1, tasks: [{copy: {content: a, dest: DIR/new}, delegate_to: a}]}'
     message: 'a host of a later batch'
   - difference: 'A play that is imported from another directory sees the `group_vars` and `host_vars` next to the main playbook.'
-    test: 'plugins/ansible/src/test/java/dev/runbook/ansible/PlaybookExpansionTest.java#warnsIfAnsibleWouldNotGiveGroupVariablesToImportedPlay'
+    test: 'engine/interpreter/src/test/resources/interpreter/warnings.txt#Ansible would not give the group variables to an imported play'
   - difference: 'The `vars_files` of a play are read once, when the play starts.'
     warns: '- {hosts: a, gather_facts: false, vars: {site: a}, vars_files: ["{{ site }}.yml"], tasks: [set_fact: {site: b}]}'
     unaffected: '- {hosts: a, gather_facts: false, vars: {site: a}, vars_files: ["{{ site }}.yml"], tasks: [set_fact: {other: b}]}'

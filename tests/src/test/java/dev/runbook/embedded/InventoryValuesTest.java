@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests that an unreadable inventory value is an error in every part of a run that uses it. The cases for expressions
- * are in {@code interpreter/inventory-values.txt} of the module language.
+ * are in {@code interpreter/inventory-values.txt} of the module interpreter.
  */
 class InventoryValuesTest extends LocalShellsTestBase {
     @BeforeEach
@@ -36,7 +36,6 @@ class InventoryValuesTest extends LocalShellsTestBase {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "{debug: '{{ item }}', loop: '{{ list }}'}",
                 "{debug: x, when: 'list[1] | length > 0'}",
                 "{command: {argv: '{{ list }}', read_only: true}}",
                 "{command: {argv: [pwd], read_only: true}, register: r, until: 'r.stdout in list'}",

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Checks what a playbook gains over Ansible, and what is refused. {@link PlaybookDifferentialTest} compares the rest.
- * A rule that needs no host is a case of {@code InterpreterCasesTest} in the module ansible.
+ * A rule that needs no host is a case of {@code InterpreterCasesTest} in the module interpreter.
  */
 class PlaybooksTest extends LocalShellsTestBase {
     private static final String PLAY = "- hosts: a\n  gather_facts: false\n  tasks:\n";

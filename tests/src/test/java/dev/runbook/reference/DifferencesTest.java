@@ -193,7 +193,7 @@ class DifferencesTest extends LocalShellsTestBase {
         GoldenFiles.assertReferencePageMatches("differences.md", page.toString());
     }
 
-    /** A case that needs a prepared host is a test of another class. */
+    /** A case that needs a prepared host is a test of another class, or a case of the interpreter. */
     @Test
     void namesOnlyTestsThatExist() throws Exception {
         var entries = new ArrayList<>(readEntries("modules"));
@@ -201,7 +201,8 @@ class DifferencesTest extends LocalShellsTestBase {
         for (var entry : entries) {
             if (entry.containsKey("test")) {
                 var names = get(entry, "test").split("#", 2);
-                assertThat(Files.readString(Repository.ROOT.resolve(names[0]))).contains("void " + names[1] + "(");
+                var declaration = names[0].endsWith(".java") ? "void " + names[1] + "(" : "== " + names[1] + "\n";
+                assertThat(Files.readString(Repository.ROOT.resolve(names[0]))).contains(declaration);
             }
         }
     }

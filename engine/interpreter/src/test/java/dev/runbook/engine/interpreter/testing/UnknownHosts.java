@@ -1,4 +1,4 @@
-package dev.runbook.ansible;
+package dev.runbook.engine.interpreter.testing;
 
 import dev.runbook.api.model.CommandResult;
 import dev.runbook.engine.interpreter.stage.HostReader;
@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** The hosts a and b, which have no facts and answer no read. */
-public final class UnknownHosts implements HostReader {
+final class UnknownHosts implements HostReader {
     @Override
     public Map<String, Map<String, Object>> gatherFacts(List<InventoryHost> hosts) {
         return Map.of("a", Map.of(), "b", Map.of());

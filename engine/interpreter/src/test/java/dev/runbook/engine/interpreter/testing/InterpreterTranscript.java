@@ -1,4 +1,4 @@
-package dev.runbook.ansible;
+package dev.runbook.engine.interpreter.testing;
 
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.ControllerEvaluatedAction.PrintMessage;
@@ -19,8 +19,8 @@ import dev.runbook.engine.language.catalog.Catalog;
 import dev.runbook.engine.language.expression.ExpressionScope;
 import dev.runbook.engine.language.expression.ParameterBindingResult.BindFailure;
 import dev.runbook.engine.language.expression.ParameterBindingResult.BoundValue;
+import dev.runbook.engine.language.inventory.InventoryHost;
 import dev.runbook.engine.language.inventory.source.InvocationEnvironment;
-import dev.runbook.system.SystemPlugin;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -33,32 +33,37 @@ import java.util.Set;
 
 /**
  * Loads and interprets a runbook or a playbook through the entry points that the engine uses, and lists its errors and
- * the actions of its steps. No action is executed, so the result of every step is "unchanged".
+ * the actions of its steps. No action is executed, so the result of every step is "unchanged". The option
+ * {@code forecast} lists the warnings, the errors and the steps of the forecast instead, and where its stages end.
  */
 final class InterpreterTranscript {
-    private static final Catalog CATALOG = Catalog.of(List.of(new SystemPlugin(), new AnsiblePlugin()));
+
     private static final StepResult UNCHANGED =
             new StepResult(StepResult.Status.UNCHANGED, Optional.empty(), Optional.empty(), Map.of());
 
+    private final Catalog catalog;
     private final RunIdentity run;
     private final List<String> lines = new ArrayList<>();
 
-    private InterpreterTranscript(Path directory) {
+    private InterpreterTranscript(Catalog catalog, Path directory) {
+        this.catalog = catalog;
         run = new RunIdentity("run", "token", Instant.EPOCH, directory);
     }
 
-    /** Returns the transcript of {@code runbook.yml} with {@code inventory.yml}. DIR stands for their directory. */
-    static String create(Path directory) {
+    /** Returns the transcript of {@code runbook.yml} in a directory. */
+    static String create(Catalog catalog, Path directory, Map<String, String> options) {
         var request = new RunbookLoadRequest(
                 Path.of(InterpreterCase.RUNBOOK),
-                List.of(Path.of("inventory.yml")),
+                List.of(Path.of(options.getOrDefault("inventory", "inventory.yml"))),
                 List.of(),
-                Optional.empty(),
+                Optional.ofNullable(options.get("limit")),
                 Set.of(),
                 new InvocationEnvironment(directory, directory, "root"));
-        var transcript = new InterpreterTranscript(directory);
-        switch (new RunbookLoader(CATALOG).load(request)) {
+        var transcript = new InterpreterTranscript(catalog, directory);
+        switch (new RunbookLoader(catalog).load(request)) {
             case RunbookLoadResult.LoadFailure failure -> transcript.addErrors(failure.problems());
+            case RunbookLoadResult.LoadedRunbook loaded
+            when options.containsKey("forecast") -> transcript.forecast(request, loaded);
             case RunbookLoadResult.LoadedRunbook loaded
             when loaded.runbook().hasAnsibleContent() -> transcript.interpret(request, loaded);
             case RunbookLoadResult.LoadedRunbook loaded -> transcript.addSteps(loaded);
@@ -68,8 +73,31 @@ final class InterpreterTranscript {
                 .replace(directory.toString(), "DIR");
     }
 
+    private void forecast(RunbookLoadRequest request, RunbookLoadResult.LoadedRunbook loaded) {
+        try (var interpreter = new Interpreter(catalog, request, loaded, new UnknownHosts(), run)) {
+            var forecast = interpreter.forecast(new UnknownHosts());
+            forecast.problems().forEach(this::addProblem);
+            if (forecast.problems().stream().anyMatch(Problem::isError)) {
+                return;
+            }
+            lines.add("hosts of the run: "
+                    + forecast.hosts().stream().map(InventoryHost::name).toList());
+            for (int index = 0; index <= forecast.steps().size(); index++) {
+                var boundary = forecast.boundaries().get(index);
+                if (boundary != null) {
+                    lines.add("stage ends at line " + boundary.position().line() + ": " + boundary.reason());
+                }
+                if (index < forecast.steps().size()) {
+                    var step = forecast.steps().get(index);
+                    lines.add("expected on " + step.hosts().text()
+                            + step.delegate().map(host -> " -> " + host).orElse("") + ": " + step.name());
+                }
+            }
+        }
+    }
+
     private void interpret(RunbookLoadRequest request, RunbookLoadResult.LoadedRunbook loaded) {
-        try (var interpreter = new Interpreter(CATALOG, request, loaded, new UnknownHosts(), run)) {
+        try (var interpreter = new Interpreter(catalog, request, loaded, new UnknownHosts(), run)) {
             var progress = interpreter.start();
             if (progress instanceof Progress.Stage first && !first.isLast()) {
                 addErrors(interpreter.forecast(new UnknownHosts()).problems());
@@ -138,16 +166,15 @@ final class InterpreterTranscript {
     }
 
     private void addErrors(List<Problem> problems) {
-        for (var problem : problems) {
-            if (problem.isError()) {
-                var location = problem.where() instanceof Problem.ProblemLocation.FileLocation(var position)
-                        ? position + ": "
-                        : "";
-                lines.add(location + "error[" + problem.code() + "]: " + problem.summary());
-                if (!problem.next().isEmpty()) {
-                    lines.add("  = " + problem.next());
-                }
-            }
+        problems.stream().filter(Problem::isError).forEach(this::addProblem);
+    }
+
+    private void addProblem(Problem problem) {
+        var location =
+                problem.where() instanceof Problem.ProblemLocation.FileLocation(var position) ? position + ": " : "";
+        lines.add(location + problem.severity().label() + "[" + problem.code() + "]: " + problem.summary());
+        if (!problem.next().isEmpty()) {
+            lines.add("  = " + problem.next());
         }
     }
 }
