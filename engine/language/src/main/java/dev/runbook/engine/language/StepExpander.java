@@ -131,7 +131,7 @@ final class StepExpander {
         var tasks = readStepList(file.root(), "steps", "runbook", context);
         if (file.root().findMappingEntry("serial").isPresent()) {
             nodes.add(new RunbookPlay.Block(
-                    TaskSyntax.filter(file.root(), _ -> false),
+                    file.root().filter(_ -> false),
                     inFile.blocks().getLast(),
                     tasks,
                     List.of(),
@@ -348,7 +348,7 @@ final class StepExpander {
             TaskSyntax.rejectRemovedSyntax(mapping, problems);
             interpreted.addAll(listKeysWithTaskValues(mapping));
         }
-        var own = TaskSyntax.filter(mapping, key -> !interpreted.contains(key));
+        var own = mapping.filter(key -> !interpreted.contains(key));
         var index = nextIndex++;
         var id = context.names().declareStep(mapping, index, catalog, problems);
         var resolver = resolvers.apply(context.names());
@@ -386,7 +386,7 @@ final class StepExpander {
         contexts.put(index, context);
         interpreted.add(step.get().call().type().name());
         nodes.add(new RunbookPlay.Single(
-                TaskSyntax.filter(mapping, interpreted::contains),
+                mapping.filter(interpreted::contains),
                 step.get(),
                 resolver.templates().declarations(),
                 environment));
@@ -437,7 +437,7 @@ final class StepExpander {
 
     /** Returns the given keys of a step or a block, and records that the runbook needs the interpreter for them. */
     private Mapping takeInterpretedKeys(Mapping owner, Collection<String> names) {
-        var keys = TaskSyntax.filter(owner, names::contains);
+        var keys = owner.filter(names::contains);
         keys.entries().forEach(entry -> interpretedKeys.add(entry.key()));
         return keys;
     }

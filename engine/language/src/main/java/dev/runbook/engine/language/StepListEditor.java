@@ -187,8 +187,7 @@ public final class StepListEditor {
     }
 
     private static Scalar createFlag(Scalar key, boolean value) {
-        var text = key.withText(String.valueOf(value));
-        return new Scalar(text.position(), text.text(), text.style(), ScalarKind.BOOL, text.tag(), text.source());
+        return key.withText(String.valueOf(value)).withKind(ScalarKind.BOOL);
     }
 
     private Optional<YamlValue> findParameter(Step step, String name) {

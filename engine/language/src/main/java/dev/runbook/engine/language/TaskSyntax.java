@@ -151,11 +151,4 @@ public final class TaskSyntax {
         return !keys.isEmpty() && value instanceof Mapping mapping && !Collections.disjoint(mapping.keys(), keys);
     }
 
-    static Mapping filter(Mapping mapping, Predicate<String> keeps) {
-        return new Mapping(
-                mapping.position(),
-                mapping.entries().stream()
-                        .filter(entry -> keeps.test(entry.name()))
-                        .toList());
-    }
 }

@@ -57,7 +57,7 @@ public final class TypedStepReader {
     }
 
     private Optional<RunbookPlay.Single> parse(Mapping task, NameScope visible) {
-        var own = TaskSyntax.filter(task, key -> !TaskSyntax.KEYWORDS.contains(key) && !TaskSyntax.isLoop(key));
+        var own = task.filter(key -> !TaskSyntax.KEYWORDS.contains(key) && !TaskSyntax.isLoop(key));
         var templates = visible.createTemplateReader(problems);
         var resolver = new InputExpressionResolver(templates, List.of(), Map.of(), problems);
         var parser = new StepParser(catalog, new StepParameterBinder(environment, problems), resolver, problems);

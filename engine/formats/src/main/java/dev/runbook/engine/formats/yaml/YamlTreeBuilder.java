@@ -160,29 +160,11 @@ final class YamlTreeBuilder {
         return text.contains("{{") || text.contains("{%") || (comment >= 0 && text.indexOf("#}", comment + 2) >= 0);
     }
 
-    private static YamlValue markAsUnsafe(YamlValue value) {
-        return switch (value) {
-            case Scalar scalar
-            when scalar.isTemplate() ->
-                new Scalar(
-                        scalar.position(),
-                        scalar.text(),
-                        scalar.style(),
-                        ScalarKind.STRING,
-                        Optional.of(UNSAFE_TAG),
-                        scalar.source());
-            case Scalar scalar -> scalar;
-            case Sequence(var position, var items) ->
-                new Sequence(
-                        position,
-                        items.stream().map(YamlTreeBuilder::markAsUnsafe).toList());
-            case Mapping(var position, var entries) ->
-                new Mapping(
-                        position,
-                        entries.stream()
-                                .map(entry -> new MappingEntry(entry.key(), markAsUnsafe(entry.value())))
-                                .toList());
-        };
+    private static Scalar markAsUnsafe(Scalar scalar) {
+        if (!scalar.isTemplate()) {
+            return scalar;
+        }
+        return new Scalar(scalar.position(), scalar.text(), scalar.style(), ScalarKind.STRING, Optional.of(UNSAFE_TAG), scalar.source());
     }
 
     /** Replaces a YAML list or mapping that has a custom tag, such as {@code !vault}, with an opaque value. */
@@ -191,7 +173,7 @@ final class YamlTreeBuilder {
             return value;
         }
         if (tag.get().equals(UNSAFE_TAG)) {
-            return markAsUnsafe(value);
+            return value.mapScalars(YamlTreeBuilder::markAsUnsafe);
         }
         rejectTag(tag.get(), value.position());
         return new Scalar(

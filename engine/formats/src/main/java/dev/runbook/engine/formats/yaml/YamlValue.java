@@ -1,5 +1,7 @@
 package dev.runbook.engine.formats.yaml;
 
+import java.util.function.UnaryOperator;
+import java.util.function.Predicate;
 import dev.runbook.api.model.SourcePosition;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -40,6 +42,16 @@ public sealed interface YamlValue {
 
         public List<String> keys() {
             return entries.stream().map(MappingEntry::name).toList();
+        }
+
+        /** Returns a mapping without entries. */
+        public static Mapping empty(SourcePosition position) {
+            return new Mapping(position, List.of());
+        }
+
+        /** Returns the mapping with only the entries whose key passes a test. */
+        public Mapping filter(Predicate<String> keeps) {
+            return new Mapping(position, entries.stream().filter(entry -> keeps.test(entry.name())).toList());
         }
 
         @Override
@@ -128,6 +140,15 @@ public sealed interface YamlValue {
             return new Scalar(position, other, style, ScalarKind.STRING, tag, source.forReplacement());
         }
 
+        public Scalar withKind(ScalarKind other) {
+            return new Scalar(position, text, style, other, tag, source);
+        }
+
+        /** Returns the scalar as {@link YamlDialect#INVENTORY} reads it, in which a template has the kind OPAQUE. */
+        public Scalar markIfTemplate() {
+            return isTemplate() ? withKind(ScalarKind.OPAQUE) : this;
+        }
+
         /** Returns the source position of a substring of the scalar, truncated at the end of its line. */
         public SourcePosition positionOf(int offset, int length) {
             return source.findPosition(this, offset, length);
@@ -183,6 +204,18 @@ public sealed interface YamlValue {
                 mapping.entries().stream()
                         .flatMap(entry -> Stream.concat(
                                 Stream.of(entry.key()), entry.value().streamScalars()));
+        };
+    }
+
+    /** Returns the same structure with each scalar replaced. The keys of mappings stay as they are. */
+    default YamlValue mapScalars(UnaryOperator<Scalar> replacement) {
+        return switch (this) {
+            case Scalar scalar -> replacement.apply(scalar);
+            case Sequence(var position, var items) ->
+                new Sequence(position, items.stream().map(item -> item.mapScalars(replacement)).toList());
+            case Mapping(var position, var entries) ->
+                new Mapping(position, entries.stream()
+                        .map(entry -> new MappingEntry(entry.key(), entry.value().mapScalars(replacement))).toList());
         };
     }
 }

@@ -61,10 +61,6 @@ public final class FreeForm {
 
     /** Returns a part of a scalar, which is a template if it has Jinja tags. */
     public static Scalar createScalar(Scalar whole, String text) {
-        var part = whole.withText(text);
-        return part.isTemplate()
-                ? new Scalar(
-                        part.position(), text, part.style(), YamlValue.ScalarKind.OPAQUE, part.tag(), part.source())
-                : part;
+        return whole.withText(text).markIfTemplate();
     }
 }

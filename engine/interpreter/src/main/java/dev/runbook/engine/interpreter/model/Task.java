@@ -56,7 +56,7 @@ public record Task(
     public static Mapping asMapping(YamlValue value, String noun) {
         return switch (value) {
             case Mapping mapping -> mapping;
-            case Scalar scalar when scalar.isNull() -> new Mapping(value.position(), List.of());
+            case Scalar scalar when scalar.isNull() -> Mapping.empty(value.position());
             case Scalar _, Sequence _ -> throw Refusals.invalid(value, noun + " must be a mapping");
         };
     }
@@ -71,16 +71,9 @@ public record Task(
     }
 
     public static Mapping without(Mapping mapping, String key) {
-        return filter(mapping, name -> !name.equals(key));
+        return mapping.filter(name -> !name.equals(key));
     }
 
-    public static Mapping filter(Mapping mapping, Predicate<String> keeps) {
-        return new Mapping(
-                mapping.position(),
-                mapping.entries().stream()
-                        .filter(entry -> keeps.test(entry.name()))
-                        .toList());
-    }
 
     public Optional<YamlValue> find(String key) {
         return find(own, key);

@@ -160,7 +160,7 @@ public record PlayReader(PlaybookFiles files, Stages stages, Play play, StaticEv
         }
         boolean validates = arguments.takeFlag("rolespec_validate", true);
         Refusals.requireNoneLeft(arguments);
-        var entry = Task.filter(parent.own(), "vars"::equals);
+        var entry = parent.own().filter("vars"::equals);
         // The parameters of the enclosing role override those of the included roles.
         var inside =
                 parent.withParameters(parent.findRole().map(Role::parameters).orElse(Map.of()));
@@ -181,9 +181,9 @@ public record PlayReader(PlaybookFiles files, Stages stages, Play play, StaticEv
         var nodes = new ArrayList<PlayNode.RoleRun>();
         for (var item : Task.listItems(list)) {
             stages.problems().reportFailures(item, () -> {
-                var entry = item instanceof Mapping mapping ? mapping : new Mapping(item.position(), List.of());
+                var entry = item instanceof Mapping mapping ? mapping : Mapping.empty(item.position());
                 var task = parent.createChild(
-                        Task.filter(entry, key -> TaskSyntax.KEYWORDS.contains(key) && !key.equals("vars")));
+                        entry.filter(key -> TaskSyntax.KEYWORDS.contains(key) && !key.equals("vars")));
                 var name = Task.find(entry, "role")
                         .or(() -> Task.find(entry, "name"))
                         .orElse(item);
@@ -213,13 +213,13 @@ public record PlayReader(PlaybookFiles files, Stages stages, Play play, StaticEv
         boolean repeats = inclusion
                 .map(Inclusion::allowsDuplicates)
                 .orElse(meta.get("allow_duplicates") instanceof Scalar flag && Boolean.TRUE.equals(flag.toJavaValue()));
-        var parameters = Task.filter(entry, key -> !TaskSyntax.KEYWORDS.contains(key) && !key.equals("role"));
+        var parameters = entry.filter(key -> !TaskSyntax.KEYWORDS.contains(key) && !key.equals("role"));
         List<Object> identity = List.of(
                 directory,
                 inclusion.isPresent(),
                 from,
                 parameters.toJavaValue(),
-                Task.asMapping(Task.find(entry, "vars").orElse(Task.filter(entry, _ -> false)), "vars")
+                Task.asMapping(Task.find(entry, "vars").orElse(entry.filter(_ -> false)), "vars")
                         .toJavaValue(),
                 listValues(entry, "when"),
                 listValues(entry, "tags"));

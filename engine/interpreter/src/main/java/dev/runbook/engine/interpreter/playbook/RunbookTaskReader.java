@@ -83,32 +83,7 @@ public record RunbookTaskReader(PlayReader reader, RunbookLoadResult.LoadedRunbo
 
     /** Unlike the YAML of a playbook, that of a runbook does not mark its templates. */
     private static Mapping markTemplates(Mapping mapping) {
-        return new Mapping(
-                mapping.position(),
-                mapping.entries().stream()
-                        .map(entry -> new MappingEntry(entry.key(), markTemplatesInValue(entry.value())))
-                        .toList());
+        return (Mapping) mapping.mapScalars(Scalar::markIfTemplate);
     }
 
-    private static YamlValue markTemplatesInValue(YamlValue value) {
-        return switch (value) {
-            case Scalar text
-            when text.isTemplate() ->
-                new Scalar(
-                        text.position(),
-                        text.text(),
-                        text.style(),
-                        YamlValue.ScalarKind.OPAQUE,
-                        text.tag(),
-                        text.source());
-            case Scalar _ -> value;
-            case Sequence list ->
-                new Sequence(
-                        list.position(),
-                        list.items().stream()
-                                .map(RunbookTaskReader::markTemplatesInValue)
-                                .toList());
-            case Mapping mapping -> markTemplates(mapping);
-        };
-    }
 }

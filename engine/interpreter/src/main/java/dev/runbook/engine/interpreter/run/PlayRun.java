@@ -976,7 +976,7 @@ final class PlayRun {
         var applied = Optional.ofNullable((YamlValue)
                         FreeForm.parse(task.getCall().value(), false).get("apply"))
                 .map(value -> Task.asMapping(value, "apply"))
-                .orElse(new Mapping(task.own().position(), List.of()));
+                .orElse(Mapping.empty(task.own().position()));
         var parent = task.withParameters(Task.readVariables(task.find("vars")))
                 .withParameters(inclusion.loopVariables())
                 .withKeys(applied);

@@ -136,7 +136,7 @@ public final class PlaybookRun {
                 .workingDirectory()
                 .resolve(request.runbook())
                 .normalize();
-        var start = new Mapping(loaded.runbook().steps().getFirst().position(), List.of());
+        var start = Mapping.empty(loaded.runbook().steps().getFirst().position());
         var play = loaded.runbook().play();
         problems.reportFailures(start, () -> {
             if (play.isPresent()) {
@@ -207,7 +207,7 @@ public final class PlaybookRun {
                         path,
                         Stream.concat(
                                         imported.stream(),
-                                        Stream.of(Task.filter(keys, Set.of("when", "tags", "vars")::contains)))
+                                        Stream.of(keys.filter(Set.of("when", "tags", "vars")::contains)))
                                 .toList());
             });
         }

@@ -480,7 +480,7 @@ public final class TaskScope {
 
     /** Returns an entry of {@code hostvars}, which has neither the variables of the play nor those of its roles. */
     private Object viewHost(Object name) {
-        var empty = new Mapping(play.keys().position(), List.of());
+        var empty = Mapping.empty(play.keys().position());
         return orUndefined(
                 name.toString(),
                 sources.inventory().current().findHost(name.toString()).map(host -> {

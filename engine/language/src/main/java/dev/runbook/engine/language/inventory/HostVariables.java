@@ -323,8 +323,7 @@ public final class HostVariables {
                                 && !(written.tag().isEmpty() && written.text().endsWith("\n"))
                         ? text
                         : text.strip());
-        return new Scalar(
-                replaced.position(), replaced.text(), replaced.style(), kind, replaced.tag(), replaced.source());
+        return replaced.withKind(kind);
     }
 
     private static List<Object> extendPath(List<Object> path, Object key) {
