@@ -1,5 +1,9 @@
 package dev.runbook.engine.formats.yaml;
 
+import dev.runbook.engine.formats.yaml.YamlValue.ScalarStyle;
+import dev.runbook.engine.formats.yaml.YamlValue.ScalarKind;
+import dev.runbook.engine.formats.yaml.YamlValue.Scalar;
+import java.util.Optional;
 import dev.runbook.api.model.SecretMasker;
 import dev.runbook.api.model.SourcePosition;
 import java.util.List;
@@ -10,9 +14,9 @@ import org.snakeyaml.engine.v2.exceptions.Mark;
 
 /**
  * A source text split into lines. The YAML parser counts code points from 0, but reported positions count UTF-16 code
- * units from 1.
+ * units from 1. Parsers of other formats, such as INI, use this class to create YAML values with positions.
  */
-final class SourceText {
+public final class SourceText {
     private static final Pattern LINE_BREAK = Pattern.compile("\r\n|\n|\r");
 
     /** Matches an input type or an expression, which a runbook writes after names such as "password". */
@@ -60,6 +64,17 @@ final class SourceText {
         lines = Stream.of(LINE_BREAK.split(text, -1)).map(SourceLine::new).toList();
     }
 
+    /** Returns the content of a file without its byte order mark. */
+    public static SourceText ofFile(String file, String text) {
+        return new SourceText(file, text.startsWith("\uFEFF") ? text.substring(1) : text);
+    }
+
+    /** Creates a YAML scalar for a value from a non-YAML file. All of its characters share one source position. */
+    public Scalar createScalar(SourcePosition position, String text, ScalarKind kind) {
+        var source = new YamlScalarSourceMap(this, position.line() - 1, position.column() - 1).forReplacement();
+        return new Scalar(position, text, ScalarStyle.PLAIN, kind, Optional.empty(), source);
+    }
+
     SourcePosition positionAt(Mark mark) {
         return position(mark.getLine(), toUtf16Column(mark.getLine(), mark.getColumn()), 1);
     }
@@ -74,7 +89,7 @@ final class SourceText {
     }
 
     /** Returns the source position for a zero-based line and column, measured in UTF-16 code units. */
-    SourcePosition position(int line, int column, int length) {
+    public SourcePosition position(int line, int column, int length) {
         var shownLine = Math.min(line, lines.size() - 1);
         var shownColumn = Math.min(column, line(shownLine).length());
         return new SourcePosition(
@@ -85,11 +100,11 @@ final class SourceText {
                 lines.get(shownLine).getMaskedText());
     }
 
-    String line(int line) {
+    public String line(int line) {
         return line < lines.size() ? lines.get(line).text : "";
     }
 
-    int lineCount() {
+    public int lineCount() {
         return lines.size();
     }
 

@@ -2,7 +2,7 @@ package dev.runbook.engine.language.inventory;
 
 import dev.runbook.api.model.Problem;
 import dev.runbook.engine.formats.ssh.SshArguments;
-import dev.runbook.engine.formats.yaml.LineIndexedText;
+import dev.runbook.engine.formats.yaml.SourceText;
 import dev.runbook.engine.formats.yaml.YamlValue;
 import dev.runbook.engine.formats.yaml.YamlValue.Scalar;
 import dev.runbook.engine.formats.yaml.YamlValue.ScalarKind;
@@ -93,7 +93,7 @@ public final class AnsibleSettings {
                                             .toUpperCase(Locale.ROOT));
                     var value = environment.ansible().get(name);
                     if (value != null) {
-                        var line = new LineIndexedText("$" + name, value.isEmpty() ? " " : value);
+                        var line = SourceText.ofFile("$" + name, value.isEmpty() ? " " : value);
                         found.put(
                                 setting,
                                 line.createScalar(
@@ -216,11 +216,11 @@ public final class AnsibleSettings {
                 yield Map.of();
             }
             case TextFile.FileContents(var name, var content) ->
-                parseSettings(path, new LineIndexedText(name, content));
+                parseSettings(path, SourceText.ofFile(name, content));
         };
     }
 
-    private static Map<String, Scalar> parseSettings(Path path, LineIndexedText text) {
+    private static Map<String, Scalar> parseSettings(Path path, SourceText text) {
         Map<String, Scalar> settings = new LinkedHashMap<>();
         var section = "";
         for (int number = 0; number < text.lineCount(); number++) {

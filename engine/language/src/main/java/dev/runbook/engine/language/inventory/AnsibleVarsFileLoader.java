@@ -1,7 +1,7 @@
 package dev.runbook.engine.language.inventory;
 
 import dev.runbook.api.model.Problem;
-import dev.runbook.engine.formats.yaml.LineIndexedText;
+import dev.runbook.engine.formats.yaml.SourceText;
 import dev.runbook.engine.formats.yaml.YamlDialect;
 import dev.runbook.engine.formats.yaml.YamlDocument;
 import dev.runbook.engine.formats.yaml.YamlValue;
@@ -176,7 +176,7 @@ final class AnsibleVarsFileLoader {
         var root = decryptor.flatMap(present -> present.decrypt(content, name)
                 .flatMap(plain ->
                         YamlDocument.parse(name, plain, YamlDialect.INVENTORY).root())
-                .map(plain -> present.hidePlaintext(plain, createPlaceholder(new LineIndexedText(name, content)))));
+                .map(plain -> present.hidePlaintext(plain, createPlaceholder(SourceText.ofFile(name, content)))));
         if (root.isEmpty()) {
             problems.accept(
                     Problem.onCommandLine("vault-password", "cannot decrypt " + name, SecretResolver.DECRYPTION_HINT));
@@ -186,8 +186,8 @@ final class AnsibleVarsFileLoader {
 
     private void addVaultFile(String name, String content, Map<String, YamlValue> vars) {
         var plain = opaque.decrypt(content, name);
-        if (plain.isEmpty() || !addDecryptedVariables(plain.get(), new LineIndexedText(name, content), vars)) {
-            vars.put(InventoryHost.UNREADABLE_FILE, createPlaceholder(new LineIndexedText(name, content)));
+        if (plain.isEmpty() || !addDecryptedVariables(plain.get(), SourceText.ofFile(name, content), vars)) {
+            vars.put(InventoryHost.UNREADABLE_FILE, createPlaceholder(SourceText.ofFile(name, content)));
             problems.accept(Problem.onCommandLine(
                             "vault-file",
                             name + " is encrypted with Ansible Vault, so its variables are ignored",
@@ -197,7 +197,7 @@ final class AnsibleVarsFileLoader {
         }
     }
 
-    private void addAgeFile(Path path, LineIndexedText encryptedFile, Map<String, YamlValue> vars) {
+    private void addAgeFile(Path path, SourceText encryptedFile, Map<String, YamlValue> vars) {
         var position = createPlaceholder(encryptedFile).position();
         var plain = age.decryptFile(path, position);
         if (plain.isEmpty()) {
@@ -217,7 +217,7 @@ final class AnsibleVarsFileLoader {
      *
      * @param encryptedFile the encrypted file. Error messages about any of its values point to its first line.
      */
-    private boolean addDecryptedVariables(String plain, LineIndexedText encryptedFile, Map<String, YamlValue> vars) {
+    private boolean addDecryptedVariables(String plain, SourceText encryptedFile, Map<String, YamlValue> vars) {
         var root = YamlDocument.parse(
                         createPlaceholder(encryptedFile).position().file(), plain, YamlDialect.INVENTORY)
                 .root();
@@ -231,7 +231,7 @@ final class AnsibleVarsFileLoader {
         return true;
     }
 
-    private static Scalar createPlaceholder(LineIndexedText encryptedFile) {
+    private static Scalar createPlaceholder(SourceText encryptedFile) {
         return encryptedFile.createScalar(
                 encryptedFile.position(0, 0, Math.max(1, encryptedFile.line(0).length())), "", ScalarKind.OPAQUE);
     }

@@ -3,7 +3,7 @@ package dev.runbook.engine.language.inventory;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SourcePosition;
 import dev.runbook.engine.formats.text.SpellingSuggester;
-import dev.runbook.engine.formats.yaml.LineIndexedText;
+import dev.runbook.engine.formats.yaml.SourceText;
 import dev.runbook.engine.formats.yaml.YamlValue;
 import dev.runbook.engine.formats.yaml.YamlValue.ScalarKind;
 import java.util.ArrayList;
@@ -33,14 +33,14 @@ final class IniInventoryParser {
     }
 
     private final UnresolvedInventory draft;
-    private final LineIndexedText text;
+    private final SourceText text;
     private final Consumer<Problem> problems;
     private final Map<String, SourcePosition> varsSections = new LinkedHashMap<>();
     private final Map<String, SourcePosition> children = new LinkedHashMap<>();
     private String group = InventoryGroup.UNGROUPED;
     private ParserState state = ParserState.HOSTS;
 
-    IniInventoryParser(UnresolvedInventory draft, LineIndexedText text, Consumer<Problem> problems) {
+    IniInventoryParser(UnresolvedInventory draft, SourceText text, Consumer<Problem> problems) {
         this.draft = draft;
         this.text = text;
         this.problems = problems;

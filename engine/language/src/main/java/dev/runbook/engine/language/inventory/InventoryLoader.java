@@ -4,7 +4,7 @@ import dev.runbook.api.model.ConfigurationConventions;
 import dev.runbook.api.model.Problem;
 import dev.runbook.engine.formats.ssh.HostConnectionConfig;
 import dev.runbook.engine.formats.ssh.SshArguments;
-import dev.runbook.engine.formats.yaml.LineIndexedText;
+import dev.runbook.engine.formats.yaml.SourceText;
 import dev.runbook.engine.formats.yaml.YamlDialect;
 import dev.runbook.engine.formats.yaml.YamlDocument;
 import dev.runbook.engine.formats.yaml.YamlValue;
@@ -182,7 +182,7 @@ public final class InventoryLoader {
                 if (file.endsWith(".toml")) {
                     dynamic.readThroughAnsible(file, "inventory-toml", /* needsVariableFiles= */ false);
                 } else if (file.endsWith(".ini")) {
-                    new IniInventoryParser(draft, new LineIndexedText(file, content), problems).read();
+                    new IniInventoryParser(draft, SourceText.ofFile(file, content), problems).read();
                 } else {
                     readWithFormatDetection(file, content, draft, fromDirectory);
                 }
@@ -214,7 +214,7 @@ public final class InventoryLoader {
         var isYaml = root instanceof YamlValue.Mapping || (root instanceof YamlValue.Scalar scalar && scalar.isNull());
         var isNamedYaml = YAML_EXTENSIONS.stream().anyMatch(file::endsWith);
         if (!isYaml && (!isNamedYaml || INI_SECTION.matcher(content).find())) {
-            new IniInventoryParser(draft, new LineIndexedText(file, content), problems).read();
+            new IniInventoryParser(draft, SourceText.ofFile(file, content), problems).read();
             return;
         }
         document.problems().forEach(problems);

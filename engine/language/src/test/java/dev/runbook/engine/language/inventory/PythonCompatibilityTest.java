@@ -2,7 +2,7 @@ package dev.runbook.engine.language.inventory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.engine.formats.yaml.LineIndexedText;
+import dev.runbook.engine.formats.yaml.SourceText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,7 +27,7 @@ class PythonCompatibilityTest {
         List<String> mismatches = new ArrayList<>();
         for (var example : readExamples("python-literals.jsonl")) {
             var text = example.get("text").asString();
-            var lines = new LineIndexedText("hosts", text);
+            var lines = SourceText.ofFile("hosts", text);
             var position = lines.position(0, 0, Math.max(1, text.length()));
             var plain = PythonLiteralParser.parse(text, (content, kind) -> lines.createScalar(position, content, kind))
                     .toJavaValue();

@@ -7,7 +7,7 @@ import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SourcePosition;
 import dev.runbook.engine.crypto.BackupCryptoException;
 import dev.runbook.engine.crypto.DecodingStreams;
-import dev.runbook.engine.formats.yaml.LineIndexedText;
+import dev.runbook.engine.formats.yaml.SourceText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -65,11 +65,11 @@ public final class AgeInventoryDecryptor {
     }
 
     /** Returns the first line of a file that is entirely age-encrypted, or empty for any other file. */
-    public static Optional<LineIndexedText> readEncryptedHeader(Path path, String name) {
+    public static Optional<SourceText> readEncryptedHeader(Path path, String name) {
         try (var in = Files.newInputStream(path)) {
             var start = in.readNBytes(MAX_HEADER_BYTES);
             return DecodingStreams.hasAgeHeader(start)
-                    ? Optional.of(new LineIndexedText(
+                    ? Optional.of(SourceText.ofFile(
                             name,
                             new String(start, ISO_8859_1).lines().findFirst().orElse("")))
                     : Optional.empty();
