@@ -36,6 +36,16 @@ public sealed interface RunbookLoadResult {
             warnings = List.copyOf(warnings);
         }
 
+        /** Returns a result with other steps and warnings, and the same files, inventory and options. */
+        public LoadedRunbook withSteps(List<Step> steps, List<Problem> otherWarnings) {
+            return withRunbook(runbook.withSteps(steps, runbook.includedFiles()), otherWarnings);
+        }
+
+        /** Returns a result with another runbook and other warnings, and the same inventory and options. */
+        public LoadedRunbook withRunbook(Runbook other, List<Problem> otherWarnings) {
+            return new LoadedRunbook(other, inventory, inputs, limit, options, unreachable, otherWarnings);
+        }
+
         /** Returns the runbook steps that match the tags on the command line, in order. */
         public List<Step> selectedSteps() {
             return runbook.steps().stream()

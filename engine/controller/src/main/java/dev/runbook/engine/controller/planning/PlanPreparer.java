@@ -181,14 +181,7 @@ public final class PlanPreparer {
             steps.addAll(forecast.steps());
             var problems = new LinkedHashSet<>(loaded.warnings());
             problems.addAll(forecast.problems());
-            return new RunbookLoadResult.LoadedRunbook(
-                    loaded.runbook().withSteps(steps, loaded.runbook().includedFiles()),
-                    loaded.inventory(),
-                    loaded.inputs(),
-                    loaded.limit(),
-                    loaded.options(),
-                    loaded.unreachable(),
-                    List.copyOf(problems));
+            return loaded.withSteps(steps, List.copyOf(problems));
         }
 
         StageContext createContext() {

@@ -55,16 +55,8 @@ public record RunbookValidator(Catalog catalog) {
                             steps.addAll(forecast.steps());
                             found.addAll(forecast.problems());
                         }
-                        loaded = new RunbookLoadResult.LoadedRunbook(
-                                loaded.runbook()
-                                        .withSteps(
-                                                steps, first.runbook().runbook().includedFiles()),
-                                loaded.inventory(),
-                                loaded.inputs(),
-                                loaded.limit(),
-                                loaded.options(),
-                                loaded.unreachable(),
-                                loaded.warnings());
+                        var files = first.runbook().runbook().includedFiles();
+loaded = loaded.withRunbook(loaded.runbook().withSteps(steps, files), loaded.warnings());
                     }
                     case Progress.Failure failure -> {
                         found.addAll(failure.problems());

@@ -156,14 +156,7 @@ public final class PlaybookFiles {
             RunbookLoadResult.LoadedRunbook loaded, List<Step> steps, List<Problem> warnings) {
         var all = new ArrayList<>(loaded.runbook().includedFiles());
         all.addAll(sources);
-        return new RunbookLoadResult.LoadedRunbook(
-                loaded.runbook().withSteps(steps, all),
-                loaded.inventory(),
-                loaded.inputs(),
-                loaded.limit(),
-                loaded.options(),
-                loaded.unreachable(),
-                warnings);
+        return loaded.withRunbook(loaded.runbook().withSteps(steps, all), warnings);
     }
 
     public List<Path> listDocumentsAndTemplates() {

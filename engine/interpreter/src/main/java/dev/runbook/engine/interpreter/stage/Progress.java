@@ -40,14 +40,7 @@ public sealed interface Progress {
             List<HostStep> parts)
             implements Progress {
         public Stage withSteps(List<Step> steps) {
-            var other = new RunbookLoadResult.LoadedRunbook(
-                    runbook.runbook().withSteps(steps, runbook.runbook().includedFiles()),
-                    runbook.inventory(),
-                    runbook.inputs(),
-                    runbook.limit(),
-                    runbook.options(),
-                    runbook.unreachable(),
-                    runbook.warnings());
+            var other = runbook.withSteps(steps, runbook.warnings());
             return new Stage(
                     number, other, boundary, isCleanup, awaitsCleanup, judgedSteps, verdicts, tasks, secrets, parts);
         }
