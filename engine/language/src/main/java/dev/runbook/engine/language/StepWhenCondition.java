@@ -108,6 +108,9 @@ public sealed interface StepWhenCondition {
                 Concealment concealment,
                 boolean needsOutput,
                 List<PlannedCondition> plannedConditions) {
+            /** A task that always runs, and whose result nothing reads. */
+            public static final HostTask UNCONDITIONAL = new HostTask(List.of(), Optional.empty(), Concealment.NONE, false, List.of());
+
             /**
              * An earlier step of the same stage.
              *

@@ -106,9 +106,6 @@ final class ItemRun {
         return factOwner.map(sources.inventory()::getData).orElse(receiver.data);
     }
 
-    Optional<HostStep> findStep() {
-        return step;
-    }
 
     Optional<RunbookPlay.Single> findTypedStep() {
         return sources.typedSteps().find(task);

@@ -33,7 +33,7 @@ record ItemWriter(ItemRun item) {
 
     HostStep writeStep(ModuleCall.Step call, Optional<Duration> timeout) {
         var effects = call.isPrediction() ? StepWriter.Effects.NONE : describeEffects(call.destination());
-        return write(createKind(call.type(), new ItemJudge(item).mustSeeResult(), timeout), call, effects);
+        return write(createKind(call.type(), timeout), call.parameters(), effects, describeDoubt());
     }
 
     HostStep writeCommand(ModuleCall.Command command, boolean needsOutput) {
@@ -45,10 +45,8 @@ record ItemWriter(ItemRun item) {
         var effects = command.purpose() == ModuleCall.Purpose.READ
                 ? StepWriter.Effects.NONE
                 : describeEffects(Optional.empty());
-        return write(
-                createKind(ActionStep.COMMAND, new ItemJudge(item).mustSeeResult(), Optional.empty()),
-                new ActionStep.Parameters(List.of(action)),
-                effects);
+        var parameters = new ActionStep.Parameters(List.of(action));
+return write(createKind(ActionStep.COMMAND, Optional.empty()), parameters, effects, describeDoubt());
     }
 
     void writeMessage(String shown) {
@@ -63,18 +61,13 @@ record ItemWriter(ItemRun item) {
     private void writeMessage(String shown, StepWriter.Effects effects) {
         var action = new ControllerEvaluatedAction.PrintMessage(shown);
         write(
-                new StepWriter.Kind(ActionStep.MESSAGE, Optional.empty(), false, Optional.empty()),
-                new ActionStep.Parameters(List.of(action)),
-                effects);
+                new StepWriter.Kind(ActionStep.MESSAGE), new ActionStep.Parameters(List.of(action)), effects, describeDoubt());
     }
 
     /** Writes a step without actions, which only a forecast shows. */
     HostStep writeNote(String note, StepWriter.Effects effects) {
         var kind = new StepWriter.Kind(
-                effects.affectsReads() ? ActionStep.UNKNOWN : ActionStep.CHECK,
-                Optional.empty(),
-                false,
-                Optional.empty());
+                effects.affectsReads() ? ActionStep.UNKNOWN : ActionStep.CHECK);
         return write(kind, new ActionStep.Parameters(List.of()), effects, Optional.of(note));
     }
 
@@ -139,9 +132,9 @@ record ItemWriter(ItemRun item) {
                 .find();
     }
 
-    private StepWriter.Kind createKind(StepType<?> type, boolean isJudged, Optional<Duration> timeout) {
-        return new StepWriter.Kind(
-                type, item.evaluation.orElseThrow().delegate().map(InventoryHost::name), isJudged, timeout);
+    private StepWriter.Kind createKind(StepType<?> type, Optional<Duration> timeout) {
+        var delegate = item.evaluation.orElseThrow().delegate().map(InventoryHost::name);
+        return new StepWriter.Kind(type, delegate, new ItemJudge(item).mustSeeResult(), timeout);
     }
 
     private StepWriter.Effects describeEffects(Optional<String> destination) {
@@ -179,24 +172,9 @@ record ItemWriter(ItemRun item) {
                 && OwnAddresses.includes(ssh.address());
     }
 
-    private HostStep write(StepWriter.Kind kind, ModuleCall.Step call, StepWriter.Effects effects) {
-        var part = write(kind, call.parameters(), effects);
-        var own = part.content();
-        part.setContent(new HostStep.Content(
-                own.name(),
-                own.arguments(),
-                call.destination().filter(_ -> !own.isReadOnly()),
-                own.isReadOnly(),
-                own.notifiers()));
-        return part;
-    }
 
-    private HostStep write(StepWriter.Kind kind, Record parameters, StepWriter.Effects effects) {
-        return write(
-                kind,
-                parameters,
-                effects,
-                item.doubt().map(subject -> "known during the run: whether this step runs depends on " + subject));
+    private Optional<String> describeDoubt() {
+        return item.doubt().map(subject -> "known during the run: whether this step runs depends on " + subject);
     }
 
     private HostStep write(
@@ -213,10 +191,9 @@ record ItemWriter(ItemRun item) {
         var hostTask = new HostTask(
                 List.copyOf(triggers), uncertainty, concealment, needsResult, item.condition.listPlanned());
         var shown = item.attempts > 1 ? name + " (attempt " + item.attempts + ")" : name;
-        part.setContent(new HostStep.Content(
-                shown,
-                List.of(parameters, kind.delegate()),
-                Optional.empty(),
+        var destination = item.findCall().orElse(null) instanceof ModuleCall.Step call && call.type().equals(kind.type()) && effects.affectsReads()
+                ? call.destination() : Optional.<String>empty();
+        part.setContent(new HostStep.Content(shown, List.of(parameters, kind.delegate()), destination,
                 !effects.affectsReads(),
                 item.sources.stages().dueHandlers().listNotifiers(item.task, part.host())));
         item.sources

@@ -769,11 +769,11 @@ final class PlayRun {
             part.setContent(new HostStep.Content(name, List.of(), Optional.empty(), /* isReadOnly= */ true, List.of()));
             writer.add(new StepWriter.Entry(
                     part,
-                    new StepWriter.Kind(ActionStep.CHECKPOINT, Optional.empty(), false, Optional.empty()),
+                    new StepWriter.Kind(ActionStep.CHECKPOINT),
                     name,
                     task.getCall().key(),
                     new ActionStep.Parameters(List.of()),
-                    new HostTask(List.of(), Optional.empty(), Concealment.NONE, false, List.of()),
+                    HostTask.UNCONDITIONAL,
                     StepWriter.Effects.NONE,
                     Set.of()));
         }

@@ -51,7 +51,7 @@ final class ReachedSteps {
         Optional<String> delegate = Optional.empty();
         for (var run : runs) {
             for (var item : run.items) {
-                parts.put(run.state.name(), item.findStep());
+                parts.put(run.state.name(), item.step);
                 if (!item.isSkipped()) {
                     running.add(run.state.name());
                     if (!item.getTarget().name().equals(run.state.name())) {
@@ -102,8 +102,7 @@ final class ReachedSteps {
             return Optional.of(new StepWhenCondition.LiteralCondition(false));
         }
         var hosts = new HashMap<String, StepWhenCondition.TaskCondition.HostTask>();
-        var runs = new StepWhenCondition.TaskCondition.HostTask(
-                List.of(), Optional.empty(), Concealment.NONE, false, List.of());
+        var runs = StepWhenCondition.TaskCondition.HostTask.UNCONDITIONAL;
         running.forEach(host -> hosts.put(host, runs));
         // As for any runbook, the planner decides whether the run can do without these hosts.
         sources.loaded().unreachable().forEach(host -> hosts.put(host, runs));

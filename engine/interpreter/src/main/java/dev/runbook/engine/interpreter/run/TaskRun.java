@@ -251,7 +251,7 @@ final class TaskRun {
     boolean hasFailed() {
         return findFailure().isPresent()
                 || items.stream()
-                        .flatMap(item -> item.findStep().flatMap(HostStep::findResult).stream())
+                        .flatMap(item -> item.step.flatMap(HostStep::findResult).stream())
                         .anyMatch(result -> result.status() == StepResult.Status.FAILED);
     }
 

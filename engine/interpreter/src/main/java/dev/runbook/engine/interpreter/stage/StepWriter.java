@@ -34,7 +34,12 @@ import java.util.stream.Stream;
 /** Collects what each host does for a task, and joins the work of different hosts into common steps. */
 public final class StepWriter {
     /** The part of a step that all of its hosts share. */
-    public record Kind(StepType<?> type, Optional<String> delegate, boolean isJudged, Optional<Duration> timeout) {}
+    public record Kind(StepType<?> type, Optional<String> delegate, boolean isJudged, Optional<Duration> timeout) {
+        /** Creates the kind of a step that sends nothing to a host, such as a message. */
+        public Kind(ActionStep type) {
+            this(type, Optional.empty(), false, Optional.empty());
+        }
+    }
 
     /**
      * What a later read could observe of a step.
@@ -189,12 +194,12 @@ public final class StepWriter {
 
     /** Adds a command for one host, ahead of the entries of the current task and without its settings. */
     void addCommandStep(String name, Task task, HostStep part, Action command, Effects effects) {
-        var always = new HostTask(List.of(), Optional.empty(), Concealment.NONE, false, List.of());
+        
         var step = createOwnStep(
                 name,
                 new HostPatternParser(_ -> {}).parseArgument(part.host()).orElseThrow(),
                 new StepWhenCondition.TaskCondition(
-                        Map.of(part.host(), always), Optional.of(new TaskOrigin(name, task.formatLocation(), play))),
+                        Map.of(part.host(), HostTask.UNCONDITIONAL), Optional.of(new TaskOrigin(name, task.formatLocation(), play))),
                 createCall(ActionStep.COMMAND, part.host(), List.of(command), task));
         part.assignTo(step.index());
         pendingEffects.add(effects);
