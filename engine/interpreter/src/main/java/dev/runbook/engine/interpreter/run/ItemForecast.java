@@ -116,7 +116,7 @@ record ItemForecast(ItemRun item, Task task, ForecastLimits limits) {
         var reads = item.sources.reads();
         if (evaluated.call() instanceof ModuleCall.Command command
                 && evaluated.isSafeInCheckMode()
-                && reads.allowsCommands()
+                && item.sources.reader().allowsCommands()
                 && (command.purpose() == ModuleCall.Purpose.PROGRAM
                         || (command.purpose() == ModuleCall.Purpose.REQUEST
                                 && command.action().isObservation()))

@@ -443,7 +443,7 @@ final class ItemRun {
         if (sources.stages().isForecast()) {
             return TaskResults.createUnknown(prompt, "the answer to \"" + task.describe() + "\"");
         }
-        var answer = sources.reads()
+        var answer = sources.reader()
                 .ask(prompt.text(), prompt.echoes())
                 .orElseThrow(() -> Refusals.create("expression-failed", "the run was interrupted at this prompt", ""));
         return TaskResults.createPartial(prompt.fields().apply(answer));
@@ -483,7 +483,7 @@ final class ItemRun {
         var check = findSkipCheck(command);
         return check.isPresent()
                 && !owner.hasLeftPathsInDoubt(this)
-                && !sources.reads().takePassedCheck(check.get());
+                && !sources.reader().takePassedCheck(check.get());
     }
 
     private Optional<HostReader.Read> findSkipCheck(ModuleCall.Command command) {
@@ -567,7 +567,7 @@ final class ItemRun {
         }
         boolean isCurrent = stages.isUpToDate() && !stages.writer().hasPendingChanges(owner.state.name());
         boolean isRepeated =
-                !(isCurrent && stages.isFirstStage()) && sources.reads().repeatsLaterRead(task.formatLocation());
+                !(isCurrent && stages.isFirstStage()) && sources.reader().repeatsLaterRead(task.formatLocation());
         if (!isCurrent && !isRepeated) {
             return Optional.empty();
         }
@@ -578,7 +578,7 @@ final class ItemRun {
         if (found.isPresent() && command.isStable()) {
             sources.reads().checkAgainBeforeRun(getTarget(), command.action(), found.get());
         } else if (found.isPresent()) {
-            sources.reads().noteUnstableRead();
+            sources.reader().noteUnstableRead();
         }
         return found.map(StepResult::ofRead);
     }

@@ -663,7 +663,7 @@ final class PlayRun {
                     isInHandler ? toPattern(hosts) : task.source().get().step().hosts());
         }
         writer.beginTask(task, typed, runsOnce);
-        sources.reads().beginTask(task.formatLocation());
+        sources.reader().beginTask(task.formatLocation(), writer.nextIndex());
         writer.setHandler(isInHandler);
         // Ansible runs these modules for the first host only, but without sharing their results.
         if (runsOnce || sources.modules().has(task, ModuleTrait.RUNS_ON_FIRST_HOST)) {

@@ -310,25 +310,9 @@ public final class HostReads {
                 output.stdout().replaceAll(",.*", ""));
     }
 
-    /** See {@link HostReader#beginTask}. */
-    public void beginTask(String location) {
-        reader.beginTask(location, stages.writer().nextIndex());
-    }
 
-    /** See {@link HostReader#takePassedCheck}. */
-    public boolean takePassedCheck(HostReader.Read check) {
-        return reader.takePassedCheck(check);
-    }
 
-    /** See {@link HostReader#repeatsLaterRead}. */
-    public boolean repeatsLaterRead(String location) {
-        return reader.repeatsLaterRead(location);
-    }
 
-    /** See {@link HostReader#noteUnstableRead}. */
-    public void noteUnstableRead() {
-        reader.noteUnstableRead();
-    }
 
     /** Waits between two attempts or items of a task. Only a run waits. */
     public void pause(Duration duration) {
@@ -349,10 +333,6 @@ public final class HostReads {
         }
     }
 
-    /** See {@link HostReader#ask}. */
-    public Optional<String> ask(String prompt, boolean echoes) {
-        return reader.ask(prompt, echoes);
-    }
 
     /**
      * Runs a script on the controller, after the confirmation and after the earlier tasks of all hosts.
@@ -374,8 +354,4 @@ public final class HostReads {
         return reader.runOnController(script, directory);
     }
 
-    /** Returns whether the user permits a forecast to run the tasks that have {@code check_mode: false}. */
-    public boolean allowsCommands() {
-        return reader.allowsCommands();
-    }
 }

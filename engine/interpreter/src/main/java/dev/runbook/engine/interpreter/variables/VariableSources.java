@@ -1,5 +1,6 @@
 package dev.runbook.engine.interpreter.variables;
 
+import dev.runbook.engine.interpreter.stage.HostReader;
 import dev.runbook.api.step.RunIdentity;
 import dev.runbook.engine.interpreter.model.Play;
 import dev.runbook.engine.interpreter.model.Task;
@@ -16,6 +17,7 @@ import java.util.Map;
  *
  * @param extraVariables the variables of {@code -e}
  * @param isEscalated whether the connections use sudo only because a task has asked for it
+ * @param reader for what {@code reads} neither batches nor keeps, such as a prompt
  */
 public record VariableSources(
         RunbookLoadResult.LoadedRunbook loaded,
@@ -26,7 +28,7 @@ public record VariableSources(
         DynamicInventory inventory,
         TypedSteps typedSteps,
         PlaybookFiles files,
-        HostReads reads,
+        HostReader reader, HostReads reads,
         RandomSeeds seeds,
         Stages stages,
         PrivacyTracker privacy) {
