@@ -152,7 +152,7 @@ public record PlayReader(PlaybookFiles files, Stages stages, Play play, StaticEv
     /** Reads the role of an {@code include_role} or {@code import_role} task. */
     public PlayNode.RoleRun readIncludedRole(ModuleArguments arguments, Task parent, boolean isStatic) {
         var name = arguments.alias("name", "role").takeText("name");
-        boolean isPublic = arguments.takeFlag("public", isStatic && !files.hasPrivateRoleVariables());
+        boolean isPublic = arguments.takeFlag("public", isStatic && !files.isEnabled("private_role_vars"));
         boolean allowsDuplicates = arguments.takeFlag("allow_duplicates", true);
         var parts = new HashMap<String, String>();
         for (var part : List.of("tasks", "vars", "defaults", "handlers")) {

@@ -126,19 +126,12 @@ public final class PlaybookFiles {
         return Optional.ofNullable(settings.get("defaults." + name)).map(Scalar::text);
     }
 
-    /** Returns whether the variables of a role are hidden from the rest of the play, unless the role is public. */
-    public boolean hasPrivateRoleVariables() {
-        return findSetting("private_role_vars")
-                .filter(value -> value.matches("(?i)true|t|yes|y|on|1"))
-                .isPresent();
+    /** Returns whether a setting in the section {@code defaults} is true. */
+    public boolean isEnabled(String setting) {
+        return findSetting(setting).flatMap(ModuleArguments::parseBoolean).orElse(false);
     }
 
-    /** Returns whether a condition may have a value of any type, as it could before ansible-core 2.19. */
-    public boolean allowsNonBooleanConditions() {
-        return findSetting("allow_broken_conditionals")
-                .flatMap(ModuleArguments::parseBoolean)
-                .orElse(false);
-    }
+
 
     /** Returns the value of {@code ansible_managed}. A setting with placeholders matters only to a task that reads the value. */
     public String getManagedComment() {

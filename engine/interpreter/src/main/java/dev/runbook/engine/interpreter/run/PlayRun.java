@@ -164,8 +164,7 @@ final class PlayRun {
             return;
         }
         forcesHandlers = scope.findFlag("force_handlers")
-                .or(() -> sources.files().findSetting("force_handlers").flatMap(ModuleArguments::parseBoolean))
-                .orElse(false);
+                .orElse(sources.files().isEnabled("force_handlers"));
         writer.beginPlay(new TaskOrigin.Play(
                 new TaskLoop(scope).findName().orElseGet(pattern::toString), root.formatLocation()));
         members.all = hosts;
@@ -181,7 +180,7 @@ final class PlayRun {
 
         var roles = reader.readRoles(root.find("roles"), parent, play.roleHandlers());
         // The listed roles precede those that they import.
-        var listed = sources.files().hasPrivateRoleVariables() ? play.privateRoles() : play.roles();
+        var listed = sources.files().isEnabled("private_role_vars") ? play.privateRoles() : play.roles();
         listed.addAll(0, roles.stream().map(PlayNode.RoleRun::role).toList());
         if (!gathering.isEmpty()) {
             facts.request(root, gathering);

@@ -673,7 +673,7 @@ public final class TaskScope {
     }
 
     private boolean toBoolean(Object value, YamlValue condition) {
-        if (value instanceof Boolean || sources.files().allowsNonBooleanConditions()) {
+        if (value instanceof Boolean || sources.files().isEnabled("allow_broken_conditionals")) {
             return Values.isTrue(value);
         }
         throw createNotBooleanException(condition);
