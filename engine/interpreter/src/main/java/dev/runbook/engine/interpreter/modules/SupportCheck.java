@@ -39,12 +39,9 @@ public final class SupportCheck {
     public static Optional<ModuleCall> checkTask(VariableSources sources, TaskScope scope, boolean isRescued) {
         var modules = sources.modules();
         var task = scope.task();
-        var values = new ArrayList<YamlValue>();
         task.own().entries().stream()
-                .filter(entry -> !entry.name().matches("name|vars"))
-                .forEach(entry -> values.add(entry.value()));
-        values.stream()
-                .flatMap(YamlValue::streamScalars)
+.filter(entry -> !entry.name().matches("name|vars"))
+.flatMap(entry -> entry.value().streamScalars())
                 .filter(Scalar::isTemplate)
                 .forEach(text -> checkUnevaluated(scope, JinjaTemplate.parseVariable(text)));
         checkResultKeywords(scope);
@@ -93,20 +90,11 @@ public final class SupportCheck {
 
     /** Refuses the unreadable variables of a condition, which an evaluation that stops at an unknown result does not reach. */
     private static void checkVariables(TaskScope scope, Scalar condition) {
-        var paths = new ArrayList<List<String>>();
-        var _ = JinjaTemplate.parseCondition(condition)
-                .check(
-                        use -> {
-                            if (!use.isCalled()
-                                    && !use.isOptional()
-                                    && scope.isDefinedInFile(use.path().getFirst())) {
-                                paths.add(use.path());
-                            }
-                            return new TemplateChecker.Binding(1, JinjaType.ANY);
-                        },
-                        _ -> {},
-                        /* checksBranches= */ true);
-        for (var path : paths) {
+        for (var use : listUses(JinjaTemplate.parseCondition(condition))) {
+            var path = use.path();
+            if (use.isCalled() || use.isOptional() || !scope.isDefinedInFile(path.getFirst())) {
+                continue;
+            }
             try {
                 var value = scope.lookUp(path.getFirst());
                 for (var key : path.subList(1, path.size())) {
@@ -135,13 +123,19 @@ public final class SupportCheck {
     /** Checks all of a template, because its evaluation has stopped at the first unknown value. */
     private static void checkUnevaluated(TaskScope scope, JinjaTemplate template) {
         checkTemplate(template, /* checksBranches= */ true);
+        listUses(template).forEach(use -> checkResultField(scope, use));
+    }
+
+    private static List<TemplateChecker.VariableUse> listUses(JinjaTemplate template) {
+        var uses = new ArrayList<TemplateChecker.VariableUse>();
         var _ = template.check(
                 use -> {
-                    checkResultField(scope, use);
+                    uses.add(use);
                     return new TemplateChecker.Binding(1, JinjaType.ANY);
                 },
                 _ -> {},
                 /* checksBranches= */ true);
+        return uses;
     }
 
     /** Refuses a field of an earlier result that Ansible has, but that no run would supply. */
