@@ -70,7 +70,7 @@ final class CollectionFilters {
                         value,
                         asLong(arguments.takeOptional("levels").orElse(Long.MAX_VALUE)),
                         isTrue(arguments.take("skip_nulls", true)));
-            case "zip" -> CollectionFilters::zip;
+            case "zip", "zip_longest" -> (value, arguments) -> zip(value, arguments, name.equals("zip_longest"));
             case "product" -> CollectionFilters::multiply;
             case "extract" ->
                 (key, arguments) -> {
@@ -226,18 +226,25 @@ final class CollectionFilters {
         return flat;
     }
 
-    static List<Object> takeOperands(Object first, Arguments arguments) {
+    private static List<Object> takeOperands(Object first, Arguments arguments) {
         var operands = arguments.takeAllPositional();
         operands.addFirst(first);
         return operands;
     }
 
-    private static Object zip(Object value, Arguments arguments) {
+    private static Object zip(Object value, Arguments arguments, boolean fillsShorterLists) {
         var lists = takeOperands(value, arguments).stream().map(Values::toList).toList();
-        return toList(IntStream.range(
-                        0, lists.stream().mapToInt(List::size).min().orElseThrow())
-                .mapToObj(i -> new Tuple(lists.stream().map(list -> list.get(i)).toList()))
-                .toList());
+        var sizes = lists.stream().mapToInt(List::size).summaryStatistics();
+        var filler = fillsShorterLists ? arguments.take("fillvalue", NONE) : NONE;
+        var rows = new ArrayList<Object>();
+        for (int i = 0; i < (fillsShorterLists ? sizes.getMax() : sizes.getMin()); i++) {
+            var row = new ArrayList<Object>();
+            for (var list : lists) {
+                row.add(i < list.size() ? list.get(i) : filler);
+            }
+            rows.add(new Tuple(row));
+        }
+        return rows;
     }
 
     private static Object multiply(Object value, Arguments arguments) {

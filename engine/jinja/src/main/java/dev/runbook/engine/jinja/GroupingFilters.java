@@ -50,7 +50,7 @@ final class GroupingFilters {
             case "batch" -> GroupingFilters::batch;
             case "slice" -> GroupingFilters::slice;
             case "groupby" -> GroupingFilters::group;
-            case "zip_longest" -> GroupingFilters::zipLongest;
+            
             case "subelements" -> GroupingFilters::listSubelements;
             case "rekey_on_member" -> GroupingFilters::rekey;
             case "combinations" -> (value, arguments) -> choose(toList(value), asInt(arguments.take("r")), false);
@@ -121,22 +121,6 @@ final class GroupingFilters {
         return toList(groups.values().stream().map(Tuple::new).toList());
     }
 
-    private static Object zipLongest(Object value, Arguments arguments) {
-        var lists = CollectionFilters.takeOperands(value, arguments).stream()
-                .map(Values::toList)
-                .toList();
-        var filler = arguments.take("fillvalue", NONE);
-        int length = lists.stream().mapToInt(List::size).max().orElseThrow();
-        var rows = new ArrayList<Object>();
-        for (int i = 0; i < length; i++) {
-            var row = new ArrayList<Object>();
-            for (var list : lists) {
-                row.add(i < list.size() ? list.get(i) : filler);
-            }
-            rows.add(new Tuple(row));
-        }
-        return rows;
-    }
 
     private static List<Object> listElements(Object value) {
         return switch (value) {
