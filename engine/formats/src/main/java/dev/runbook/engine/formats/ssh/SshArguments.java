@@ -110,9 +110,6 @@ public record SshArguments(
         private final List<String> positionalArguments = new ArrayList<>();
         private final Map<String, List<String>> settings = new LinkedHashMap<>();
 
-        private static final Map<Character, String> CONFIG_NAMES_BY_OPTION =
-                Map.of('p', "port", 'l', "user", 'i', "identityfile", 'J', "proxyjump");
-
         SshArguments read(List<String> words) {
             parseArguments(words);
             positionalArguments.forEach(word -> rejected.add(new RejectedArgument(
@@ -159,14 +156,11 @@ public record SshArguments(
 
         private void parseOptionWithValue(char letter, String value) {
             var argument = "-" + letter + " " + value;
-            if (CONFIG_NAMES_BY_OPTION.containsKey(letter)) {
-                SshConfigFile.addSettingValue(settings, CONFIG_NAMES_BY_OPTION.getOrDefault(letter, ""), value);
-            }
             switch (letter) {
-                case 'p' -> parsePort(value, argument);
-                case 'l' -> user = user.or(() -> Optional.of(value));
-                case 'i' -> addIdentity(value);
-                case 'J' -> parseJumpHosts(value, argument);
+case 'p' -> applySetting("port", value, argument);
+case 'l' -> applySetting("user", value, argument);
+case 'i' -> applySetting("identityfile", value, argument);
+case 'J' -> applySetting("proxyjump", value, argument);
                 case 'o' -> parseConfigOption(value);
                 case 'F' -> configuration = Optional.of(value);
                 case 'b', 'B', 'W' -> rejected.add(new RejectedArgument(argument, REMOVE_OPTION_HINT));
@@ -177,9 +171,12 @@ public record SshArguments(
         private void parseConfigOption(String option) {
             var parts = option.strip().split("\\s*[\\s=]\\s*", 2);
             var value = unquote(parts.length > 1 ? parts[1] : "");
-            var argument = "-o " + option;
-            SshConfigFile.addSettingValue(settings, parts[0].toLowerCase(Locale.ROOT), value);
-            switch (parts[0].toLowerCase(Locale.ROOT)) {
+            applySetting(parts[0].toLowerCase(Locale.ROOT), value, "-o " + option);
+        }
+
+        private void applySetting(String name, String value, String argument) {
+            SshConfigFile.addSettingValue(settings, name, value);
+            switch (name) {
                 case "port" -> parsePort(value, argument);
                 case "user" -> user = user.or(() -> Optional.of(value));
                 case "identityfile" -> addIdentity(value);
