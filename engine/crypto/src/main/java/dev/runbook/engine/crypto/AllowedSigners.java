@@ -68,14 +68,6 @@ public final class AllowedSigners {
                                 + " SIGNERS in `man ssh-keygen`"));
     }
 
-    /** Returns only the signers whose principals match the given name, like {@code ssh-keygen -Y verify -I NAME}. */
-    public AllowedSigners filterByPrincipal(String principal) {
-        return new AllowedSigners(
-                source + " for " + principal,
-                signers.stream()
-                        .filter(signer -> signer.principals().matches(principal))
-                        .toList());
-    }
 
     /**
      * Verifies an SSH signature and checks that its key belongs to an allowed signer.

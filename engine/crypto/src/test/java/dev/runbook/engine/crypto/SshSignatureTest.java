@@ -1,5 +1,6 @@
 package dev.runbook.engine.crypto;
 
+import dev.runbook.engine.formats.ssh.SshPatternList;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -83,10 +84,9 @@ class SshSignatureTest {
         assertThat(isAcceptedBySshKeygen("ops@example.com")).isEqualTo(allowed);
         boolean ours;
         try {
-            AllowedSigners.read(directory.resolve("signers"))
-                    .filterByPrincipal("ops@example.com")
+            var principals = AllowedSigners.read(directory.resolve("signers"))
                     .verify("message", MESSAGE, readSignature(), NAMESPACE, Instant.now());
-            ours = true;
+            ours = new SshPatternList(principals).matches("ops@example.com");
         } catch (BackupCryptoException e) {
             ours = false;
         }
