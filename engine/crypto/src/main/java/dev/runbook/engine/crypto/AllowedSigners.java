@@ -68,7 +68,6 @@ public final class AllowedSigners {
                                 + " SIGNERS in `man ssh-keygen`"));
     }
 
-
     /**
      * Verifies an SSH signature and checks that its key belongs to an allowed signer.
      *

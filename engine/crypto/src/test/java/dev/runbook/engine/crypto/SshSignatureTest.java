@@ -1,12 +1,12 @@
 package dev.runbook.engine.crypto;
 
-import dev.runbook.engine.formats.ssh.SshPatternList;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.runbook.LocalBinaries;
 import dev.runbook.api.model.SensitiveString;
+import dev.runbook.engine.formats.ssh.SshPatternList;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,6 @@ package dev.runbook.engine.jinja;
 
 import static dev.runbook.engine.jinja.JinjaException.invalid;
 import static dev.runbook.engine.jinja.JinjaException.unsupported;
-import static dev.runbook.engine.jinja.Values.NONE;
 import static dev.runbook.engine.jinja.Values.asInt;
 import static dev.runbook.engine.jinja.Values.asLong;
 import static dev.runbook.engine.jinja.Values.asMap;
@@ -50,7 +49,7 @@ final class GroupingFilters {
             case "batch" -> GroupingFilters::batch;
             case "slice" -> GroupingFilters::slice;
             case "groupby" -> GroupingFilters::group;
-            
+
             case "subelements" -> GroupingFilters::listSubelements;
             case "rekey_on_member" -> GroupingFilters::rekey;
             case "combinations" -> (value, arguments) -> choose(toList(value), asInt(arguments.take("r")), false);
@@ -120,7 +119,6 @@ final class GroupingFilters {
         }
         return toList(groups.values().stream().map(Tuple::new).toList());
     }
-
 
     private static List<Object> listElements(Object value) {
         return switch (value) {

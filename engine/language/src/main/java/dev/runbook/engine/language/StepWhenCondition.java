@@ -109,7 +109,8 @@ public sealed interface StepWhenCondition {
                 boolean needsOutput,
                 List<PlannedCondition> plannedConditions) {
             /** A task that always runs, and whose result nothing reads. */
-            public static final HostTask UNCONDITIONAL = new HostTask(List.of(), Optional.empty(), Concealment.NONE, false, List.of());
+            public static final HostTask UNCONDITIONAL =
+                    new HostTask(List.of(), Optional.empty(), Concealment.NONE, false, List.of());
 
             /**
              * An earlier step of the same stage.

@@ -8,7 +8,6 @@ import dev.runbook.engine.formats.text.Secrets;
 import dev.runbook.engine.interpreter.Interpreter;
 import dev.runbook.engine.interpreter.stage.Progress;
 import dev.runbook.engine.language.RunbookLoadRequest;
-import dev.runbook.engine.language.RunbookLoadResult;
 import dev.runbook.engine.language.RunbookLoader;
 import dev.runbook.engine.language.catalog.Catalog;
 import dev.runbook.engine.language.inventory.SecretResolver;
@@ -56,7 +55,7 @@ public record RunbookValidator(Catalog catalog) {
                             found.addAll(forecast.problems());
                         }
                         var files = first.runbook().runbook().includedFiles();
-loaded = loaded.withRunbook(loaded.runbook().withSteps(steps, files), loaded.warnings());
+                        loaded = loaded.withRunbook(loaded.runbook().withSteps(steps, files), loaded.warnings());
                     }
                     case Progress.Failure failure -> {
                         found.addAll(failure.problems());

@@ -157,10 +157,10 @@ public record SshArguments(
         private void parseOptionWithValue(char letter, String value) {
             var argument = "-" + letter + " " + value;
             switch (letter) {
-case 'p' -> applySetting("port", value, argument);
-case 'l' -> applySetting("user", value, argument);
-case 'i' -> applySetting("identityfile", value, argument);
-case 'J' -> applySetting("proxyjump", value, argument);
+                case 'p' -> applySetting("port", value, argument);
+                case 'l' -> applySetting("user", value, argument);
+                case 'i' -> applySetting("identityfile", value, argument);
+                case 'J' -> applySetting("proxyjump", value, argument);
                 case 'o' -> parseConfigOption(value);
                 case 'F' -> configuration = Optional.of(value);
                 case 'b', 'B', 'W' -> rejected.add(new RejectedArgument(argument, REMOVE_OPTION_HINT));

@@ -1,12 +1,12 @@
 package dev.runbook.engine.formats.yaml;
 
-import dev.runbook.engine.formats.yaml.YamlValue.ScalarStyle;
-import dev.runbook.engine.formats.yaml.YamlValue.ScalarKind;
-import dev.runbook.engine.formats.yaml.YamlValue.Scalar;
-import java.util.Optional;
 import dev.runbook.api.model.SecretMasker;
 import dev.runbook.api.model.SourcePosition;
+import dev.runbook.engine.formats.yaml.YamlValue.Scalar;
+import dev.runbook.engine.formats.yaml.YamlValue.ScalarKind;
+import dev.runbook.engine.formats.yaml.YamlValue.ScalarStyle;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;

@@ -40,8 +40,8 @@ public final class SupportCheck {
         var modules = sources.modules();
         var task = scope.task();
         task.own().entries().stream()
-.filter(entry -> !entry.name().matches("name|vars"))
-.flatMap(entry -> entry.value().streamScalars())
+                .filter(entry -> !entry.name().matches("name|vars"))
+                .flatMap(entry -> entry.value().streamScalars())
                 .filter(Scalar::isTemplate)
                 .forEach(text -> checkUnevaluated(scope, JinjaTemplate.parseVariable(text)));
         checkResultKeywords(scope);

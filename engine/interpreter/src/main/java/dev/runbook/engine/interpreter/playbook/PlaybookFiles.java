@@ -131,8 +131,6 @@ public final class PlaybookFiles {
         return findSetting(setting).flatMap(ModuleArguments::parseBoolean).orElse(false);
     }
 
-
-
     /** Returns the value of {@code ansible_managed}. A setting with placeholders matters only to a task that reads the value. */
     public String getManagedComment() {
         var text = findSetting("ansible_managed").orElse("Ansible managed");

@@ -106,7 +106,6 @@ final class ItemRun {
         return factOwner.map(sources.inventory()::getData).orElse(receiver.data);
     }
 
-
     Optional<RunbookPlay.Single> findTypedStep() {
         return sources.typedSteps().find(task);
     }

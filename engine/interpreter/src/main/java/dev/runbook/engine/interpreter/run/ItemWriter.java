@@ -46,7 +46,7 @@ record ItemWriter(ItemRun item) {
                 ? StepWriter.Effects.NONE
                 : describeEffects(Optional.empty());
         var parameters = new ActionStep.Parameters(List.of(action));
-return write(createKind(ActionStep.COMMAND, Optional.empty()), parameters, effects, describeDoubt());
+        return write(createKind(ActionStep.COMMAND, Optional.empty()), parameters, effects, describeDoubt());
     }
 
     void writeMessage(String shown) {
@@ -61,13 +61,15 @@ return write(createKind(ActionStep.COMMAND, Optional.empty()), parameters, effec
     private void writeMessage(String shown, StepWriter.Effects effects) {
         var action = new ControllerEvaluatedAction.PrintMessage(shown);
         write(
-                new StepWriter.Kind(ActionStep.MESSAGE), new ActionStep.Parameters(List.of(action)), effects, describeDoubt());
+                new StepWriter.Kind(ActionStep.MESSAGE),
+                new ActionStep.Parameters(List.of(action)),
+                effects,
+                describeDoubt());
     }
 
     /** Writes a step without actions, which only a forecast shows. */
     HostStep writeNote(String note, StepWriter.Effects effects) {
-        var kind = new StepWriter.Kind(
-                effects.affectsReads() ? ActionStep.UNKNOWN : ActionStep.CHECK);
+        var kind = new StepWriter.Kind(effects.affectsReads() ? ActionStep.UNKNOWN : ActionStep.CHECK);
         return write(kind, new ActionStep.Parameters(List.of()), effects, Optional.of(note));
     }
 
@@ -172,7 +174,6 @@ return write(createKind(ActionStep.COMMAND, Optional.empty()), parameters, effec
                 && OwnAddresses.includes(ssh.address());
     }
 
-
     private Optional<String> describeDoubt() {
         return item.doubt().map(subject -> "known during the run: whether this step runs depends on " + subject);
     }
@@ -191,9 +192,15 @@ return write(createKind(ActionStep.COMMAND, Optional.empty()), parameters, effec
         var hostTask = new HostTask(
                 List.copyOf(triggers), uncertainty, concealment, needsResult, item.condition.listPlanned());
         var shown = item.attempts > 1 ? name + " (attempt " + item.attempts + ")" : name;
-        var destination = item.findCall().orElse(null) instanceof ModuleCall.Step call && call.type().equals(kind.type()) && effects.affectsReads()
-                ? call.destination() : Optional.<String>empty();
-        part.setContent(new HostStep.Content(shown, List.of(parameters, kind.delegate()), destination,
+        var destination = item.findCall().orElse(null) instanceof ModuleCall.Step call
+                        && call.type().equals(kind.type())
+                        && effects.affectsReads()
+                ? call.destination()
+                : Optional.<String>empty();
+        part.setContent(new HostStep.Content(
+                shown,
+                List.of(parameters, kind.delegate()),
+                destination,
                 !effects.affectsReads(),
                 item.sources.stages().dueHandlers().listNotifiers(item.task, part.host())));
         item.sources

@@ -163,8 +163,7 @@ final class PlayRun {
         if (hosts.isEmpty()) {
             return;
         }
-        forcesHandlers = scope.findFlag("force_handlers")
-                .orElse(sources.files().isEnabled("force_handlers"));
+        forcesHandlers = scope.findFlag("force_handlers").orElse(sources.files().isEnabled("force_handlers"));
         writer.beginPlay(new TaskOrigin.Play(
                 new TaskLoop(scope).findName().orElseGet(pattern::toString), root.formatLocation()));
         members.all = hosts;

@@ -93,7 +93,8 @@ public final class PlaybookRun {
                 new DynamicInventory(loaded, files, problems, stages.limits()),
                 new TypedSteps(source.catalog(), environment, loaded.inventory(), problems),
                 files,
-                reader, new HostReads(stages, reader, source.firstReads()),
+                reader,
+                new HostReads(stages, reader, source.firstReads()),
                 new RandomSeeds(source.randomSeeds(), reader),
                 stages,
                 new PrivacyTracker(stages));

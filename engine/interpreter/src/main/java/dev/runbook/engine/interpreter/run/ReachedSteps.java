@@ -5,7 +5,6 @@ import dev.runbook.engine.interpreter.stage.HostStep;
 import dev.runbook.engine.interpreter.stage.Stages;
 import dev.runbook.engine.interpreter.stage.StepWriter;
 import dev.runbook.engine.interpreter.variables.VariableSources;
-import dev.runbook.engine.language.Concealment;
 import dev.runbook.engine.language.Step;
 import dev.runbook.engine.language.StepSafeguards;
 import dev.runbook.engine.language.StepWhenCondition;

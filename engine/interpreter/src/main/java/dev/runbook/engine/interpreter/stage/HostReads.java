@@ -310,10 +310,6 @@ public final class HostReads {
                 output.stdout().replaceAll(",.*", ""));
     }
 
-
-
-
-
     /** Waits between two attempts or items of a task. Only a run waits. */
     public void pause(Duration duration) {
         if (duration.isZero() || !stages.hasStarted()) {
@@ -332,7 +328,6 @@ public final class HostReads {
             reader.announcePause();
         }
     }
-
 
     /**
      * Runs a script on the controller, after the confirmation and after the earlier tasks of all hosts.
@@ -353,5 +348,4 @@ public final class HostReads {
         }
         return reader.runOnController(script, directory);
     }
-
 }

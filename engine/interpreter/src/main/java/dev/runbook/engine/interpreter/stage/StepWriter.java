@@ -6,7 +6,6 @@ import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.api.step.StepType;
 import dev.runbook.engine.formats.yaml.YamlValue.Scalar;
 import dev.runbook.engine.interpreter.model.Task;
-import dev.runbook.engine.language.Concealment;
 import dev.runbook.engine.language.LintRuleSuppression;
 import dev.runbook.engine.language.RunbookPlay;
 import dev.runbook.engine.language.Step;
@@ -194,12 +193,13 @@ public final class StepWriter {
 
     /** Adds a command for one host, ahead of the entries of the current task and without its settings. */
     void addCommandStep(String name, Task task, HostStep part, Action command, Effects effects) {
-        
+
         var step = createOwnStep(
                 name,
                 new HostPatternParser(_ -> {}).parseArgument(part.host()).orElseThrow(),
                 new StepWhenCondition.TaskCondition(
-                        Map.of(part.host(), HostTask.UNCONDITIONAL), Optional.of(new TaskOrigin(name, task.formatLocation(), play))),
+                        Map.of(part.host(), HostTask.UNCONDITIONAL),
+                        Optional.of(new TaskOrigin(name, task.formatLocation(), play))),
                 createCall(ActionStep.COMMAND, part.host(), List.of(command), task));
         part.assignTo(step.index());
         pendingEffects.add(effects);

@@ -673,6 +673,7 @@ public final class TaskScope {
     }
 
     private boolean toBoolean(Object value, YamlValue condition) {
+        // Before ansible-core 2.19, a condition could have a value of any type.
         if (value instanceof Boolean || sources.files().isEnabled("allow_broken_conditionals")) {
             return Values.isTrue(value);
         }

@@ -1,11 +1,11 @@
 package dev.runbook.engine.interpreter.variables;
 
-import dev.runbook.engine.interpreter.stage.HostReader;
 import dev.runbook.api.step.RunIdentity;
 import dev.runbook.engine.interpreter.model.Play;
 import dev.runbook.engine.interpreter.model.Task;
 import dev.runbook.engine.interpreter.model.TaskModules;
 import dev.runbook.engine.interpreter.playbook.PlaybookFiles;
+import dev.runbook.engine.interpreter.stage.HostReader;
 import dev.runbook.engine.interpreter.stage.HostReads;
 import dev.runbook.engine.interpreter.stage.Stages;
 import dev.runbook.engine.language.RunbookLoadResult;
@@ -28,7 +28,8 @@ public record VariableSources(
         DynamicInventory inventory,
         TypedSteps typedSteps,
         PlaybookFiles files,
-        HostReader reader, HostReads reads,
+        HostReader reader,
+        HostReads reads,
         RandomSeeds seeds,
         Stages stages,
         PrivacyTracker privacy) {

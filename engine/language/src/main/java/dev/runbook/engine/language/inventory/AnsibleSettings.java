@@ -215,8 +215,7 @@ public final class AnsibleSettings {
                 problems.accept(problem.asWarning());
                 yield Map.of();
             }
-            case TextFile.FileContents(var name, var content) ->
-                parseSettings(path, SourceText.ofFile(name, content));
+            case TextFile.FileContents(var name, var content) -> parseSettings(path, SourceText.ofFile(name, content));
         };
     }
 
