@@ -142,7 +142,7 @@ public final class MinimalPlugin implements Plugin {
     }
 
     private static ModuleCall copy(ModuleContext context) {
-        var parameters = context.bind(CopyStep.Parameters.class);
+        var parameters = context.bind(CopyStep.Target.class);
         return ModuleCall.step(new CopyStep(), parameters).writingTo(parameters.dest());
     }
 
@@ -189,17 +189,17 @@ public final class MinimalPlugin implements Plugin {
     }
 
     /** A step that has a destination. The interpreter never sees the actions of a step, so this one has none. */
-    public static final class CopyStep extends AbstractStepType<CopyStep.Parameters> {
-        public record Parameters(
+    public static final class CopyStep extends AbstractStepType<CopyStep.Target> {
+        public record Target(
                 @Doc("The text.") String content,
                 @Doc("The path.") String dest) {}
 
         CopyStep() {
-            super("copy", Parameters.class, "Writes a file.");
+            super("copy", Target.class, "Writes a file.");
         }
 
         @Override
-        public StepPlan plan(Parameters parameters, StepContext context) {
+        public StepPlan plan(Target parameters, StepContext context) {
             return StepPlan.PlannedActions.of(List.of());
         }
     }

@@ -131,11 +131,7 @@ final class StepExpander {
         var tasks = readStepList(file.root(), "steps", "runbook", context);
         if (file.root().findMappingEntry("serial").isPresent()) {
             nodes.add(new RunbookPlay.Block(
-                    file.root().filter(_ -> false),
-                    inFile.blocks().getLast(),
-                    tasks,
-                    List.of(),
-                    List.of()));
+                    file.root().filter(_ -> false), inFile.blocks().getLast(), tasks, List.of(), List.of()));
         } else {
             nodes.addAll(tasks);
         }

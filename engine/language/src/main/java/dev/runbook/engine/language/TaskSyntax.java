@@ -16,7 +16,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /** Tells typed steps from Ansible modules, and the keys of the interpreter from those that the loader evaluates. */
@@ -150,5 +149,4 @@ public final class TaskSyntax {
     private static boolean hasAnyKey(YamlValue value, List<String> keys) {
         return !keys.isEmpty() && value instanceof Mapping mapping && !Collections.disjoint(mapping.keys(), keys);
     }
-
 }

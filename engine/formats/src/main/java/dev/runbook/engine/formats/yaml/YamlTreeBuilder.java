@@ -164,7 +164,13 @@ final class YamlTreeBuilder {
         if (!scalar.isTemplate()) {
             return scalar;
         }
-        return new Scalar(scalar.position(), scalar.text(), scalar.style(), ScalarKind.STRING, Optional.of(UNSAFE_TAG), scalar.source());
+        return new Scalar(
+                scalar.position(),
+                scalar.text(),
+                scalar.style(),
+                ScalarKind.STRING,
+                Optional.of(UNSAFE_TAG),
+                scalar.source());
     }
 
     /** Replaces a YAML list or mapping that has a custom tag, such as {@code !vault}, with an opaque value. */

@@ -1,13 +1,13 @@
 package dev.runbook.engine.formats.yaml;
 
-import java.util.function.UnaryOperator;
-import java.util.function.Predicate;
 import dev.runbook.api.model.SourcePosition;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -51,7 +51,9 @@ public sealed interface YamlValue {
 
         /** Returns the mapping with only the entries whose key passes a test. */
         public Mapping filter(Predicate<String> keeps) {
-            return new Mapping(position, entries.stream().filter(entry -> keeps.test(entry.name())).toList());
+            return new Mapping(
+                    position,
+                    entries.stream().filter(entry -> keeps.test(entry.name())).toList());
         }
 
         @Override
@@ -212,10 +214,16 @@ public sealed interface YamlValue {
         return switch (this) {
             case Scalar scalar -> replacement.apply(scalar);
             case Sequence(var position, var items) ->
-                new Sequence(position, items.stream().map(item -> item.mapScalars(replacement)).toList());
+                new Sequence(
+                        position,
+                        items.stream().map(item -> item.mapScalars(replacement)).toList());
             case Mapping(var position, var entries) ->
-                new Mapping(position, entries.stream()
-                        .map(entry -> new MappingEntry(entry.key(), entry.value().mapScalars(replacement))).toList());
+                new Mapping(
+                        position,
+                        entries.stream()
+                                .map(entry -> new MappingEntry(
+                                        entry.key(), entry.value().mapScalars(replacement)))
+                                .toList());
         };
     }
 }

@@ -15,7 +15,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -73,7 +72,6 @@ public record Task(
     public static Mapping without(Mapping mapping, String key) {
         return mapping.filter(name -> !name.equals(key));
     }
-
 
     public Optional<YamlValue> find(String key) {
         return find(own, key);

@@ -85,5 +85,4 @@ public record RunbookTaskReader(PlayReader reader, RunbookLoadResult.LoadedRunbo
     private static Mapping markTemplates(Mapping mapping) {
         return (Mapping) mapping.mapScalars(Scalar::markIfTemplate);
     }
-
 }
