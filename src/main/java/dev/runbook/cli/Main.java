@@ -327,6 +327,13 @@ public final class Main implements Runnable {
 
     private static int handleUsageError(
             CommandEnvironment environment, CommandLine.ParameterException exception, String[] args) {
+        // picocli reports the second -h of -hh as an error.
+        if (exception instanceof CommandLine.OverwrittenOptionException repeated
+                && repeated.getOverwritten() instanceof CommandLine.Model.OptionSpec option
+                && option.usageHelp()) {
+            environment.out().print(CommandHelp.renderComplete(exception.getCommandLine()));
+            return ExitCode.DONE.number();
+        }
         var err = exception.getCommandLine().getErr();
         var reason = UsageErrorFormatter.describeParseError(exception);
         emitRejectionEvent(

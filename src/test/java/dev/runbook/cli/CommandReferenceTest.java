@@ -4,12 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.GoldenFiles;
 import dev.runbook.cli.environment.CommandEnvironment;
+import dev.runbook.cli.usage.CommandHelp;
 import dev.runbook.cli.usage.HostOperand;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
@@ -37,6 +45,27 @@ class CommandReferenceTest {
                 .map(line -> line.strip().split(" ", 2)[0])
                 .containsExactlyInAnyOrderElementsOf(
                         program.getHelp().subcommands().keySet());
+    }
+
+    @Test
+    void showsSharedOptionsAsOneLineUnlessHelpIsRepeated(@TempDir Path directory) {
+        assertThat(printHelp(directory, "doctor", "--help"))
+                .contains("--backups=", "--inventory=", "--html=")
+                .doesNotContain("--known-hosts", "--identity", "--json")
+                .endsWith("\nShared options (SSH, passwords, backup keys, output): see -hh.\n");
+        assertThat(printHelp(directory, "doctor", "-hh"))
+                .contains("--backups=", "--known-hosts", "--identity", "--json");
+        assertThat(printHelp(directory, "backups", "copy", "-hh")).contains("--all-missing", "--known-hosts");
+    }
+
+    private static String printHelp(Path directory, String... arguments) {
+        var output = new ByteArrayOutputStream();
+        var stream = new PrintStream(output, true, StandardCharsets.UTF_8);
+        var variables = Map.of("RUNBOOK_STATE", "state", "RUNBOOK_CACHE", "cache");
+        assertThat(Main.execute(
+                        CommandEnvironment.of(variables, directory, stream, stream, Clock.systemUTC()), arguments))
+                .isZero();
+        return output.toString(StandardCharsets.UTF_8);
     }
 
     @Test
@@ -98,7 +127,7 @@ class CommandReferenceTest {
 
     private static String renderSection(CommandLine command) {
         command.getCommandSpec().usageMessage().autoWidth(false).width(110);
-        var help = command.getUsageMessage(Help.Ansi.OFF)
+        var help = CommandHelp.renderComplete(command.setColorScheme(Help.defaultColorScheme(Help.Ansi.OFF)))
                 .lines()
                 .map(String::stripTrailing)
                 .collect(Collectors.joining("\n"));

@@ -1,11 +1,17 @@
 package dev.runbook.cli.usage;
 
+import dev.runbook.cli.options.BackupKeyOptions;
+import dev.runbook.cli.options.ConnectionOptions;
+import dev.runbook.cli.options.OutputOptions;
+import dev.runbook.cli.options.ReportOptions;
+import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
+import java.util.Map;
 import java.util.ResourceBundle;
 import java.util.stream.Stream;
+import picocli.CommandLine;
 import picocli.CommandLine.Help;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -29,12 +35,19 @@ public final class CommandHelp {
             "Output and reports: --json --diff --no-color --timings --html --junit --sarif --summary --metrics",
             "Other options: --debug --help --version");
 
+    /** The mixins whose options mean the same in every command, and their names in the line that stands for them. */
+    private static final List<Map.Entry<Class<?>, String>> SHARED = List.of(
+            Map.entry(ConnectionOptions.class, "SSH, passwords"),
+            Map.entry(BackupKeyOptions.class, "backup keys"),
+            Map.entry(ReportOptions.class, "reports"),
+            Map.entry(OutputOptions.class, "output"));
+
     private static final ResourceBundle EXAMPLES =
             ResourceBundle.getBundle("dev.runbook.cli.usage.examples", Locale.ROOT);
 
     private CommandHelp() {}
 
-    /** Installs the layout, and the examples from {@code examples.properties}. */
+    /** Installs the layout, and the examples from {@code examples.properties}. The shared options take one line. */
     public static void install(CommandSpec command) {
         var usage = command.usageMessage().abbreviateSynopsis(true);
         var key = command.qualifiedName(".");
@@ -48,20 +61,45 @@ public final class CommandHelp {
         sections.add(
                 sections.indexOf(UsageMessageSpec.SECTION_KEY_DESCRIPTION) + 1, UsageMessageSpec.SECTION_KEY_FOOTER);
         usage.sectionKeys(sections).commandListHeading("%nCommands:%n");
-        usage.sectionMap().put(UsageMessageSpec.SECTION_KEY_OPTION_LIST, CommandHelp::renderGroups);
+        usage.sectionMap().put(UsageMessageSpec.SECTION_KEY_OPTION_LIST, CommandHelp::renderOwnOptions);
         usage.parameterListHeading("%nArguments:%n");
         // A wrapped example could not be copied.
         usage.sectionMap().put(UsageMessageSpec.SECTION_KEY_FOOTER, _ -> String.join("\n", usage.footer()));
     }
 
-    private static String renderGroups(Help help) {
+    /** Returns the help of a command with the descriptions of the shared options, which {@code -hh} asks for. */
+    public static String renderComplete(CommandLine command) {
+        command.getHelpSectionMap()
+                .put(
+                        UsageMessageSpec.SECTION_KEY_OPTION_LIST,
+                        help -> renderGroups(help, help.commandSpec().options()));
+        return command.getUsageMessage();
+    }
+
+    private static String renderOwnOptions(Help help) {
+        var own = new ArrayList<>(help.commandSpec().options());
+        var topics = new ArrayList<String>();
+        for (var shared : SHARED) {
+            if (own.removeIf(option ->
+                    option.userObject() instanceof Field field && field.getDeclaringClass() == shared.getKey())) {
+                topics.add(shared.getValue());
+            }
+        }
+        if (topics.isEmpty()) {
+            return renderGroups(help, own);
+        }
+        own.removeIf(option -> option.usageHelp() || option.versionHelp());
+        return renderGroups(help, own) + "\nShared options (" + String.join(", ", topics) + "): see -hh.\n";
+    }
+
+    private static String renderGroups(Help help, List<OptionSpec> shown) {
         var text = new StringBuilder();
-        var common = new ArrayList<>(help.commandSpec().options());
+        var common = new ArrayList<>(shown);
         for (var group : GROUPS) {
             var parts = group.split(": ", 2);
             var options = Stream.of(parts[1].split(" ", -1))
                     .map(help.commandSpec()::findOption)
-                    .filter(Objects::nonNull)
+                    .filter(common::contains)
                     .toList();
             common.removeAll(options);
             text.append(renderGroup(help, parts[0], options));
