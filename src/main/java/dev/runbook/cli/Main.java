@@ -300,10 +300,12 @@ public final class Main implements Runnable {
         var connectionArguments = Mixins.find(command, ConnectionOptions.class)
                 .map(ConnectionOptions::toArguments)
                 .orElse(List.of());
+        var current = Invocation.current();
         Invocation.install(new Invocation(
-                Invocation.current().plugins(),
+                current.plugins(),
                 inventories.stream().map(Path::toString).toList(),
-                connectionArguments));
+                connectionArguments,
+                current.remainingArguments()));
     }
 
     /** Prints the reason why a command was rejected as a JSON Lines event, if {@code --json} was passed. */

@@ -225,7 +225,14 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
     private void trackEvent(RunEvent event) {
         outage.processEvent(event);
         if (event instanceof RunEvent.RunBegan began) {
-            Invocation.installDefaultInventories(began.call().inventories());
+            var inventories = began.call().inventories();
+            Invocation.installDefaultInventories(inventories);
+            var remaining = inventories.size() == 1
+                    ? Invocation.current().remainingArguments().get(inventories.getFirst())
+                    : null;
+            if (remaining != null) {
+                Invocation.installRemainingArguments(began.run(), remaining);
+            }
         }
         if (event instanceof RunEvent.RunPlanned planned) {
             predicted = predicted.or(() -> EstimatedApiDowntime.of(planned.plan()));

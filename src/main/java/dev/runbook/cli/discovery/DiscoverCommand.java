@@ -162,6 +162,7 @@ final class DiscoverCommand implements Callable<Integer> {
             throw new UsageException("cannot write " + file + " ("
                     + e.getClass().getSimpleName() + "); check the directory and its permissions");
         }
+        new SavedInventories(connections).shortenSuggestedCommands(file);
         terminal.emitJson(new CliJsonOutput.FileWritten(file.toString(), JsonOutputEnums.FileKind.INVENTORY));
         terminal.printNote(file + ": " + String.join(", ", hosts) + "; to compare the inventory with the cluster, run "
                 + SuggestedCommand.of("doctor", "-i", file.toString()).inBackticks());

@@ -143,7 +143,7 @@ record DiscoveredCluster(
     }
 
     private SavedInventories savedInventories() {
-        return new SavedInventories(login.options().environment());
+        return new SavedInventories(login.options());
     }
 
     static String formatNames(List<DiscoveredHost> hosts) {

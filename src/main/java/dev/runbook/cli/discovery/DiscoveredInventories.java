@@ -63,11 +63,20 @@ public final class DiscoveredInventories {
             TerminalHostKeyPrompt.setAdvice(
                     "The old values are not saved yet. One host is enough, and 'no' skips this one.");
         }
+        // A file of inputs may name a store too.
+        if (command.commandLine().getParseResult().originalArgs().stream()
+                .anyMatch(word -> word.matches("(?s).*sftp://.*|(-e|--extra-vars=)?@.*"))) {
+            connections.get().markPossibleSftpStore();
+        }
+        var saved = new SavedInventories(connections.get());
         boolean runsRunbook = Set.of("plan", "apply").contains(command.name());
         var inventories = new ArrayList<>(option.<List<Path>>getValue());
         for (int index = 0; index < inventories.size(); index++) {
             var host = inventories.get(index).toString();
             if (!InventoryOptions.isHost(environment, host)) {
+                if (saved.contains(inventories.get(index))) {
+                    saved.shortenSuggestedCommands(inventories.get(index));
+                }
                 if (runsRunbook && !connections.get().simulate()) {
                     addLoneMemberCheck(command, inventories.get(index), connections.get());
                 }
@@ -172,7 +181,7 @@ public final class DiscoveredInventories {
     private static void addLoneMemberCheck(CommandSpec command, Path inventory, ConnectionOptions connections)
             throws UsageException {
         var environment = connections.environment();
-        var member = new SavedInventories(environment).findLoneMember(inventory);
+        var member = new SavedInventories(connections).findLoneMember(inventory);
         if (member.isPresent()) {
             var terminal = Terminal.of(
                     environment, Mixins.find(command, OutputOptions.class).orElseThrow());
@@ -215,7 +224,7 @@ public final class DiscoveredInventories {
         var hosts = cluster.hosts().listHosts();
         cluster.login().suggestJumpHost(terminal, cluster.seed(), cluster.hosts());
         var text = cluster.login().renderInventory(membership, hosts);
-        var file = new SavedInventories(terminal.environment()).save(cluster.seed(), text);
+        var file = new SavedInventories(cluster.login().options()).save(cluster.seed(), text);
         if (printsInventory) {
             text.lines().forEach(terminal::printNote);
         }

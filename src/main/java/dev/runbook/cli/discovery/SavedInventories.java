@@ -2,12 +2,15 @@ package dev.runbook.cli.discovery;
 
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.Sha256;
-import dev.runbook.cli.environment.CommandEnvironment;
+import dev.runbook.api.model.SuggestedCommand.Invocation;
+import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.RunbookTargetOptions;
 import dev.runbook.cli.terminal.AtomicFile;
 import dev.runbook.cli.terminal.StateDirectory;
 import dev.runbook.engine.controller.caller.UsageException;
+import dev.runbook.engine.formats.ssh.HostConnectionConfig.SshConnection;
 import dev.runbook.engine.language.RunbookLoader;
+import dev.runbook.engine.language.inventory.ConnectionSettingsResult;
 import dev.runbook.engine.language.inventory.InventoryHost;
 import dev.runbook.etcd.cluster.discovery.InventoryRenderer;
 import dev.runbook.etcd.cluster.discovery.MemberReference;
@@ -20,20 +23,53 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /** The inventories that discovery has written to the state directory. */
-record SavedInventories(CommandEnvironment environment) {
+record SavedInventories(ConnectionOptions options) {
+    private Path directory() {
+        return new StateDirectory(options.environment()).resolveInventoryDirectory();
+    }
+
+    private RunbookLoader.InventoryLoadResult load(Path file) {
+        return RunbookLoader.loadInventory(
+                RunbookTargetOptions.buildInventoryRequest(options.environment(), List.of(file)));
+    }
+
+    /** Returns whether a discovery has saved or proposed the file. Loading any other inventory may run a program. */
+    boolean contains(Path file) {
+        return options.environment()
+                .resolve(file)
+                .toAbsolutePath()
+                .normalize()
+                .startsWith(directory().normalize());
+    }
+
+    /** Makes the suggested commands that name a generated inventory omit the options that the inventory holds. */
+    void shortenSuggestedCommands(Path file) {
+        if (options.knownHosts.isEmpty() && options.privateKey().isEmpty()) {
+            return;
+        }
+        var hosts = new ArrayList<SshConnection>();
+        for (var host : load(file).inventory().hosts()) {
+            if (!(host.connectionSettings()
+                    instanceof ConnectionSettingsResult.ValidSettings(SshConnection ssh, var _))) {
+                return;
+            }
+            hosts.add(ssh);
+        }
+        Invocation.installRemainingArguments(file.toString(), options.toArguments(hosts));
+    }
 
     /** Saves an inventory on which all sources agree. Later discoveries are compared with it. */
     Path save(String host, String text) throws UsageException {
-        return write(new StateDirectory(environment).resolveInventoryDirectory(), host, text);
+        return write(directory(), host, text);
     }
 
     /** Saves an inventory for the user to review. A proposal is no evidence for later discoveries. */
     Path saveProposal(String name, String text) throws UsageException {
-        return write(new StateDirectory(environment).resolveInventoryDirectory().resolve("proposed"), name, text);
+        return write(directory().resolve("proposed"), name, text);
     }
 
     /** Names the file after its content, because an earlier run needs its own inventory to resume or revert. */
-    private static Path write(Path directory, String name, String text) throws UsageException {
+    private Path write(Path directory, String name, String text) throws UsageException {
         var file = directory.resolve(
                 name.replaceAll("[^\\w.-]", "_") + "-" + Sha256.hashText(text).substring(0, 8) + ".yml");
         try {
@@ -42,6 +78,7 @@ record SavedInventories(CommandEnvironment environment) {
             throw new UsageException("cannot create " + directory + "; set RUNBOOK_STATE to a writable directory");
         }
         AtomicFile.writePublic(file, text);
+        shortenSuggestedCommands(file);
         return file;
     }
 
@@ -54,8 +91,7 @@ record SavedInventories(CommandEnvironment environment) {
     List<MemberReference> listMembers(Predicate<String> isInCluster, Optional<String> port) throws UsageException {
         var references = new ArrayList<MemberReference>();
         for (var file : listFiles()) {
-            var loaded =
-                    RunbookLoader.loadInventory(RunbookTargetOptions.buildInventoryRequest(environment, List.of(file)));
+            var loaded = load(file);
             var error = loaded.problems().stream().filter(Problem::isError).findFirst();
             if (error.isPresent()) {
                 throw new UsageException("cannot read the saved inventory " + file + ": "
@@ -77,22 +113,18 @@ record SavedInventories(CommandEnvironment environment) {
 
     /** Returns the etcd host of a saved inventory that has exactly one. Returns empty for any other file. */
     Optional<InventoryHost> findLoneMember(Path file) throws UsageException {
-        var directory =
-                new StateDirectory(environment).resolveInventoryDirectory().normalize();
+        var directory = directory().normalize();
         if (!directory.equals(
-                environment.resolve(file).toAbsolutePath().normalize().getParent())) {
+                options.environment().resolve(file).toAbsolutePath().normalize().getParent())) {
             return Optional.empty();
         }
         // The command itself reports an invalid inventory.
-        var members = RunbookLoader.loadInventory(
-                        RunbookTargetOptions.buildInventoryRequest(environment, List.of(file)))
-                .inventory()
-                .listHostsInGroup("etcd");
+        var members = load(file).inventory().listHostsInGroup("etcd");
         return members.size() == 1 ? Optional.of(members.getFirst()) : Optional.empty();
     }
 
     private List<Path> listFiles() throws UsageException {
-        var directory = new StateDirectory(environment).resolveInventoryDirectory();
+        var directory = directory();
         if (!Files.isDirectory(directory)) {
             return List.of();
         }

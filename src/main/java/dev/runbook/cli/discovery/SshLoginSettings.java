@@ -15,6 +15,7 @@ import dev.runbook.engine.formats.ssh.SshArguments;
 import dev.runbook.engine.formats.ssh.SshConfigFile;
 import dev.runbook.engine.formats.ssh.SshDestination;
 import dev.runbook.engine.language.RunbookLoader;
+import dev.runbook.engine.language.inventory.AnsibleSettings;
 import dev.runbook.engine.language.inventory.InventoryHost;
 import dev.runbook.engine.transport.ConnectionAttempts;
 import dev.runbook.engine.transport.NodeSet;
@@ -50,6 +51,7 @@ record SshLoginSettings(List<ConnectionVariable> variables, Map<String, String> 
     private static final String PORT = "ansible_port";
     private static final String BECOME = "ansible_become";
     private static final String KEY = "ansible_ssh_private_key_file";
+    private static final String EXTRA_ARGUMENTS = "ansible_ssh_extra_args";
 
     /** Collects the login settings from the command line. Assignments have the form {@code ansible_NAME=VALUE}. */
     static SshLoginSettings of(Optional<SshDestination> first, List<String> assignments, ConnectionOptions options)
@@ -99,7 +101,7 @@ record SshLoginSettings(List<ConnectionVariable> variables, Map<String, String> 
     /** Reads the login settings back from a host of a saved inventory. */
     static SshLoginSettings fromSavedHost(InventoryHost host, ConnectionOptions options) {
         var variables = new ArrayList<ConnectionVariable>();
-        for (var name : List.of(USER, PORT, KEY, BECOME)) {
+        for (var name : List.of(USER, PORT, KEY, BECOME, EXTRA_ARGUMENTS)) {
             host.variableText(name).ifPresent(value -> variables.add(new ConnectionVariable(name, value, "")));
         }
         return new SshLoginSettings(List.copyOf(variables), Map.of(), options);
@@ -118,11 +120,25 @@ record SshLoginSettings(List<ConnectionVariable> variables, Map<String, String> 
             throw new UsageException(
                     "the name or address of a member contains \"{\"; check the member list, and write the inventory by hand");
         }
+        var saved = new ArrayList<>(variables);
+        options.findPlainKnownHostsFile()
+                .filter(_ -> !hasExtraArguments())
+                .ifPresent(
+                        file -> saved.add(new ConnectionVariable(EXTRA_ARGUMENTS, "-oUserKnownHostsFile=" + file, "")));
         return InventoryRenderer.render(
                 membership,
                 found,
-                variables,
+                saved,
                 LocalDate.now(options.environment().clock().withZone(ZoneOffset.UTC)));
+    }
+
+    /** Returns whether the user has set the variable, perhaps in ansible.cfg, which an inventory would override. */
+    private boolean hasExtraArguments() {
+        var request = RunbookTargetOptions.buildInventoryRequest(options.environment(), List.of(Path.of("any,")));
+        return findVariable(EXTRA_ARGUMENTS).isPresent()
+                || RunbookLoader.loadInventory(request).inventory().hosts().stream()
+                        .anyMatch(host -> AnsibleSettings.resolveConnectionVariables(host, request.environment())
+                                .containsKey(EXTRA_ARGUMENTS));
     }
 
     ClusterDiscoverer<UsageException> createDiscoverer(Terminal terminal, Consumer<List<Problem>> report)

@@ -21,6 +21,7 @@ import dev.runbook.etcd.doctor.evidence.LocalRunRecords;
 import dev.runbook.etcd.doctor.rounds.DoctorSession;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
@@ -51,11 +52,14 @@ final class DoctorSessionFactory {
 
         var hosts = new LinkedHashMap<String, HostConnectionConfig>();
         var addresses = new LinkedHashMap<String, String>();
+        var sshOptions = new HashMap<String, List<String>>();
         for (var host : selected.get().hosts()) {
             hosts.put(host.name(), host.connection());
-            addresses.put(
-                    host.name(),
-                    host.connection() instanceof HostConnectionConfig.SshConnection ssh ? ssh.address() : host.name());
+            addresses.put(host.name(), host.name());
+            if (host.connection() instanceof HostConnectionConfig.SshConnection ssh) {
+                addresses.put(host.name(), ssh.address());
+                sshOptions.put(host.name(), connections.toSshArguments(ssh));
+            }
         }
         var store = new StateDirectory(terminal.environment()).openRunStore();
         var localRuns = new LocalRunRecords(
@@ -76,7 +80,7 @@ final class DoctorSessionFactory {
                 new ExaminationSchedule(System::nanoTime));
         Supplier<ShellCommandBuilder> commands = () -> new ShellCommandBuilder(
                 Invocation.current(),
-                connections.toSshArguments(),
+                sshOptions,
                 SudoPasswordProvider.determineSudoPasswordStatus(connections) == SudoPasswordAvailability.GIVEN,
                 hosts);
         var table = new HostTable(terminal, nodes, clock, showsProgress);

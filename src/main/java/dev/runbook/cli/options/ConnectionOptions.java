@@ -2,6 +2,9 @@ package dev.runbook.cli.options;
 
 import dev.runbook.api.model.SensitiveString;
 import dev.runbook.cli.environment.CommandEnvironment;
+import dev.runbook.engine.formats.ssh.HostConnectionConfig.SshConnection;
+import dev.runbook.engine.formats.ssh.SshArguments;
+import dev.runbook.engine.formats.ssh.SshConfigFile;
 import java.io.Console;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -107,6 +110,7 @@ public final class ConnectionOptions {
     public int lostNodeTimeoutSeconds = 120;
 
     private boolean simulate;
+    private boolean mayUseSftp;
     private Optional<Path> facts = Optional.empty();
 
     private final CommandEnvironment environment;
@@ -199,13 +203,33 @@ public final class ConnectionOptions {
      * with a prompt, because its text may contain the password.
      */
     public List<String> toArguments() {
+        return toArguments(true, true);
+    }
+
+    /** Records that the command may log in to a backup store, which needs the key and the known hosts of the options. */
+    public void markPossibleSftpStore() {
+        mayUseSftp = true;
+    }
+
+    /** Returns the arguments of {@link #toArguments()} without those that the inventory of the hosts makes redundant. */
+    public List<String> toArguments(List<SshConnection> hosts) {
+        return toArguments(
+                mayUseSftp || hosts.stream().anyMatch(host -> !hasSameKnownHosts(host) || mayHaveJumpHost(host)),
+                mayUseSftp || hosts.stream().anyMatch(host -> host.keys().isEmpty()));
+    }
+
+    private List<String> toArguments(boolean needsKnownHosts, boolean needsKey) {
         var arguments = new ArrayList<String>();
         user().ifPresent(name -> arguments.addAll(List.of("--user", name)));
         if (become) {
             arguments.add("--become");
         }
-        knownHosts.forEach(file -> arguments.addAll(List.of("--known-hosts", file.toString())));
-        privateKey().ifPresent(file -> arguments.addAll(List.of("--private-key", file.toString())));
+        if (needsKnownHosts) {
+            knownHosts.forEach(file -> arguments.addAll(List.of("--known-hosts", file.toString())));
+        }
+        if (needsKey) {
+            privateKey().ifPresent(file -> arguments.addAll(List.of("--private-key", file.toString())));
+        }
         becomePasswordFile().ifPresent(file -> arguments.addAll(List.of("--become-password-file", file.toString())));
         if (askBecomePassword || becomePasswordCommand != null) {
             arguments.add("-K");
@@ -217,15 +241,41 @@ public final class ConnectionOptions {
         return arguments;
     }
 
-    /** Returns the arguments with which ssh uses the same known hosts files and the same private key. */
-    public List<String> toSshArguments() {
+    /** Returns the absolute path of the only known hosts file, unless ssh would read another file for that text. */
+    public Optional<String> findPlainKnownHostsFile() {
+        if (knownHosts.size() != 1) {
+            return Optional.empty();
+        }
+        var file = environment.resolve(knownHosts.getFirst()).toAbsolutePath().toString();
+        return Optional.of(file).filter(path -> path.matches("(?!/dev/|/proc/)[\\w/.@+-]+"));
+    }
+
+    private boolean hasSameKnownHosts(SshConnection host) {
+        // ssh uses the first value.
+        var files = SshArguments.of(host.arguments()).settings().getOrDefault("userknownhostsfile", List.of());
+        return !files.isEmpty() && findPlainKnownHostsFile().equals(Optional.of(files.getFirst()));
+    }
+
+    /** The known hosts file of an inventory does not apply to a jump host, unlike that of the option. */
+    private boolean mayHaveJumpHost(SshConnection host) {
+        var file = SshArguments.of(host.arguments()).configuration().map(environment.directory()::resolve);
+        return !host.jumps().isEmpty()
+                || SshConfigFile.readUserAndSystemConfigs(file, environment.home(), host.address()).values().stream()
+                        .anyMatch(config -> !config.problems().isEmpty()
+                                || config.settings().containsKey("proxyjump"));
+    }
+
+    /** Returns the arguments that ssh needs in addition to those of the inventory, to connect as runbook does. */
+    public List<String> toSshArguments(SshConnection host) {
         var arguments = new ArrayList<String>();
-        if (!knownHosts.isEmpty()) {
+        if (!knownHosts.isEmpty() && !hasSameKnownHosts(host)) {
             var files =
                     knownHosts.stream().map(Path::toString).map(file -> file.contains(" ") ? '"' + file + '"' : file);
             arguments.addAll(List.of("-o", "UserKnownHostsFile=" + String.join(" ", files.toList())));
         }
-        privateKey().ifPresent(file -> arguments.addAll(List.of("-i", file.toString())));
+        if (host.keys().isEmpty()) {
+            privateKey().ifPresent(file -> arguments.addAll(List.of("-i", file.toString())));
+        }
         return arguments;
     }
 }

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -127,6 +128,31 @@ class DiscoverExternalTest {
     }
 
     @Test
+    @Order(0)
+    void suggestsCommandsThatRepeatNoSettingOfSavedInventory(@TempDir Path directory) throws IOException {
+        var runbook = Files.writeString(directory.resolve("note.yml"), """
+            name: Write a note
+            hosts: etcd1
+            steps:
+              - copy: {dest: /root/note, content: text, mode: "0644"}
+            """);
+
+        var applied = operator.run(first, "apply", runbook.toString(), "-y").expect(ExitCode.DONE);
+
+        assertThat(applied.stdout()).contains("`runbook revert " + applied.runId() + "`");
+        new CliRunner(operator.state()).run("revert", applied.runId(), "-y").expect(ExitCode.DONE);
+
+        runOn(third, "systemctl stop etcd");
+        var diagnosis = operator.run(first, "doctor", "--duration=0s");
+        runOn(third, "systemctl start etcd");
+        ControlPlane.external(fleet).awaitHealthy();
+        assertThat(diagnosis.stdout().lines().filter(line -> line.contains("systemctl start")))
+                .singleElement(InstanceOfAssertFactories.STRING)
+                .containsOnlyOnce("id_ed25519")
+                .containsOnlyOnce("known_hosts");
+    }
+
+    @Test
     @Order(1)
     void discoversClusterFromMemberWithoutDataAndReportsUnresolvedPeerName() {
         fleet.nodes().forEach(host -> runOn(host, "echo nameserver 127.0.0.1 >/etc/resolv.conf"));
@@ -138,6 +164,7 @@ class DiscoverExternalTest {
 
         runOn(third, "mv /etc/default/etcd.orig /etc/default/etcd");
         assertThat(diagnosis.expect(ExitCode.CHANGES).stdout()).contains("lost its data", "gone.test does not resolve");
+        assertThat(diagnosis.stdout()).containsPattern("(?m)^ +runbook apply rejoin -i \\S+ -e member=etcd1$");
         assertThat(plan.expect(ExitCode.DONE).stderr())
                 .contains("Discovered etcd1, etcd2, etcd3.", "gone.test does not resolve");
     }

@@ -41,6 +41,9 @@ public record SingleHostOperator(TestCluster fleet, Path state, Path knownHosts)
         assertThat(command.find())
                 .as("a command after \"%s\" in%n%s", condition, refusal)
                 .isTrue();
+        assertThat(command.group(1))
+                .as("the saved inventory holds the SSH settings")
+                .doesNotContain("--known-hosts", "--private-key");
         return List.of(command.group(1).split(" ", -1));
     }
 }

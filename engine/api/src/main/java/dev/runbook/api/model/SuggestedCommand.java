@@ -2,7 +2,9 @@ package dev.runbook.api.model;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
@@ -29,8 +31,14 @@ public final class SuggestedCommand {
      * @param plugins the paths of the jars that {@code --plugin} names
      * @param inventories the values of {@code -i}. Without any, commands show the placeholder {@code INVENTORY}.
      * @param connectionArguments arguments such as {@code --known-hosts} and its value, without secrets
+     * @param remainingArguments for the path of an inventory that holds connection settings, and for the ID of a run
+     *     that uses such an inventory, the connection arguments that a command with that path or ID still needs
      */
-    public record Invocation(List<String> plugins, List<String> inventories, List<String> connectionArguments) {
+    public record Invocation(
+            List<String> plugins,
+            List<String> inventories,
+            List<String> connectionArguments,
+            Map<String, List<String>> remainingArguments) {
         /** The invocation without options. */
         public static final Invocation NONE = new Invocation(List.of(), List.of(), List.of());
 
@@ -51,6 +59,12 @@ public final class SuggestedCommand {
             plugins = List.copyOf(plugins);
             inventories = List.copyOf(inventories);
             connectionArguments = List.copyOf(connectionArguments);
+            remainingArguments = Map.copyOf(remainingArguments);
+        }
+
+        /** Creates an invocation whose suggested commands repeat all connection arguments. */
+        public Invocation(List<String> plugins, List<String> inventories, List<String> connectionArguments) {
+            this(plugins, inventories, connectionArguments, Map.of());
         }
 
         /** Returns the invocation of the current command, which has no options if the engine runs without a command line. */
@@ -90,8 +104,34 @@ public final class SuggestedCommand {
         public static void installDefaultInventories(List<String> paths) {
             CURRENT.get()
                     .ifPresent(binding -> binding.updateAndGet(given -> given.inventories.isEmpty()
-                            ? new Invocation(given.plugins, paths, given.connectionArguments)
+                            ? new Invocation(given.plugins, paths, given.connectionArguments, given.remainingArguments)
                             : given));
+        }
+
+        /** Adds an entry to the {@link #remainingArguments} of the current command. Plugins must not call this method. */
+        public static void installRemainingArguments(String inventoryOrRun, List<String> arguments) {
+            CURRENT.get()
+                    .ifPresent(binding -> binding.updateAndGet(given -> {
+                        var remaining = new HashMap<>(given.remainingArguments);
+                        remaining.put(inventoryOrRun, arguments);
+                        return new Invocation(given.plugins, given.inventories, given.connectionArguments, remaining);
+                    }));
+        }
+
+        /** Returns the connection arguments that a command with the given other arguments needs. */
+        private List<String> selectConnectionArguments(List<String> arguments) {
+            // -i overrides the inventories of a run, and a second inventory may add hosts with other settings.
+            int option = arguments.indexOf("-i");
+            if (option != arguments.lastIndexOf("-i")) {
+                return connectionArguments;
+            }
+            for (var argument : arguments.subList(option + 1, arguments.size())) {
+                var remaining = remainingArguments.get(argument);
+                if (remaining != null) {
+                    return remaining;
+                }
+            }
+            return connectionArguments;
         }
 
         private List<String> inventoryArguments() {
@@ -173,15 +213,18 @@ public final class SuggestedCommand {
     /** Returns the command line for a POSIX shell, with the options of the given invocation. */
     public String format(Invocation invocation) {
         var arguments = new ArrayList<String>();
+        int connectionPosition = -1;
         for (var part : parts) {
             switch (part) {
                 case Argument(var text) -> arguments.add(text);
                 case Inherited.INVENTORIES -> arguments.addAll(invocation.inventoryArguments());
-                case Inherited.CONNECTION_OPTIONS -> arguments.addAll(invocation.connectionArguments());
+                case Inherited.CONNECTION_OPTIONS -> connectionPosition = arguments.size();
             }
         }
-        if (isConnecting(arguments) && !parts.contains(Inherited.CONNECTION_OPTIONS)) {
-            arguments.addAll(invocation.connectionArguments());
+        if (connectionPosition >= 0) {
+            arguments.addAll(connectionPosition, invocation.selectConnectionArguments(arguments));
+        } else if (isConnecting(arguments)) {
+            arguments.addAll(invocation.selectConnectionArguments(arguments));
         }
         arguments.addAll(0, repeatOption("--plugin", invocation.plugins()));
         arguments.addFirst("runbook");

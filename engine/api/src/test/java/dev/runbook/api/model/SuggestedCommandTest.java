@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.api.model.SuggestedCommand.Invocation;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Test;
@@ -56,6 +57,22 @@ class SuggestedCommandTest {
                 .isEqualTo(
                         "runbook --plugin /a.jar doctor -i hosts.yml -i 'my groups.yml' --known-hosts 'my $hosts' --watch");
         assertThat(command.format(Invocation.NONE)).isEqualTo("runbook doctor -i INVENTORY --watch");
+    }
+
+    @Test
+    void omitsSavedOptionsOnlyFromCommandsThatUseSavedInventory() {
+        var invocation = new Invocation(
+                List.of(),
+                List.of("saved.yml"),
+                List.of("--private-key", "key", "-K"),
+                Map.of("saved.yml", List.of("-K"), "r1", List.of("-K")));
+
+        assertThat(SuggestedCommand.apply("rejoin").format(invocation))
+                .isEqualTo("runbook apply rejoin -i saved.yml -K");
+        assertThat(SuggestedCommand.of("resume", "r1").format(invocation)).isEqualTo("runbook resume r1 -K");
+        for (var other : List.of("resume r2", "resume r1 -i other.yml", "doctor -i other.yml -i saved.yml")) {
+            assertThat(SuggestedCommand.of(other.split(" ")).format(invocation)).endsWith(" --private-key key -K");
+        }
     }
 
     @Test

@@ -5,6 +5,7 @@ import dev.runbook.api.model.CommandText;
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.model.SuggestedCommand.Invocation;
 import dev.runbook.engine.formats.ssh.HostConnectionConfig;
+import dev.runbook.engine.formats.ssh.SshArguments;
 import dev.runbook.etcd.cluster.facts.ControlPlaneComponent;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.doctor.evidence.ComponentState;
@@ -21,13 +22,13 @@ import java.util.stream.Collectors;
  * because paths and names come from the hosts.
  *
  * @param invocation the inventory and connection options with which the diagnosis was requested
- * @param sshOptions the equivalent options of ssh
+ * @param sshOptions for each host, the equivalent options of ssh that the inventory lacks
  * @param sudoNeedsPassword whether the user has provided a sudo password outside the inventory
  * @param unreachable the hosts that a runbook must be told to skip
  */
 public record ShellCommandBuilder(
         Invocation invocation,
-        List<String> sshOptions,
+        Map<String, List<String>> sshOptions,
         boolean sudoNeedsPassword,
         Map<String, HostConnectionConfig> connections,
         List<String> unreachable) {
@@ -36,7 +37,7 @@ public record ShellCommandBuilder(
 
     public ShellCommandBuilder(
             Invocation invocation,
-            List<String> sshOptions,
+            Map<String, List<String>> sshOptions,
             boolean sudoNeedsPassword,
             Map<String, HostConnectionConfig> connections) {
         this(invocation, sshOptions, sudoNeedsPassword, connections, List.of());
@@ -178,9 +179,14 @@ public record ShellCommandBuilder(
             return script;
         }
         var words = new ArrayList<>(needsTerminal ? List.of("ssh", "-t") : List.of("ssh"));
-        words.addAll(sshOptions);
+        words.addAll(sshOptions.getOrDefault(host, List.of()));
         if (connections.get(host) instanceof HostConnectionConfig.SshConnection ssh) {
-            ssh.keys().forEach(key -> words.addAll(List.of("-i", key.toString())));
+            var named = SshArguments.of(ssh.arguments()).identities();
+            for (var key : ssh.keys()) {
+                if (!named.contains(key.toString())) {
+                    words.addAll(List.of("-i", key.toString()));
+                }
+            }
             words.addAll(ssh.arguments());
         } else {
             words.add(host);

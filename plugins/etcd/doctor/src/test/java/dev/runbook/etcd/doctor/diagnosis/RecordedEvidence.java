@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
@@ -58,7 +59,7 @@ public record RecordedEvidence(Evidence evidence, Optional<Evidence> earlier) {
             connections.put(host, new HostConnectionConfig.SimulatedConnection());
         }
         var invocation = new Invocation(List.of(), List.of("hosts.yml"), List.of());
-        var commands = new ShellCommandBuilder(invocation, List.of(), false, connections);
+        var commands = new ShellCommandBuilder(invocation, Map.of(), false, connections);
         return Diagnoser.diagnose(evidence, earlier, commands, Duration.ofDays(30));
     }
 

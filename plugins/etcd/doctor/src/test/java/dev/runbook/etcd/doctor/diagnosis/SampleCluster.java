@@ -173,7 +173,7 @@ final class SampleCluster {
         var connections = new HashMap<String, HostConnectionConfig>();
         addresses.keySet().forEach(host -> connections.put(host, new HostConnectionConfig.SimulatedConnection()));
         return new ShellCommandBuilder(
-                new Invocation(List.of(), List.of("prod.yml"), List.of()), List.of(), false, connections);
+                new Invocation(List.of(), List.of("prod.yml"), List.of()), Map.of(), false, connections);
     }
 
     /** Replaces a component of a host's {@link MemberStorage}. */
