@@ -3,6 +3,7 @@ package dev.runbook.cli.apply;
 import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.inventory.CliHostConnector;
 import dev.runbook.cli.options.ConfirmOptions;
+import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.ReportCollector;
 import dev.runbook.cli.terminal.StateDirectory;
 import dev.runbook.engine.controller.caller.UsageException;
@@ -10,6 +11,7 @@ import dev.runbook.engine.controller.runs.RunSecrets;
 import dev.runbook.engine.controller.store.DecryptedFileCleaner;
 import dev.runbook.engine.controller.store.RunIdentityGenerator;
 import dev.runbook.engine.runtime.planfile.SavedPlan;
+import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -32,20 +34,18 @@ public final class ApplyCommand extends AbstractPlanningCommand {
     }
 
     @Override
-    public Integer call() throws Exception {
+    ExitCode runWithReports(ReportCollector reporting) throws UsageException, IOException {
         var clock = environment.clock();
         var target = options.target;
-        var reporting = ReportCollector.of(environment, options, "apply");
         var store = new StateDirectory(environment).openRunStore();
         var run = new ApplyWorkflow(reporting, store, CliHostConnector::new, target.inventoryCheck());
         var settings = new ApplyWorkflow.ApplySettings(
                 confirmation.assumeYes, timings, true, details.isDetailed(), completeness.strict);
-        var connections = nodes.connectionOptions();
         var identity = RunIdentityGenerator.createRunIdentity(store, clock);
         var decrypted = new DecryptedFileCleaner(store, clock);
         try (var directory = decrypted.getDirectoryForRun(identity.id(), environment::printWarningAtExit)) {
             var backups = createBackupCache(reporting.terminal(), directory);
-            var code = reporting.runAndWriteReports(() -> {
+            return reporting.runAndWriteReports(() -> {
                 var saved = PlanFile.tryRead(environment, target.runbook());
                 return saved.isPresent()
                         ? run.apply(
@@ -56,7 +56,6 @@ public final class ApplyCommand extends AbstractPlanningCommand {
                                 settings)
                         : run.apply(target.buildRequest().with(backups), identity, connections, settings);
             });
-            return finish(reporting, code);
         } finally {
             decrypted.removeUnusedRunFiles(identity.id(), reporting.terminal()::printNote);
         }

@@ -4,8 +4,8 @@ import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.RunIdentity;
 import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.inventory.CliHostConnector;
-import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.cli.options.PlanVerbosityOptions;
+import dev.runbook.cli.terminal.AbstractCommand;
 import dev.runbook.cli.terminal.AtomicFile;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.ReportCollector;
@@ -34,7 +34,6 @@ import dev.runbook.etcd.cluster.downtime.DowntimeEstimate;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -69,10 +68,8 @@ public final class PlanCommand extends AbstractPlanningCommand {
     }
 
     @Override
-    public Integer call() throws Exception {
-        var reporting = ReportCollector.of(environment, options, "plan");
-        var code = reporting.runAndWriteReports(() -> planRunbook(reporting));
-        return finish(reporting, code);
+    ExitCode runWithReports(ReportCollector reporting) throws UsageException, IOException {
+        return reporting.runAndWriteReports(() -> planRunbook(reporting));
     }
 
     private ExitCode planRunbook(ReportCollector reporting) throws UsageException, IOException {
@@ -97,7 +94,7 @@ public final class PlanCommand extends AbstractPlanningCommand {
     private ExitCode planRunbook(ReportCollector reporting, RunStore store, RunIdentity run, RunbookLoadRequest request)
             throws UsageException, IOException {
         var terminal = reporting.terminal();
-        var hosts = new CliHostConnector(nodes.connectionOptions());
+        var hosts = new CliHostConnector(connections);
         var view = new PlanningProgressPrinter(reporting, runProbes);
         var engine = new Engine(store, hosts, environment.clock());
         var withCredentials = hosts.attachCredentials(request);
@@ -206,7 +203,7 @@ public final class PlanCommand extends AbstractPlanningCommand {
     }
 
     @Command(name = "show", description = "Shows a saved plan without connecting to any host.")
-    static final class ShowPlanCommand implements Callable<Integer> {
+    static final class ShowPlanCommand extends AbstractCommand {
         @Parameters(paramLabel = "FILE", description = "A plan file created by `runbook plan -o`.")
         Path file = Path.of("");
 
@@ -218,34 +215,28 @@ public final class PlanCommand extends AbstractPlanningCommand {
         Path html;
 
         @Mixin
-        OutputOptions output = new OutputOptions();
-
-        @Mixin
         PlanVerbosityOptions details = new PlanVerbosityOptions();
 
-        private final CommandEnvironment environment;
-
         ShowPlanCommand(CommandEnvironment environment) {
-            this.environment = environment;
+            super(environment);
         }
 
         @Override
-        public Integer call() throws UsageException {
-            var terminal = Terminal.of(environment, output);
+        protected ExitCode execute(Terminal terminal) throws UsageException {
             var saved = PlanFile.read(file);
             var outage = DowntimeEstimate.of(saved.plan(), new StateDirectory(environment).openRunStore());
             if (html != null) {
                 var context = new PlanReportPage.PlanPageContext(
                         saved.call(), outage.forecast(), saved.impact(), Optional.of(file.toString()));
                 ReportFile.writePage(terminal, html, PlanReportPage.render(saved.plan(), context));
-                return ExitCode.DONE.number();
+                return ExitCode.DONE;
             }
             terminal.printProblems(saved.plan().warnings());
             new PlanPrinter(terminal, details.isDetailed()).print(saved.plan(), saved.call(), outage, saved::impact);
             terminal.printLines(FinallySectionRunner.describe(saved.call().supplementaryPlanDataOrEmpty()));
             terminal.println("Created at " + saved.plan().run().planned() + " from "
                     + saved.call().runbookFile() + ".");
-            return ExitCode.DONE.number();
+            return ExitCode.DONE;
         }
     }
 }

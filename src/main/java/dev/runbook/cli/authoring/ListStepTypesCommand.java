@@ -3,42 +3,34 @@ package dev.runbook.cli.authoring;
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.StepType;
 import dev.runbook.cli.environment.CommandEnvironment;
-import dev.runbook.cli.options.OutputOptions;
+import dev.runbook.cli.terminal.AbstractCommand;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.controller.reports.StepDocGenerator;
 import dev.runbook.engine.controller.reports.json.JsonOutputMapper;
 import dev.runbook.engine.language.catalog.Catalog;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** The {@code runbook steps} command. */
 @Command(name = "steps", description = "Lists all step types, or describes a single step type.")
-public final class ListStepTypesCommand implements Callable<Integer> {
+public final class ListStepTypesCommand extends AbstractCommand {
     @Parameters(paramLabel = "TYPE", arity = "0..1", description = "The step type to describe, such as restore.")
     String type = "";
 
-    @Mixin
-    OutputOptions output = new OutputOptions();
-
-    private final CommandEnvironment environment;
-
     public ListStepTypesCommand(CommandEnvironment environment) {
-        this.environment = environment;
+        super(environment);
     }
 
     @Override
-    public Integer call() throws UsageException {
-        var terminal = Terminal.of(environment, output);
+    protected ExitCode execute(Terminal terminal) throws UsageException {
         if (type.isEmpty()) {
             for (StepType<?> stepType : Catalog.installed().types()) {
                 terminal.emitJson(JsonOutputMapper.of(stepType));
                 terminal.printText("%-16s %s".formatted(stepType.name(), stepType.summary()));
             }
-            return ExitCode.DONE.number();
+            return ExitCode.DONE;
         }
         var stepType = Catalog.installed()
                 .find(type)
@@ -46,6 +38,6 @@ public final class ListStepTypesCommand implements Callable<Integer> {
                         + SuggestedCommand.of("steps").inBackticks() + " to list the step types"));
         terminal.emitJson(JsonOutputMapper.of(stepType));
         terminal.printText(StepDocGenerator.render(stepType));
-        return ExitCode.DONE.number();
+        return ExitCode.DONE;
     }
 }

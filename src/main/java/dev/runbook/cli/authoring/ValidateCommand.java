@@ -4,6 +4,7 @@ import dev.runbook.api.model.Problem;
 import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.options.RunbookOptions;
 import dev.runbook.cli.options.UnresolvedPathConverter;
+import dev.runbook.cli.terminal.AbstractCommand;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.ReportCollector;
 import dev.runbook.cli.terminal.Terminal;
@@ -20,7 +21,6 @@ import dev.runbook.engine.language.lint.Linter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -33,11 +33,11 @@ import picocli.CommandLine.Parameters;
         description =
                 "Validates runbooks and any specified inventories, and reports all syntax and semantic errors. Does"
                         + " not connect to any host.")
-public final class ValidateCommand implements Callable<Integer> {
+public final class ValidateCommand extends AbstractCommand {
     private static final String ALL_RULES = "";
 
     @Mixin
-    final RunbookOptions options;
+    final RunbookOptions options = new RunbookOptions(environment);
 
     @Parameters(
             index = "1..*",
@@ -69,26 +69,21 @@ public final class ValidateCommand implements Callable<Integer> {
     @Nullable
     String ruleToExplain;
 
-    private final CommandEnvironment environment;
-
     public ValidateCommand(CommandEnvironment environment) {
-        this.environment = environment;
-        options = new RunbookOptions(environment);
+        super(environment);
     }
 
     @Override
-    public Integer call() throws Exception {
+    protected ExitCode execute(Terminal terminal) throws Exception {
         if (ruleToExplain != null) {
-            explainLintRule(Terminal.of(environment, options.output), ruleToExplain);
-            return ExitCode.DONE.number();
+            explainLintRule(terminal, ruleToExplain);
+            return ExitCode.DONE;
         }
-        var reporting = ReportCollector.of(environment, options, "validate");
+        var reporting = ReportCollector.of(terminal, options, "validate");
         if (sarif != null) {
             reporting.enableSarif(sarif);
         }
-        return reporting
-                .runAndWriteReports(() -> validateAllRunbooks(reporting))
-                .number();
+        return reporting.runAndWriteReports(() -> validateAllRunbooks(reporting));
     }
 
     /** Validates every runbook, even after an invalid one, so that one invocation reports all problems. */

@@ -1,6 +1,7 @@
 package dev.runbook.cli.backups;
 
 import dev.runbook.cli.environment.CommandEnvironment;
+import dev.runbook.cli.inventory.AbstractBackupReadingCommand;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.caller.UsageException;
@@ -15,9 +16,7 @@ import dev.runbook.etcd.backup.catalog.HiddenBackups;
 import dev.runbook.etcd.backup.store.BackupStore;
 import java.io.IOException;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -26,7 +25,7 @@ import picocli.CommandLine.Parameters;
         description =
                 "Copies a backup to another store, including its signatures and verification results. Does not decrypt"
                         + " or overwrite anything. An interrupted copy is incomplete until you run the command again.")
-final class BackupCopyCommand implements Callable<Integer> {
+final class BackupCopyCommand extends AbstractBackupReadingCommand {
     @Parameters(
             index = "0",
             paramLabel = "FROM",
@@ -44,39 +43,32 @@ final class BackupCopyCommand implements Callable<Integer> {
     @Option(names = "--all-missing", description = "Copy all complete backups that are missing from TO, newest first.")
     boolean all;
 
-    @Mixin
-    final BackupAccessOptions access;
-
-    private final CommandEnvironment environment;
-
     BackupCopyCommand(CommandEnvironment environment) {
-        this.environment = environment;
-        access = new BackupAccessOptions(environment);
+        super(environment);
     }
 
     @Override
-    public Integer call() throws IOException, UsageException {
-        var terminal = access.createTerminal();
-        try (var target = access.openStore(to)) {
+    protected ExitCode execute(Terminal terminal) throws IOException, UsageException {
+        try (var target = stores.openStore(to)) {
             if (all) {
-                return copyAllBackups(terminal, target).number();
+                return copyAllBackups(terminal, target);
             }
-            try (var opened = BackupHandle.find(terminal, access, from)) {
+            try (var opened = BackupHandle.find(terminal, stores, from)) {
                 var copier =
                         new BackupCopier(opened.store(), target, new DownloadProgressReporter(terminal::printNote));
                 copyBackup(terminal, opened.backup(), target, copier);
             }
-            return ExitCode.DONE.number();
+            return ExitCode.DONE;
         }
     }
 
     /** Copies all complete backups, and continues with the rest if one backup cannot be copied. */
     private ExitCode copyAllBackups(Terminal terminal, BackupStore target) throws IOException, UsageException {
         var result = ExitCode.DONE;
-        try (var source = access.openStore(from)) {
+        try (var source = stores.openStore(from)) {
             var copier = new BackupCopier(source, target, new DownloadProgressReporter(terminal::printNote));
             var hidden = new HiddenBackups(
-                    source, access.readAllowedSigners(), environment.clock().instant());
+                    source, stores.readAllowedSigners(), environment.clock().instant());
             var clusters =
                     BackupCatalog.read(source, hidden.signers(), hidden.now()).clusters();
             if (clusters.stream()

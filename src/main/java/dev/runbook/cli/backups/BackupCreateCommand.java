@@ -4,11 +4,10 @@ import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.SensitiveString;
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.cli.environment.CommandEnvironment;
+import dev.runbook.cli.inventory.AbstractConnectingCommand;
 import dev.runbook.cli.inventory.BackupStoreConnector;
 import dev.runbook.cli.options.BackupEncryptionOptions;
 import dev.runbook.cli.options.BackupKeyOptions;
-import dev.runbook.cli.options.ConnectionOptions;
-import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.caller.UsageException;
@@ -35,7 +34,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -48,7 +46,7 @@ import picocli.CommandLine.Parameters;
                 "Backs up an etcd snapshot without SSH, from a pod or on a control plane host. The snapshot is taken"
                         + " from one reachable member, preferably a follower. Use `runbook schedule in-cluster` to"
                         + " generate a CronJob for this command.")
-final class BackupCreateCommand implements Callable<Integer> {
+final class BackupCreateCommand extends AbstractConnectingCommand {
     @Parameters(
             paramLabel = "STORE",
             description =
@@ -95,21 +93,12 @@ final class BackupCreateCommand implements Callable<Integer> {
     @Nullable
     Integer minutes;
 
-    @Mixin
-    final ConnectionOptions connections;
-
-    @Mixin
-    OutputOptions output = new OutputOptions();
-
-    private final CommandEnvironment environment;
-
     BackupCreateCommand(CommandEnvironment environment) {
-        this.environment = environment;
-        connections = new ConnectionOptions(environment);
+        super(environment);
     }
 
     @Override
-    public Integer call() throws IOException, UsageException, NoSuitableMemberException {
+    protected ExitCode execute(Terminal terminal) throws IOException, UsageException, NoSuitableMemberException {
         try {
             BackupName.validateStoreUrl(url);
         } catch (IllegalArgumentException e) {
@@ -118,7 +107,6 @@ final class BackupCreateCommand implements Callable<Integer> {
         var recipients = encryption.recipients();
         var connector = new BackupStoreConnector(new BackupKeyOptions(), connections);
         var writer = connector.createWriter();
-        var terminal = Terminal.of(environment, output);
         var members = createMemberSelector();
         var selected = members.selectMembersForBackup(
                 parseEndpoints(), connector.readSides(url, note -> terminal.printNote("runbook: " + note)));
@@ -142,7 +130,7 @@ final class BackupCreateCommand implements Callable<Integer> {
                     "runbook: " + failure.orElse("warning: the cluster has split: " + answer.describe() + ".") + " Run "
                             + SuggestedCommand.of("doctor").withInventory().inBackticks() + ".");
         }
-        return (failure.isPresent() ? ExitCode.STUCK : ExitCode.DONE).number();
+        return failure.isPresent() ? ExitCode.STUCK : ExitCode.DONE;
     }
 
     private void backUp(

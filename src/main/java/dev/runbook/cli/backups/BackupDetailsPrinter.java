@@ -1,6 +1,8 @@
 package dev.runbook.cli.backups;
 
+import dev.runbook.cli.inventory.BackupStoreConnector;
 import dev.runbook.cli.snapshot.DisplayFormatter;
+import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.formats.text.ByteSizeFormatter;
 import dev.runbook.etcd.backup.BackupManifest;
@@ -10,10 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Prints the contents of a backup as listed in its manifests, and its verification results. */
-record BackupDetailsPrinter(BackupAccessOptions access) {
+record BackupDetailsPrinter(Terminal terminal, BackupStoreConnector stores) {
     void print(String location) throws IOException, UsageException {
-        var terminal = access.createTerminal();
-        try (var opened = BackupHandle.find(terminal, access, location)) {
+        try (var opened = BackupHandle.find(terminal, stores, location)) {
             var backup = opened.backup();
             terminal.emitJson(BackupFormatter.toJsonLine(backup.name().cluster(), backup));
             List<List<String>> rows = new ArrayList<>();

@@ -1,6 +1,7 @@
 package dev.runbook.cli.backups;
 
 import dev.runbook.cli.environment.CommandEnvironment;
+import dev.runbook.cli.inventory.AbstractBackupReadingCommand;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.StateDirectory;
 import dev.runbook.cli.terminal.Terminal;
@@ -19,10 +20,8 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -33,7 +32,7 @@ import picocli.CommandLine.Parameters;
                         + " the files of a host instead, specify that part of the backup, such as"
                         + " prod-20261218T145500Z-r12345.cp1.tar.zst.age. The output file is readable only by its"
                         + " owner, because it contains Secret values.")
-final class BackupFetchCommand implements Callable<Integer> {
+final class BackupFetchCommand extends AbstractBackupReadingCommand {
     @Parameters(paramLabel = "BACKUP", description = BackupHandle.DESCRIPTION)
     String location = "";
 
@@ -53,36 +52,29 @@ final class BackupFetchCommand implements Callable<Integer> {
     @Nullable
     Path files;
 
-    @Mixin
-    final BackupAccessOptions access;
-
-    private final CommandEnvironment environment;
-
     BackupFetchCommand(CommandEnvironment environment) {
-        this.environment = environment;
-        access = new BackupAccessOptions(environment);
+        super(environment);
     }
 
     @Override
-    public Integer call() throws IOException, UsageException {
+    protected ExitCode execute(Terminal terminal) throws IOException, UsageException {
         if (files != null && file != null) {
             throw new UsageException("--files and -o cannot be used together; specify only one of them");
         }
-        var terminal = access.createTerminal();
-        try (var opened = BackupHandle.find(terminal, access, location)) {
+        try (var opened = BackupHandle.find(terminal, stores, location)) {
             if (files != null) {
                 fetchHostFiles(terminal, opened, files);
             } else {
                 fetchBackupPart(terminal, opened);
             }
         }
-        return ExitCode.DONE.number();
+        return ExitCode.DONE;
     }
 
     /** Writes each host's file archive with its manifest and signature, which the {@code restore-pki} step verifies. */
     private void fetchHostFiles(Terminal terminal, BackupHandle opened, Path directory)
             throws IOException, UsageException {
-        var hosts = opened.fetchHostArchives(access.createFetcher(opened.store(), terminal));
+        var hosts = opened.fetchHostArchives(stores.createFetcher(opened.store(), terminal::printNote));
         if (hosts.isEmpty()) {
             throw new UsageException(opened.backup().name().baseName()
                     + " contains only a snapshot and no host files; run `runbook backups list STORE` to find"
@@ -147,7 +139,7 @@ final class BackupFetchCommand implements Callable<Integer> {
                 ? file
                 : environment.directory().resolve(opened.backup().name().baseName() + "." + extension);
         requireFileAbsent(target);
-        var fetcher = access.createFetcher(opened.store(), terminal);
+        var fetcher = stores.createFetcher(opened.store(), terminal::printNote);
         var manifest = fetcher.fetchManifest(opened.backup(), part);
         if (part.equals(BackupTarget.SNAPSHOT)) {
             writeDecryptedFile(target, file -> fetcher.fetchToFile(opened.backup(), part, file));

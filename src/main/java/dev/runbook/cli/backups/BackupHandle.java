@@ -13,23 +13,25 @@ import java.util.SortedMap;
 
 /** The backup that a command operates on, with its open store and the selected component (by default, the snapshot). */
 record BackupHandle(BackupStore store, Backup backup, String part) implements AutoCloseable {
+    static final String STORE_DESCRIPTION = "The URL or directory that contains the backups of one or more clusters.";
+
     static final String DESCRIPTION =
             "The store followed by the backup name, such as s3://BUCKET/prod/prod-20261218T145500Z-r12345. To select"
                     + " the newest backup of a cluster, specify the cluster directory, optionally followed by"
                     + " /latest-verified.";
 
     /** Finds the backup, and reports why any newer backups were skipped. */
-    static BackupHandle find(Terminal terminal, BackupAccessOptions access, String text)
+    static BackupHandle find(Terminal terminal, BackupStoreConnector stores, String text)
             throws IOException, UsageException {
         var location = BackupLocation.parse(text);
-        var store = access.openStore(location.store());
+        var store = stores.openStore(location.store());
         try {
             var found = BackupFinder.findBackup(
                     store,
                     location.choice(),
-                    access.readAllowedSigners(),
+                    stores.readAllowedSigners(),
                     terminal.environment().clock().instant(),
-                    new BackupStoreConnector(access.keys, access.connections));
+                    stores);
             found.notes().forEach(terminal::printNote);
             return new BackupHandle(store, found.backup(), location.selectedPartName());
         } catch (IOException | RuntimeException e) {

@@ -1,6 +1,7 @@
 package dev.runbook.cli.backups;
 
 import dev.runbook.cli.environment.CommandEnvironment;
+import dev.runbook.cli.inventory.AbstractBackupReadingCommand;
 import dev.runbook.cli.options.OptionValues;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
@@ -27,10 +28,8 @@ import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -41,8 +40,8 @@ import picocli.CommandLine.Parameters;
             "The newest complete backup and the newest verified backup of each cluster are always retained.",
             "So are the last backup before etcd lost data and the last backup of each side of a split, until --delete names them."
         })
-final class BackupPruneCommand implements Callable<Integer> {
-    @Parameters(paramLabel = "STORE", description = BackupAccessOptions.STORE_DESCRIPTION)
+final class BackupPruneCommand extends AbstractBackupReadingCommand {
+    @Parameters(paramLabel = "STORE", description = BackupHandle.STORE_DESCRIPTION)
     String url = "";
 
     @Option(names = "--keep-last", paramLabel = "N", description = "Keep the N newest backups.")
@@ -127,38 +126,31 @@ final class BackupPruneCommand implements Callable<Integer> {
                     + " deleted.")
     boolean yes;
 
-    @Mixin
-    final BackupAccessOptions access;
-
     private final List<Backup> removed = new ArrayList<>();
     private final List<Backup> hidden = new ArrayList<>();
     private final List<BackupLeftover> leftovers = new ArrayList<>();
 
-    private final CommandEnvironment environment;
-
     BackupPruneCommand(CommandEnvironment environment) {
-        this.environment = environment;
-        access = new BackupAccessOptions(environment);
+        super(environment);
     }
 
     @Override
-    public Integer call() throws IOException, UsageException {
+    protected ExitCode execute(Terminal terminal) throws IOException, UsageException {
         var policy = buildPolicy();
         var logPeriod = OptionValues.parseDuration("--keep-log", logRetention, "7d or 12h");
-        var terminal = access.createTerminal();
         boolean retained = false;
         boolean hasStarted = false;
-        try (var store = access.openStore(url)) {
+        try (var store = stores.openStore(url)) {
             // List the backups immediately before pruning, so that no deletion is based on stale data.
             var clusters = BackupCatalog.read(
                             store,
-                            access.readAllowedSigners(),
+                            stores.readAllowedSigners(),
                             environment.clock().instant())
                     .clusters();
             var names = resolveNames(store, clusters);
             hasStarted = yes;
             for (var cluster : clusters) {
-                var log = ShippedLogReport.read(terminal, access, store, cluster);
+                var log = ShippedLogReport.read(terminal, stores, store, cluster);
                 var kept = new ArrayList<Backup>();
                 retained |= new BackupPruner(cluster).prune(store, policy, names, yes, (decision, refusals) -> {
                     report(terminal, cluster.name(), decision, refusals);
@@ -179,7 +171,7 @@ final class BackupPruneCommand implements Callable<Integer> {
             terminal.printText(summarize());
             terminal.printNote("runbook: " + e.getMessage() + "; " + e.hint());
             terminal.printNote("pruning has stopped at this error; run the command again to delete the rest");
-            return ExitCode.STUCK.number();
+            return ExitCode.STUCK;
         }
         terminal.printText(summarize());
         if (retained) {
@@ -187,7 +179,7 @@ final class BackupPruneCommand implements Callable<Integer> {
                     "some objects are protected by a lock or retention rule in the store; run the command again after"
                             + " the protection expires");
         }
-        return ExitCode.DONE.number();
+        return ExitCode.DONE;
     }
 
     /** Returns the full names of the backups that --delete names. */
@@ -226,7 +218,7 @@ final class BackupPruneCommand implements Callable<Integer> {
                     .filter(_ -> !yes)
                     .flatMap(backup -> backup.objects().stream())
                     .toList();
-            pruner.pruneEarlierVersions(policy, names, access.readAllowedSigners(), pending);
+            pruner.pruneEarlierVersions(policy, names, stores.readAllowedSigners(), pending);
         } else {
             pruner.keepEarlierVersions("--delete-versions was not passed");
         }

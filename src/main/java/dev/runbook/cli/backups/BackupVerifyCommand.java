@@ -1,6 +1,7 @@
 package dev.runbook.cli.backups;
 
 import dev.runbook.cli.environment.CommandEnvironment;
+import dev.runbook.cli.inventory.AbstractBackupReadingCommand;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.caller.UsageException;
@@ -9,7 +10,6 @@ import dev.runbook.etcd.backup.catalog.BackupVerifier;
 import dev.runbook.etcd.backup.store.BackupStoreException;
 import java.io.IOException;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -23,7 +23,7 @@ import picocli.CommandLine.Spec;
                 "Downloads a backup, verifies the host files and every page and hash of the snapshot, and records the"
                         + " result in the store. Exits with status 2 if the backup is damaged. The options --host-files"
                         + " and --drill select other checks.")
-final class BackupVerifyCommand implements Callable<Integer> {
+final class BackupVerifyCommand extends AbstractBackupReadingCommand {
     @Parameters(paramLabel = "BACKUP", description = BackupHandle.DESCRIPTION)
     String location = "";
 
@@ -49,7 +49,7 @@ final class BackupVerifyCommand implements Callable<Integer> {
     boolean runsDrill;
 
     @Mixin(name = "drill")
-    final StoredBackupDrill drill;
+    final StoredBackupDrill drill = new StoredBackupDrill(environment);
 
     @Spec
     CommandSpec spec = CommandSpec.create();
@@ -57,38 +57,30 @@ final class BackupVerifyCommand implements Callable<Integer> {
     @Mixin
     TemporaryDirectoryOptions scratch = new TemporaryDirectoryOptions();
 
-    @Mixin
-    final BackupAccessOptions access;
-
-    private final CommandEnvironment environment;
-
     BackupVerifyCommand(CommandEnvironment environment) {
-        this.environment = environment;
-        drill = new StoredBackupDrill(environment);
-        access = new BackupAccessOptions(environment);
+        super(environment);
     }
 
     @Override
-    public Integer call() throws IOException, UsageException {
+    protected ExitCode execute(Terminal terminal) throws IOException, UsageException {
         if (runsDrill && checksHostFiles) {
             throw new UsageException("--drill and --host-files cannot be combined; run one check after the other");
         }
         if (runsDrill) {
-            return drill.run(this).number();
+            return drill.run(this, terminal);
         }
         for (var option : Objects.requireNonNull(spec.mixins().get("drill")).options()) {
             if (spec.commandLine().getParseResult().hasMatchedOption(option)) {
                 throw new UsageException(option.longestName() + " requires --drill");
             }
         }
-        return (checksHostFiles ? new HostFileCheck(access).run(location) : verifyIntegrity()).number();
+        return checksHostFiles ? new HostFileCheck(terminal, stores).run(location) : verifyIntegrity(terminal);
     }
 
-    private ExitCode verifyIntegrity() throws IOException, UsageException {
-        var terminal = access.createTerminal();
-        try (var opened = BackupHandle.find(terminal, access, location);
+    private ExitCode verifyIntegrity(Terminal terminal) throws IOException, UsageException {
+        try (var opened = BackupHandle.find(terminal, stores, location);
                 var directory = scratch.create(environment)) {
-            var fetcher = access.createFetcher(opened.store(), terminal);
+            var fetcher = stores.createFetcher(opened.store(), terminal::printNote);
             BackupCheckResult check =
                     new BackupVerifier(fetcher, environment.clock()).verify(opened.backup(), directory.path());
             terminal.printResult(

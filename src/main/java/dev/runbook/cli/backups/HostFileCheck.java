@@ -1,6 +1,8 @@
 package dev.runbook.cli.backups;
 
+import dev.runbook.cli.inventory.BackupStoreConnector;
 import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.etcd.backup.BackupManifest;
 import dev.runbook.etcd.backup.bundle.BackupCompletenessCheck;
@@ -15,17 +17,16 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Checks whether the host files in a backup are sufficient to rebuild the control plane. */
-record HostFileCheck(BackupAccessOptions access) {
+record HostFileCheck(Terminal terminal, BackupStoreConnector stores) {
     ExitCode run(String location) throws IOException, UsageException {
-        var terminal = access.createTerminal();
         List<BackupCompletenessFinding> findings;
         String stem;
-        try (var opened = BackupHandle.find(terminal, access, location)) {
+        try (var opened = BackupHandle.find(terminal, stores, location)) {
             stem = opened.backup().name().baseName();
-            var fetcher = access.createFetcher(opened.store(), terminal);
+            var fetcher = stores.createFetcher(opened.store(), terminal::printNote);
             findings = BackupCompletenessCheck.checkHostBackups(
                     fetchHostFileBackups(opened, fetcher),
-                    access.environment.clock().instant());
+                    terminal.environment().clock().instant());
         }
         for (var finding : findings) {
             terminal.emitJson(

@@ -1,8 +1,10 @@
 package dev.runbook.cli.backups;
 
 import dev.runbook.cli.environment.CommandEnvironment;
+import dev.runbook.cli.inventory.AbstractBackupReadingCommand;
 import dev.runbook.cli.snapshot.DisplayFormatter;
 import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.formats.text.ByteSizeFormatter;
 import dev.runbook.etcd.backup.catalog.BackupCatalog;
@@ -12,9 +14,7 @@ import dev.runbook.etcd.backup.catalog.HiddenBackups;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 @Command(
@@ -22,34 +22,27 @@ import picocli.CommandLine.Parameters;
         description =
                 "Lists the backups in a store and their status, newest first. For a single backup, shows its contents"
                         + " and verification results. Does not decrypt anything.")
-final class ListCommand implements Callable<Integer> {
+final class ListCommand extends AbstractBackupReadingCommand {
     @Parameters(
             paramLabel = "STORE|BACKUP",
-            description = BackupAccessOptions.STORE_DESCRIPTION
+            description = BackupHandle.STORE_DESCRIPTION
                     + " To show a single backup, append its name, /latest or /latest-verified to the directory"
                     + " of its cluster.")
     String url = "";
 
-    @Mixin
-    final BackupAccessOptions access;
-
-    private final CommandEnvironment environment;
-
     ListCommand(CommandEnvironment environment) {
-        this.environment = environment;
-        access = new BackupAccessOptions(environment);
+        super(environment);
     }
 
     @Override
-    public Integer call() throws IOException, UsageException {
+    protected ExitCode execute(Terminal terminal) throws IOException, UsageException {
         if (BackupLocation.hasSelector(url)) {
-            new BackupDetailsPrinter(access).print(url);
-            return ExitCode.DONE.number();
+            new BackupDetailsPrinter(terminal, stores).print(url);
+            return ExitCode.DONE;
         }
-        var terminal = access.createTerminal();
-        try (var store = access.openStore(url)) {
+        try (var store = stores.openStore(url)) {
             var hidden = new HiddenBackups(
-                    store, access.readAllowedSigners(), environment.clock().instant());
+                    store, stores.readAllowedSigners(), environment.clock().instant());
             BackupCatalog catalog;
             try {
                 catalog = BackupCatalog.read(store, hidden.signers(), hidden.now());
@@ -80,9 +73,9 @@ final class ListCommand implements Callable<Integer> {
                 terminal.printLines(DisplayFormatter.alignColumns(rows));
             }
             for (var cluster : catalog.clusters()) {
-                ShippedLogReport.read(terminal, access, store, cluster).printPeriods();
+                ShippedLogReport.read(terminal, stores, store, cluster).printPeriods();
             }
         }
-        return ExitCode.DONE.number();
+        return ExitCode.DONE;
     }
 }

@@ -2,14 +2,13 @@ package dev.runbook.cli.backups;
 
 import dev.runbook.api.model.Problem;
 import dev.runbook.cli.environment.CommandEnvironment;
+import dev.runbook.cli.inventory.AbstractConnectingCommand;
 import dev.runbook.cli.inventory.BackupStoreConnector;
 import dev.runbook.cli.inventory.CliHostConnector;
 import dev.runbook.cli.inventory.ClusterSession;
 import dev.runbook.cli.options.BackupEncryptionOptions;
 import dev.runbook.cli.options.BackupKeyOptions;
-import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.InventoryOptions;
-import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.cli.options.RunbookTargetOptions;
 import dev.runbook.cli.options.ShippedFileLocator;
 import dev.runbook.cli.terminal.ExitCode;
@@ -31,7 +30,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -45,7 +43,7 @@ import picocli.CommandLine.Parameters;
             "Puts nothing on the hosts, and takes no lock. Takes a backup at the start, after a gap or a restore, and"
                     + " when a CA or an encryption key changes."
         })
-final class ShipCommand implements Callable<Integer> {
+final class ShipCommand extends AbstractConnectingCommand {
     /** The longest pause after failures. Each attempt examines the hosts and lists the store. */
     private static final Duration MAX_RETRY_PAUSE = Duration.ofSeconds(20);
 
@@ -55,27 +53,17 @@ final class ShipCommand implements Callable<Integer> {
     String url = "";
 
     @Mixin
-    final InventoryOptions inventory;
+    final InventoryOptions inventory = new InventoryOptions(environment);
 
     @Mixin
     BackupEncryptionOptions encryption = new BackupEncryptionOptions();
 
-    @Mixin
-    final ConnectionOptions connections;
-
-    @Mixin
-    OutputOptions output = new OutputOptions();
-
-    private final CommandEnvironment environment;
-
     ShipCommand(CommandEnvironment environment) {
-        this.environment = environment;
-        inventory = new InventoryOptions(environment);
-        connections = new ConnectionOptions(environment);
+        super(environment);
     }
 
     @Override
-    public Integer call() throws IOException, UsageException {
+    protected ExitCode execute(Terminal terminal) throws IOException, UsageException {
         try {
             BackupName.validateStoreUrl(url);
         } catch (IllegalArgumentException e) {
@@ -87,11 +75,10 @@ final class ShipCommand implements Callable<Integer> {
         var signer = key.isPresent()
                 ? Optional.of(SshSigner.read(key.get(), Optional.empty()))
                 : Optional.<SshSigner>empty();
-        var terminal = Terminal.of(environment, output);
         var selected = ClusterSession.selectHosts(
                 terminal, inventory.requireInventories(), connections, List.of("etcd", "kube_control_plane"));
         if (selected.isEmpty()) {
-            return ExitCode.BAD_INPUT.number();
+            return ExitCode.BAD_INPUT;
         }
         var connector = new CliHostConnector(connections.withoutReconnecting());
         if (connector.isSimulated(selected.get().hosts())) {
@@ -127,7 +114,7 @@ final class ShipCommand implements Callable<Integer> {
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return ExitCode.INTERRUPTED.number();
+            return ExitCode.INTERRUPTED;
         } finally {
             background.shutdownNow();
         }

@@ -1,5 +1,6 @@
 package dev.runbook.cli.backups;
 
+import dev.runbook.cli.inventory.BackupStoreConnector;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.formats.text.ByteSizeFormatter;
 import dev.runbook.etcd.backup.BackupName;
@@ -17,11 +18,11 @@ import java.util.Set;
 /** Prints what the commands on a store have to say about the shipped log of one cluster. */
 record ShippedLogReport(Terminal terminal, BackupStore store, String cluster, StoredLog log) {
     static ShippedLogReport read(
-            Terminal terminal, BackupAccessOptions access, BackupStore store, ClusterBackupCatalog cluster)
+            Terminal terminal, BackupStoreConnector stores, BackupStore store, ClusterBackupCatalog cluster)
             throws IOException {
-        var now = access.environment.clock().instant();
+        var now = terminal.environment().clock().instant();
         return new ShippedLogReport(
-                terminal, store, cluster.name(), StoredLog.read(store, cluster, access.readAllowedSigners(), now));
+                terminal, store, cluster.name(), StoredLog.read(store, cluster, stores.readAllowedSigners(), now));
     }
 
     void printPeriods() throws IOException {

@@ -1,10 +1,12 @@
 package dev.runbook.cli.backups;
 
 import dev.runbook.cli.environment.CommandEnvironment;
+import dev.runbook.cli.inventory.AbstractBackupReadingCommand;
 import dev.runbook.cli.options.OptionValues;
 import dev.runbook.cli.snapshot.DisplayFormatter;
 import dev.runbook.cli.terminal.AtomicFile;
 import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.formats.text.ByteSizeFormatter;
 import dev.runbook.engine.formats.text.Durations;
@@ -26,10 +28,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -38,11 +38,11 @@ import picocli.CommandLine.Parameters;
         description =
                 "Shows the age of the newest complete backup of each cluster, and the time since the last verification"
                         + " and restore drill. Does not decrypt anything.")
-final class StatusCommand implements Callable<Integer> {
+final class StatusCommand extends AbstractBackupReadingCommand {
     /** The metrics are written every few minutes, so only the newest pieces of a shipped log are read back. */
     private static final long CHECKED_LOG_BYTES = 4 << 20;
 
-    @Parameters(paramLabel = "STORE", description = BackupAccessOptions.STORE_DESCRIPTION)
+    @Parameters(paramLabel = "STORE", description = BackupHandle.STORE_DESCRIPTION)
     String url = "";
 
     @Option(
@@ -61,29 +61,22 @@ final class StatusCommand implements Callable<Integer> {
     @Nullable
     Path metrics;
 
-    @Mixin
-    final BackupAccessOptions access;
-
-    private final CommandEnvironment environment;
-
     StatusCommand(CommandEnvironment environment) {
-        this.environment = environment;
-        access = new BackupAccessOptions(environment);
+        super(environment);
     }
 
     @Override
-    public Integer call() throws IOException, UsageException {
+    protected ExitCode execute(Terminal terminal) throws IOException, UsageException {
         Optional<Duration> limit = maxAge == null
                 ? Optional.empty()
                 : Optional.of(OptionValues.parseDuration("--max-age", maxAge, "26h or 2d"));
-        var terminal = access.createTerminal();
         var now = environment.clock().instant();
         BackupCatalog catalog;
         var statuses = new ArrayList<ClusterBackupStatus>();
-        try (var store = access.openStore(url)) {
-            catalog = BackupCatalog.read(store, access.readAllowedSigners(), now);
+        try (var store = stores.openStore(url)) {
+            catalog = BackupCatalog.read(store, stores.readAllowedSigners(), now);
             for (var cluster : metrics == null ? List.<ClusterBackupCatalog>of() : catalog.clusters()) {
-                var log = StoredLog.read(store, cluster, access.readAllowedSigners(), now);
+                var log = StoredLog.read(store, cluster, stores.readAllowedSigners(), now);
                 log.checkNewestPieces(store, CHECKED_LOG_BYTES);
                 statuses.add(toClusterBackupStatus(cluster, log));
             }
@@ -110,8 +103,8 @@ final class StatusCommand implements Callable<Integer> {
         }
         if (catalog.clusters().stream()
                 .allMatch(cluster -> cluster.findNewestCompleteBackup().isEmpty())) {
-            try (var store = access.openStore(url)) {
-                new HiddenBackups(store, access.readAllowedSigners(), now)
+            try (var store = stores.openStore(url)) {
+                new HiddenBackups(store, stores.readAllowedSigners(), now)
                         .mention(Optional.empty(), terminal::printNote);
             }
         }
@@ -125,11 +118,11 @@ final class StatusCommand implements Callable<Integer> {
             AtomicFile.writePublic(metrics, BackupMetrics.render(statuses));
         }
         if (staleClusters.isEmpty()) {
-            return ExitCode.DONE.number();
+            return ExitCode.DONE;
         }
         terminal.printNote(
                 "runbook: no complete backup in the last " + maxAge + " for " + String.join(", ", staleClusters));
-        return ExitCode.CHANGES.number();
+        return ExitCode.CHANGES;
     }
 
     private static List<String> toRow(ClusterBackupCatalog cluster, Instant now) {

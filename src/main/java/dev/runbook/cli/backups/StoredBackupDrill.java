@@ -2,7 +2,6 @@ package dev.runbook.cli.backups;
 
 import dev.runbook.cli.apply.ApplyWorkflow;
 import dev.runbook.cli.environment.CommandEnvironment;
-import dev.runbook.cli.inventory.BackupStoreConnector;
 import dev.runbook.cli.options.InventoryOptions;
 import dev.runbook.cli.options.ReportOptions;
 import dev.runbook.cli.options.RunbookTargetOptions;
@@ -10,6 +9,7 @@ import dev.runbook.cli.options.ShippedFileLocator;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.ReportCollector;
 import dev.runbook.cli.terminal.StateDirectory;
+import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.controller.store.RunIdentityGenerator;
 import dev.runbook.engine.formats.io.TemporaryDirectory;
@@ -53,9 +53,9 @@ final class StoredBackupDrill {
         inventory = new InventoryOptions(environment);
     }
 
-    ExitCode run(BackupVerifyCommand command) throws IOException, UsageException {
+    ExitCode run(BackupVerifyCommand command, Terminal terminal) throws IOException, UsageException {
         var clock = environment.clock();
-        var reporting = new ReportCollector(command.access.createTerminal(), reports, clock, "drill", command.location);
+        var reporting = new ReportCollector(terminal, reports, clock, "drill", command.location);
         return reporting.runAndWriteReports(() -> runDrill(command, reporting, clock));
     }
 
@@ -63,7 +63,7 @@ final class StoredBackupDrill {
     private Optional<String> findEndOfLog(BackupVerifyCommand command, BackupHandle opened) throws IOException {
         var log = StoredLog.read(
                 opened.store(),
-                command.access.readAllowedSigners(),
+                command.stores.readAllowedSigners(),
                 environment.clock().instant());
         var name = opened.backup().name();
         if (!log.isEmpty()
@@ -85,12 +85,8 @@ final class StoredBackupDrill {
             TemporaryDirectory directory,
             Path file)
             throws IOException, UsageException {
-        var connections = command.access.connections;
         var backups = new BackupDownloadCache(
-                reporting.terminal()::printNote,
-                new BackupStoreConnector(command.access.keys, connections),
-                directory,
-                /* downloads= */ true);
+                reporting.terminal()::printNote, command.stores, directory, /* downloads= */ true);
         backups.useOnlyShippedLog();
         var inputs = new ArrayList<>(values);
         inputs.removeIf(value -> !value.startsWith("work_dir=") && !value.startsWith("allow="));
@@ -112,7 +108,7 @@ final class StoredBackupDrill {
                                         List.of())
                                 .with(backups),
                         RunIdentityGenerator.createRunIdentity(runs, environment.clock()),
-                        connections,
+                        command.connections,
                         new ApplyWorkflow.ApplySettings(true, false, false));
     }
 
@@ -120,14 +116,16 @@ final class StoredBackupDrill {
             throws IOException, UsageException {
         var terminal = reporting.terminal();
         var runbook = new ShippedFileLocator(environment).resolveRunbook("drill");
-        try (var opened = BackupHandle.find(terminal, command.access, command.location);
+        try (var opened = BackupHandle.find(terminal, command.stores, command.location);
                 var directory = command.scratch.create(environment)) {
             var backup = opened.backup();
             var startTime = clock.instant();
             var file = directory.path().resolve(backup.name().baseName() + ".db");
             var until = findEndOfLog(command, opened);
             if (until.isEmpty()) {
-                command.access.createFetcher(opened.store(), terminal).fetchToFile(backup, BackupTarget.SNAPSHOT, file);
+                command.stores
+                        .createFetcher(opened.store(), terminal::printNote)
+                        .fetchToFile(backup, BackupTarget.SNAPSHOT, file);
             } else {
                 var replayed = replay(command, reporting, backup, until.get(), directory, file);
                 if (replayed != ExitCode.DONE) {
@@ -145,7 +143,7 @@ final class StoredBackupDrill {
                                     inputs,
                                     Optional.empty(),
                                     List.of()),
-                            command.access.connections,
+                            command.connections,
                             new ApplyWorkflow.ApplySettings(true, false, false));
             if (code != ExitCode.DONE) {
                 terminal.printNote(

@@ -2,8 +2,8 @@ package dev.runbook.cli.catalog;
 
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.cli.environment.CommandEnvironment;
-import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.cli.options.ShippedFileLocator;
+import dev.runbook.cli.terminal.AbstractCommand;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.caller.UsageException;
@@ -11,31 +11,24 @@ import dev.runbook.engine.controller.reports.json.CliJsonOutput;
 import dev.runbook.engine.formats.text.OutputStyle;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
 /** The {@code runbook list} command. */
 @Command(name = "list", description = "Lists the shipped runbooks by situation, and says when to use each runbook.")
-public final class ListRunbooksCommand implements Callable<Integer> {
-    @Mixin
-    OutputOptions output = new OutputOptions();
-
-    private final CommandEnvironment environment;
+public final class ListRunbooksCommand extends AbstractCommand {
 
     public ListRunbooksCommand(CommandEnvironment environment) {
-        this.environment = environment;
+        super(environment);
     }
 
     @Override
-    public Integer call() throws UsageException {
-        var terminal = Terminal.of(environment, output);
+    protected ExitCode execute(Terminal terminal) throws UsageException {
         var entries = RunbookCatalog.read(new ShippedFileLocator(environment).runbookDirectory())
                 .entries();
         entries.forEach(entry ->
                 terminal.emitJson(new CliJsonOutput.RunbookListed(entry.name(), entry.situation(), entry.useWhen())));
         terminal.printText(renderRunbookList(entries, terminal.style()));
-        return ExitCode.DONE.number();
+        return ExitCode.DONE;
     }
 
     private static List<String> renderRunbookList(List<RunbookCatalog.Entry> entries, OutputStyle style) {

@@ -2,10 +2,10 @@ package dev.runbook.cli.catalog;
 
 import dev.runbook.api.model.Problem;
 import dev.runbook.cli.environment.CommandEnvironment;
-import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.cli.options.RunbookTargetOptions;
 import dev.runbook.cli.options.ShippedFileLocator;
 import dev.runbook.cli.options.UnresolvedPathConverter;
+import dev.runbook.cli.terminal.AbstractCommand;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.caller.UsageException;
@@ -16,34 +16,26 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** The {@code runbook show} command. */
 @Command(
         name = "show",
         description = "Shows what a runbook does, its inputs, and examples. Does not connect to any host.")
-public final class ShowRunbookCommand implements Callable<Integer> {
+public final class ShowRunbookCommand extends AbstractCommand {
     @Parameters(
             paramLabel = "RUNBOOK",
             converter = UnresolvedPathConverter.class,
             description = "A runbook file (YAML), or the name of a shipped runbook, such as restore.")
     Path argument = Path.of("");
 
-    @Mixin
-    OutputOptions output = new OutputOptions();
-
-    private final CommandEnvironment environment;
-
     public ShowRunbookCommand(CommandEnvironment environment) {
-        this.environment = environment;
+        super(environment);
     }
 
     @Override
-    public Integer call() throws UsageException {
-        var terminal = Terminal.of(environment, output);
+    protected ExitCode execute(Terminal terminal) throws UsageException {
         var shipped = new ShippedFileLocator(environment).findRunbook(argument);
         var file = shipped.orElse(argument);
         if (!Files.exists(environment.resolve(file))) {
@@ -54,7 +46,7 @@ public final class ShowRunbookCommand implements Callable<Integer> {
                 RunbookOutline.read(file, RunbookTargetOptions.toInvocationEnvironment(environment), problems::add);
         terminal.printProblems(problems);
         if (outline.isEmpty() || problems.stream().anyMatch(Problem::isError)) {
-            return ExitCode.BAD_INPUT.number();
+            return ExitCode.BAD_INPUT;
         }
         var useWhen = shipped.isEmpty()
                 ? Optional.<String>empty()
@@ -64,7 +56,7 @@ public final class ShowRunbookCommand implements Callable<Integer> {
         var page = new RunbookHelpPage(argument.toString(), file, outline.get(), readHeaderComment(file), useWhen);
         terminal.emitJson(page.toJson());
         terminal.printText(page.render(terminal.style()));
-        return ExitCode.DONE.number();
+        return ExitCode.DONE;
     }
 
     private String suggestName() {

@@ -1,9 +1,9 @@
 package dev.runbook.cli.demo;
 
 import dev.runbook.cli.environment.CommandEnvironment;
-import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.cli.options.RunbookTargetOptions;
 import dev.runbook.cli.options.ShippedFileLocator;
+import dev.runbook.cli.terminal.AbstractCommand;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.caller.UsageException;
@@ -13,9 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.ServiceLoader;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The {@code runbook demo} command. */
@@ -24,7 +22,7 @@ import picocli.CommandLine.Option;
         description =
                 "Backs up three etcd members, makes a change, restores the backup, and shows the result. In a source"
                         + " checkout the members run in containers. In the installed package they are simulated.")
-public final class DemoCommand implements Callable<Integer> {
+public final class DemoCommand extends AbstractCommand {
     /** The key that the demo writes before the backup. */
     public static final String BEFORE = "/registry/configmaps/default/written-before-the-snapshot";
 
@@ -49,21 +47,12 @@ public final class DemoCommand implements Callable<Integer> {
                     "Use simulated hosts. Takes a few seconds. This is the default if no container engine is running.")
     boolean simulate;
 
-    @Mixin
-    OutputOptions output = new OutputOptions();
-
-    private final CommandEnvironment environment;
-
     public DemoCommand(CommandEnvironment environment) {
-        this.environment = environment;
+        super(environment);
     }
 
     @Override
-    public Integer call() throws Exception {
-        return runDemo(Terminal.of(environment, output)).number();
-    }
-
-    private ExitCode runDemo(Terminal terminal) throws UsageException, IOException, InterruptedException {
+    protected ExitCode execute(Terminal terminal) throws UsageException, IOException, InterruptedException {
         var simulated = new SimulatedDemo(terminal, new ShippedFileLocator(environment).installationDirectory());
         if (simulate) {
             if (kubernetes) {

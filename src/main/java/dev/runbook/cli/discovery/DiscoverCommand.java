@@ -2,9 +2,7 @@ package dev.runbook.cli.discovery;
 
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.cli.environment.CommandEnvironment;
-import dev.runbook.cli.options.BackupKeyOptions;
-import dev.runbook.cli.options.ConnectionOptions;
-import dev.runbook.cli.options.OutputOptions;
+import dev.runbook.cli.inventory.AbstractBackupReadingCommand;
 import dev.runbook.cli.snapshot.SnapshotArgument;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
@@ -25,10 +23,8 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -37,7 +33,7 @@ import picocli.CommandLine.Parameters;
         description =
                 "Generates an inventory of all hosts in a cluster, starting from one host. Makes no changes to the"
                         + " hosts.")
-final class DiscoverCommand implements Callable<Integer> {
+final class DiscoverCommand extends AbstractBackupReadingCommand {
     @Parameters(
             paramLabel = "[USER@]HOST[:PORT]",
             arity = "0..1",
@@ -52,9 +48,6 @@ final class DiscoverCommand implements Callable<Integer> {
                     + " member/snap/db, or a backup in a store, such as s3://BUCKET/prod/latest.")
     @Nullable
     String snapshot;
-
-    @Mixin
-    BackupKeyOptions keys = new BackupKeyOptions();
 
     @Option(
             names = "--to",
@@ -71,22 +64,12 @@ final class DiscoverCommand implements Callable<Integer> {
                             + " Can be repeated. All variables except passwords are written to the inventory.")
     List<String> variables = new ArrayList<>();
 
-    @Mixin
-    final ConnectionOptions connections;
-
-    @Mixin
-    OutputOptions output = new OutputOptions();
-
-    private final CommandEnvironment environment;
-
     DiscoverCommand(CommandEnvironment environment) {
-        this.environment = environment;
-        connections = new ConnectionOptions(environment);
+        super(environment);
     }
 
     @Override
-    public Integer call() throws UsageException, InvalidSnapshotException, IOException {
-        var terminal = Terminal.of(environment, output);
+    protected ExitCode execute(Terminal terminal) throws UsageException, InvalidSnapshotException, IOException {
         if ((first == null) == (snapshot == null)) {
             throw new UsageException("specify exactly one source: either USER@HOST or --from SNAPSHOT");
         }
@@ -106,7 +89,7 @@ final class DiscoverCommand implements Callable<Integer> {
         return switch (host.isPresent()
                 ? discoverer.discover(host.get().address())
                 : discoverer.discover(readMemberListFromSnapshot(terminal))) {
-            case DiscoveryResult.DiscoveryFailure failure -> toExitCode(failure).number();
+            case DiscoveryResult.DiscoveryFailure failure -> toExitCode(failure);
             case DiscoveryResult.DiscoverySuccess(var hosts) -> {
                 if (host.isPresent()) {
                     var seed = host.get().address();
@@ -119,7 +102,7 @@ final class DiscoverCommand implements Callable<Integer> {
                     var conflicts = cluster.findConflicts();
                     if (!conflicts.isEmpty()) {
                         terminal.printProblems(cluster.explainRefusal(conflicts));
-                        yield ExitCode.PREFLIGHT.number();
+                        yield ExitCode.PREFLIGHT;
                     }
                     login.suggestJumpHost(terminal, seed, hosts);
                 }
@@ -127,7 +110,7 @@ final class DiscoverCommand implements Callable<Integer> {
                         terminal,
                         login.renderInventory(hosts.membership(), hosts.listHosts()),
                         hosts.listHosts().stream().map(DiscoveredHost::name).toList());
-                yield ExitCode.DONE.number();
+                yield ExitCode.DONE;
             }
         };
     }

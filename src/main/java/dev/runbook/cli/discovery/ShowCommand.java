@@ -4,8 +4,8 @@ import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SourcePosition;
 import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.options.InventoryOptions;
-import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.cli.options.RunbookTargetOptions;
+import dev.runbook.cli.terminal.AbstractCommand;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.formats.ssh.HostConnectionConfig;
@@ -22,7 +22,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -32,9 +31,9 @@ import picocli.CommandLine.Option;
         description =
                 "Shows the hosts in an inventory (-i) with their connection details and groups. Does not connect to"
                         + " any host.")
-final class ShowCommand implements Callable<Integer> {
+final class ShowCommand extends AbstractCommand {
     @Mixin
-    final InventoryOptions inventory;
+    final InventoryOptions inventory = new InventoryOptions(environment);
 
     @Option(names = "--graph", description = "Show the groups as a tree, like `ansible-inventory --graph`.")
     boolean graph;
@@ -46,24 +45,17 @@ final class ShowCommand implements Callable<Integer> {
                             + " environment, or an SSH configuration file.")
     boolean verbose;
 
-    @Mixin
-    OutputOptions output = new OutputOptions();
-
-    private final CommandEnvironment environment;
-
     ShowCommand(CommandEnvironment environment) {
-        this.environment = environment;
-        inventory = new InventoryOptions(environment);
+        super(environment);
     }
 
     @Override
-    public Integer call() {
-        var terminal = Terminal.of(environment, output);
+    protected ExitCode execute(Terminal terminal) {
         var loaded = RunbookLoader.loadInventory(
                 RunbookTargetOptions.buildInventoryRequest(environment, inventory.requireInventories()));
         terminal.printProblems(loaded.problems());
         terminal.printLines(graph ? renderTree(loaded.inventory()) : renderHosts(loaded.inventory()));
-        return (loaded.problems().stream().anyMatch(Problem::isError) ? ExitCode.BAD_INPUT : ExitCode.DONE).number();
+        return loaded.problems().stream().anyMatch(Problem::isError) ? ExitCode.BAD_INPUT : ExitCode.DONE;
     }
 
     private List<String> renderHosts(Inventory inventory) {

@@ -4,12 +4,9 @@ import static dev.runbook.etcd.cluster.health.HealthHistory.SAMPLE_INTERVAL;
 
 import dev.runbook.cli.discovery.DiscoveredInventories;
 import dev.runbook.cli.environment.CommandEnvironment;
-import dev.runbook.cli.inventory.BackupStoreConnector;
-import dev.runbook.cli.options.BackupKeyOptions;
-import dev.runbook.cli.options.ConnectionOptions;
+import dev.runbook.cli.inventory.AbstractBackupReadingCommand;
 import dev.runbook.cli.options.InventoryOptions;
 import dev.runbook.cli.options.OptionValues;
-import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.cli.terminal.AtomicFile;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.ReportFile;
@@ -39,7 +36,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -51,7 +47,7 @@ import picocli.CommandLine.Option;
         description =
                 "Finds out what is wrong with a cluster, and prints the command that fixes it. Exits with status 6 if"
                         + " it finds a problem. Makes no changes.")
-public final class DoctorCommand implements Callable<Integer>, DiscoveredInventories.EarlyStart {
+public final class DoctorCommand extends AbstractBackupReadingCommand implements DiscoveredInventories.EarlyStart {
     private static final Duration MAX_DURATION = Duration.ofMinutes(10);
 
     @Option(
@@ -98,37 +94,21 @@ public final class DoctorCommand implements Callable<Integer>, DiscoveredInvento
     Path metrics;
 
     @Mixin
-    final InventoryOptions inventory;
+    final InventoryOptions inventory = new InventoryOptions(environment);
 
-    @Mixin
-    BackupKeyOptions keys = new BackupKeyOptions();
-
-    @Mixin
-    final ConnectionOptions connections;
-
-    @Mixin
-    OutputOptions output = new OutputOptions();
-
-    private final CommandEnvironment environment;
     private final EarlySamples earlySamples;
-    private @Nullable Setup setup;
-
-    /** The terminal and the rounds for the checked options. */
-    private record Setup(Terminal terminal, DoctorRounds rounds) {}
+    private @Nullable DoctorRounds rounds;
 
     public DoctorCommand(CommandEnvironment environment) {
-        this.environment = environment;
+        super(environment);
         earlySamples = new EarlySamples(environment.clock());
-        inventory = new InventoryOptions(environment);
-        connections = new ConnectionOptions(environment);
     }
 
     /** Checks the options and finds the backups on first use. */
-    private Setup prepare() throws UsageException, IOException {
-        if (setup != null) {
-            return setup;
+    private DoctorRounds prepare() throws UsageException, IOException {
+        if (rounds != null) {
+            return rounds;
         }
-
         long intervals = Durations.parse(duration)
                 .filter(time ->
                         time.isZero() || (time.compareTo(SAMPLE_INTERVAL) >= 0 && time.compareTo(MAX_DURATION) <= 0))
@@ -139,10 +119,9 @@ public final class DoctorCommand implements Callable<Integer>, DiscoveredInvento
         for (var file : Stream.of(html, metrics).filter(Objects::nonNull).toList()) {
             ReportFile.requireWritable(file);
         }
-        var terminal = Terminal.of(environment, output);
-        var settings = new DoctorRounds.Settings(intervals, expiryWarning, findLatestBackups(terminal), watch);
-        setup = new Setup(terminal, new DoctorRounds(settings, earlySamples));
-        return setup;
+        var settings = new DoctorRounds.Settings(intervals, expiryWarning, findLatestBackups(terminal()), watch);
+        rounds = new DoctorRounds(settings, earlySamples);
+        return rounds;
     }
 
     @Override
@@ -155,29 +134,29 @@ public final class DoctorCommand implements Callable<Integer>, DiscoveredInvento
     @Override
     public void startEarly(Path preliminary, Set<String> pending)
             throws UsageException, IOException, InterruptedException {
-        var checked = prepare();
-        var opened = openSession(checked.terminal(), List.of(preliminary));
+        var prepared = prepare();
+        var opened = openSession(terminal(), List.of(preliminary));
         if (opened.isPresent()) {
             try (var session = opened.get()) {
-                checked.rounds().examineEarly(session, pending);
+                prepared.examineEarly(session, pending);
             }
         }
     }
 
     @Override
-    public Integer call() throws UsageException, IOException, InterruptedException {
-        var checked = prepare();
-        var opened = openSession(checked.terminal(), inventory.requireInventories());
+    protected ExitCode execute(Terminal terminal) throws UsageException, IOException, InterruptedException {
+        var prepared = prepare();
+        var opened = openSession(terminal, inventory.requireInventories());
         if (opened.isEmpty()) {
-            return ExitCode.BAD_INPUT.number();
+            return ExitCode.BAD_INPUT;
         }
 
         try (var session = opened.get()) {
-            var last = checked.rounds().run(session, round -> printDiagnosis(checked.terminal(), round));
+            var last = prepared.run(session, round -> printDiagnosis(terminal, round));
             if (last.observations().latest().hosts().isEmpty()) {
-                return ExitCode.PREFLIGHT.number();
+                return ExitCode.PREFLIGHT;
             }
-            return (last.diagnosis().causes().isEmpty() ? ExitCode.DONE : ExitCode.CHANGES).number();
+            return last.diagnosis().causes().isEmpty() ? ExitCode.DONE : ExitCode.CHANGES;
         }
     }
 
@@ -191,11 +170,7 @@ public final class DoctorCommand implements Callable<Integer>, DiscoveredInvento
             return List.of();
         }
         try {
-            return LatestBackup.find(
-                    parseLocation(backups),
-                    new BackupStoreConnector(keys, connections),
-                    keys.toArguments(),
-                    terminal::printNote);
+            return LatestBackup.find(parseLocation(backups), stores, keys.toArguments(), terminal::printNote);
         } catch (UnknownLatestException e) {
             // The operator needs the diagnosis to choose a side.
             terminal.printNote("warning: no backup is compared with the cluster, because " + e.getMessage());
@@ -204,10 +179,9 @@ public final class DoctorCommand implements Callable<Integer>, DiscoveredInvento
     }
 
     private List<Lineage> readOtherRecords(Terminal terminal) {
-        var access = new BackupStoreConnector(keys, connections);
         return backups == null
-                ? access.readJournalLineages()
-                : access.readSides(parseLocation(backups).store(), terminal::printNote)
+                ? stores.readJournalLineages()
+                : stores.readSides(parseLocation(backups).store(), terminal::printNote)
                         .listLineages();
     }
 

@@ -1,12 +1,9 @@
 package dev.runbook.cli.history;
 
 import dev.runbook.cli.environment.CommandEnvironment;
-import dev.runbook.cli.inventory.BackupStoreConnector;
+import dev.runbook.cli.inventory.AbstractBackupReadingCommand;
 import dev.runbook.cli.inventory.ClusterSession;
-import dev.runbook.cli.options.BackupKeyOptions;
-import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.InventoryOptions;
-import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.cli.snapshot.DecryptionOptions;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.StateDirectory;
@@ -26,7 +23,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -41,7 +37,7 @@ import picocli.CommandLine.Parameters;
                 "Shows the recent changes in a cluster, newest first, and prints the commands that undo one of them."
                         + " With -i, reads the write-ahead logs of the etcd members. With only --from, compares each backup"
                         + " with the one before it. Makes no changes to the cluster. Keeps the old values of the listed changes on this machine.")
-public final class HistoryCommand implements Callable<Integer> {
+public final class HistoryCommand extends AbstractBackupReadingCommand {
     @Parameters(
             arity = "0..1",
             paramLabel = "OBJECT",
@@ -85,48 +81,34 @@ public final class HistoryCommand implements Callable<Integer> {
     boolean all;
 
     @Mixin
-    final InventoryOptions inventory;
+    final InventoryOptions inventory = new InventoryOptions(environment);
 
     @Mixin
     DecryptionOptions decryption = new DecryptionOptions();
 
-    @Mixin
-    BackupKeyOptions keys = new BackupKeyOptions();
-
-    @Mixin
-    final ConnectionOptions connections;
-
-    @Mixin
-    OutputOptions output = new OutputOptions();
-
-    private final CommandEnvironment environment;
-
     public HistoryCommand(CommandEnvironment environment) {
-        this.environment = environment;
-        inventory = new InventoryOptions(environment);
-        connections = new ConnectionOptions(environment);
+        super(environment);
     }
 
     @Override
-    public Integer call() throws UsageException, IOException, InvalidSnapshotException, UnreachablePointException {
+    protected ExitCode execute(Terminal terminal)
+            throws UsageException, IOException, InvalidSnapshotException, UnreachablePointException {
         if (last < 1) {
             throw new UsageException("--last " + last + " is invalid; the value must be at least 1");
         }
         var start = parseStart();
-        var terminal = Terminal.of(environment, output);
         if (from != null && inventory.inventories().isEmpty()) {
             searchBackups(terminal, from);
-            return ExitCode.DONE.number();
+            return ExitCode.DONE;
         }
         var opened = ClusterSession.openControlPlane(terminal, inventory.requireInventories(), connections);
         if (opened.isEmpty()) {
-            return ExitCode.BAD_INPUT.number();
+            return ExitCode.BAD_INPUT;
         }
         try (var session = opened.get();
                 var directory = TemporaryDirectory.create(environment::printWarningAtExit)) {
             var sources = new HistorySession(
                     terminal, session, HistorySession.Directories.ofUser(environment), directory, from != null);
-            var stores = new BackupStoreConnector(keys, connections);
             if (from != null) {
                 sources.continueBackup(from, stores, window -> ClusterHistory.startsBefore(window, start));
             }
@@ -139,7 +121,7 @@ public final class HistoryCommand implements Callable<Integer> {
                         findRows(sources.history(), backups, findRevision(sources, start), encryption));
             }
         }
-        return ExitCode.DONE.number();
+        return ExitCode.DONE;
     }
 
     private RecoveryTarget parseStart() throws UsageException {
@@ -165,7 +147,7 @@ public final class HistoryCommand implements Callable<Integer> {
         }
         try (var backups = SnapshotHistory.open(
                 List.of(environment.resolveLocation(location)),
-                new BackupStoreConnector(keys, connections),
+                stores,
                 new StateDirectory(environment).resolveIndexCache(),
                 Optional.empty(),
                 terminal::printNote)) {

@@ -1,13 +1,11 @@
 package dev.runbook.cli.history;
 
 import dev.runbook.cli.environment.CommandEnvironment;
-import dev.runbook.cli.inventory.BackupStoreConnector;
+import dev.runbook.cli.inventory.AbstractBackupReadingCommand;
 import dev.runbook.cli.inventory.ClusterSession;
-import dev.runbook.cli.options.BackupKeyOptions;
-import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.InventoryOptions;
-import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.cli.snapshot.DecryptionOptions;
+import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.StateDirectory;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.caller.UsageException;
@@ -27,7 +25,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -45,7 +42,7 @@ import picocli.CommandLine.Parameters;
             "Lists the objects to restore, including related objects, and asks for confirmation. Existing objects keep"
                     + " their content unless you pass --overwrite."
         })
-public final class UndeleteCommand implements Callable<Integer> {
+public final class UndeleteCommand extends AbstractBackupReadingCommand {
     @Parameters(
             arity = "1..*",
             paramLabel = "OBJECT",
@@ -105,7 +102,7 @@ public final class UndeleteCommand implements Callable<Integer> {
     boolean overwrite;
 
     @Mixin
-    final InventoryOptions inventory;
+    final InventoryOptions inventory = new InventoryOptions(environment);
 
     @Option(names = "--skip-unreadable", description = "Skip objects that cannot be decoded, and restore the rest.")
     boolean skipUnreadable;
@@ -127,28 +124,14 @@ public final class UndeleteCommand implements Callable<Integer> {
     @Mixin
     DecryptionOptions decryption = new DecryptionOptions();
 
-    @Mixin
-    BackupKeyOptions keys = new BackupKeyOptions();
-
-    @Mixin
-    final ConnectionOptions connections;
-
-    @Mixin
-    OutputOptions output = new OutputOptions();
-
-    private final CommandEnvironment environment;
-
     public UndeleteCommand(CommandEnvironment environment) {
-        this.environment = environment;
-        inventory = new InventoryOptions(environment);
-        connections = new ConnectionOptions(environment);
+        super(environment);
     }
 
     @Override
-    public Integer call()
+    protected ExitCode execute(Terminal terminal)
             throws IOException, InvalidSnapshotException, UsageException, InterruptedException,
                     UnreachablePointException {
-        var terminal = Terminal.of(environment, output);
         var selection = parseSelection();
         if (locations.isEmpty() && inventory.inventories().isEmpty()) {
             throw new UsageException(
@@ -158,13 +141,13 @@ public final class UndeleteCommand implements Callable<Integer> {
         if (inventory.inventories().isEmpty()) {
             try (var backups = SnapshotHistory.open(
                             locations.stream().map(environment::resolveLocation).toList(),
-                            new BackupStoreConnector(keys, connections),
+                            stores,
                             new StateDirectory(environment).resolveIndexCache(),
                             decryption.loadConfiguration(),
                             terminal::printNote);
                     var client = api.connect(terminal, Optional.empty())) {
                 var plan = new UndeletePlanner(backups, client, selection, buildOptions()).planFromNewestUsableBackup();
-                return api.confirmAndExecute(terminal, plan, client).number();
+                return api.confirmAndExecute(terminal, plan, client);
             }
         }
         try (var session = ClusterSession.openControlPlane(terminal, inventory.inventories(), connections)
@@ -176,7 +159,7 @@ public final class UndeleteCommand implements Callable<Integer> {
         }
     }
 
-    private int undeleteFromHistory(
+    private ExitCode undeleteFromHistory(
             Terminal terminal, ObjectSelection selection, ClusterSession session, HistorySession sources)
             throws IOException, InvalidSnapshotException, UsageException, InterruptedException {
         var history = sources.history();
@@ -186,10 +169,7 @@ public final class UndeleteCommand implements Callable<Integer> {
         if (locations.isEmpty()) {
             history.reachBackToDeletion(isSelected);
         }
-        try (var backups = sources.openBackups(
-                locations,
-                new BackupStoreConnector(keys, connections),
-                decryption.loadConfiguration(terminal, session))) {
+        try (var backups = sources.openBackups(locations, stores, decryption.loadConfiguration(terminal, session))) {
             Predicate<LoggedChange> isNeeded =
                     change -> isSelected.test(change.keyAsText()) && change.isPartOfDeletion();
             history.findOldValues(isNeeded, backups);
@@ -199,7 +179,7 @@ public final class UndeleteCommand implements Callable<Integer> {
             try (var client = api.connect(terminal, Optional.of(session))) {
                 var plan = new UndeletePlanner(backups, client, selection, buildOptions())
                         .planFromHistory(history.changes(), environment.clock().instant());
-                return api.confirmAndExecute(terminal, plan, client).number();
+                return api.confirmAndExecute(terminal, plan, client);
             }
         }
     }

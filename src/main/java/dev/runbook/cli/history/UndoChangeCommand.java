@@ -1,12 +1,9 @@
 package dev.runbook.cli.history;
 
 import dev.runbook.cli.environment.CommandEnvironment;
-import dev.runbook.cli.inventory.BackupStoreConnector;
+import dev.runbook.cli.inventory.AbstractBackupReadingCommand;
 import dev.runbook.cli.inventory.ClusterSession;
-import dev.runbook.cli.options.BackupKeyOptions;
-import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.InventoryOptions;
-import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.cli.snapshot.DecryptionOptions;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
@@ -29,7 +26,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +41,7 @@ import picocli.CommandLine.Parameters;
             "Reverses the changes in a row of `runbook history`, without downtime and without a backup.",
             "Recreates deleted objects and sets changed fields back. Later changes stay. Shows a plan and asks for confirmation."
         })
-public final class UndoChangeCommand implements Callable<Integer> {
+public final class UndoChangeCommand extends AbstractBackupReadingCommand {
 
     @Parameters(
             paramLabel = "FIRST-LAST",
@@ -90,7 +86,7 @@ public final class UndoChangeCommand implements Callable<Integer> {
     boolean all;
 
     @Mixin
-    final InventoryOptions inventory;
+    final InventoryOptions inventory = new InventoryOptions(environment);
 
     @Mixin
     ApiWriteOptions api = new ApiWriteOptions();
@@ -98,16 +94,6 @@ public final class UndoChangeCommand implements Callable<Integer> {
     @Mixin
     DecryptionOptions decryption = new DecryptionOptions();
 
-    @Mixin
-    BackupKeyOptions keys = new BackupKeyOptions();
-
-    @Mixin
-    final ConnectionOptions connections;
-
-    @Mixin
-    OutputOptions output = new OutputOptions();
-
-    private final CommandEnvironment environment;
     private final HistorySession.Directories directories;
 
     public UndoChangeCommand(CommandEnvironment environment) {
@@ -116,20 +102,17 @@ public final class UndoChangeCommand implements Callable<Integer> {
 
     /** Creates a command that stores nothing in the directories of the user. */
     public UndoChangeCommand(CommandEnvironment environment, HistorySession.Directories directories) {
+        super(environment);
         this.directories = directories;
-        this.environment = environment;
-        inventory = new InventoryOptions(environment);
-        connections = new ConnectionOptions(environment);
     }
 
     @Override
-    public Integer call()
+    protected ExitCode execute(Terminal terminal)
             throws IOException, InvalidSnapshotException, UsageException, InterruptedException,
                     UnreachablePointException {
         var ranges = parseRanges();
         long first = RevisionRange.span(ranges).first();
         long last = RevisionRange.span(ranges).last();
-        var terminal = Terminal.of(environment, output);
         try (var session = ClusterSession.openControlPlane(terminal, inventory.requireInventories(), connections)
                         .orElseThrow(() -> new UsageException("the inventory is invalid"));
                 var directory = TemporaryDirectory.create(environment::printWarningAtExit)) {
@@ -137,7 +120,7 @@ public final class UndoChangeCommand implements Callable<Integer> {
             var encryption = decryption.loadConfiguration(terminal, session);
             var history = readRange(terminal, sources, first, last, encryption);
             try (var client = api.connect(terminal, Optional.of(session))) {
-                return undo(terminal, history, encryption, client, ranges).number();
+                return undo(terminal, history, encryption, client, ranges);
             }
         }
     }
@@ -151,7 +134,6 @@ public final class UndoChangeCommand implements Callable<Integer> {
             Optional<EncryptionConfiguration> encryption)
             throws IOException, InvalidSnapshotException, UsageException, UnreachablePointException {
         var history = sources.history();
-        var stores = new BackupStoreConnector(keys, connections);
         Predicate<ChangeHistory> coversRange =
                 changes -> changes.firstRevision() < first && last <= changes.lastRevision();
         if (from != null) {

@@ -2,9 +2,7 @@ package dev.runbook.cli.inventory;
 
 import dev.runbook.api.model.Problem;
 import dev.runbook.cli.environment.CommandEnvironment;
-import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.InventoryOptions;
-import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.cli.options.RunbookTargetOptions;
 import dev.runbook.cli.terminal.AtomicFile;
 import dev.runbook.cli.terminal.ExitCode;
@@ -21,7 +19,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -36,7 +33,7 @@ import picocli.CommandLine.Parameters;
             "Use `runbook plan --simulate --facts FILE` to create a plan from the recorded facts without connecting to"
                     + " any host."
         })
-public final class FactsCommand implements Callable<Integer> {
+public final class FactsCommand extends AbstractConnectingCommand {
     @Parameters(
             paramLabel = "HOSTPATTERN",
             arity = "0..1",
@@ -45,7 +42,7 @@ public final class FactsCommand implements Callable<Integer> {
     String pattern;
 
     @Mixin
-    final InventoryOptions inventory;
+    final InventoryOptions inventory = new InventoryOptions(environment);
 
     @Option(
             names = {"-o", "--output"},
@@ -54,23 +51,12 @@ public final class FactsCommand implements Callable<Integer> {
     @Nullable
     Path file;
 
-    @Mixin
-    final ConnectionOptions connections;
-
-    @Mixin
-    OutputOptions output = new OutputOptions();
-
-    private final CommandEnvironment environment;
-
     public FactsCommand(CommandEnvironment environment) {
-        this.environment = environment;
-        inventory = new InventoryOptions(environment);
-        connections = new ConnectionOptions(environment);
+        super(environment);
     }
 
     @Override
-    public Integer call() throws Exception {
-        var terminal = Terminal.of(environment, output);
+    protected ExitCode execute(Terminal terminal) throws Exception {
         var request = new CliHostConnector(connections)
                 .attachCredentials(
                         RunbookTargetOptions.buildInventoryRequest(environment, inventory.requireInventories()));
@@ -78,9 +64,9 @@ public final class FactsCommand implements Callable<Integer> {
         terminal.printProblems(selected.problems());
         if (selected.problems().stream().anyMatch(Problem::isError)
                 || selected.hosts().isEmpty()) {
-            return ExitCode.BAD_INPUT.number();
+            return ExitCode.BAD_INPUT;
         }
-        return recordFacts(terminal, selected).number();
+        return recordFacts(terminal, selected);
     }
 
     private ExitCode recordFacts(Terminal terminal, HostSelectionResult selected) throws UsageException, IOException {

@@ -10,9 +10,6 @@ public final class RunbookOptions {
     public final RunbookTargetOptions target;
 
     @Mixin
-    public OutputOptions output = new OutputOptions();
-
-    @Mixin
     public ReportOptions reports = new ReportOptions();
 
     public RunbookOptions(CommandEnvironment environment) {

@@ -9,8 +9,10 @@ import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.FactsFileOptions;
 import dev.runbook.cli.options.RunbookOptions;
 import dev.runbook.cli.options.ShippedFileLocator;
+import dev.runbook.cli.terminal.AbstractCommand;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.ReportCollector;
+import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.Engine;
 import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.controller.planning.PlanResult;
@@ -26,7 +28,6 @@ import dev.runbook.etcd.cluster.simulation.RecordedClusterFactory;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -41,31 +42,26 @@ import picocli.CommandLine.Mixin;
             "Without -i, three simulated hosts with stacked etcd are used. Exits with status 1 if any failure scenario"
                     + " ends in an unsafe state or causes unplanned downtime."
         })
-public final class SimulateFailuresCommand implements Callable<Integer> {
+public final class SimulateFailuresCommand extends AbstractCommand {
     @Mixin
-    final RunbookOptions options;
+    final RunbookOptions options = new RunbookOptions(environment);
 
     @Mixin
     FactsFileOptions factsOptions = new FactsFileOptions();
 
-    private final CommandEnvironment environment;
-
     public SimulateFailuresCommand(CommandEnvironment environment) {
-        this.environment = environment;
-        options = new RunbookOptions(environment);
+        super(environment);
     }
 
     @Override
-    public Integer call() throws Exception {
+    protected ExitCode execute(Terminal terminal) throws Exception {
         var clock = environment.clock();
-        var reporting = ReportCollector.of(environment, options, "prove");
-        return reporting
-                .runAndWriteReports(() -> {
-                    try (var directory = TemporaryDirectory.create(environment::printWarningAtExit)) {
-                        return simulateFailures(reporting, clock, directory);
-                    }
-                })
-                .number();
+        var reporting = ReportCollector.of(terminal, options, "prove");
+        return reporting.runAndWriteReports(() -> {
+            try (var directory = TemporaryDirectory.create(environment::printWarningAtExit)) {
+                return simulateFailures(reporting, clock, directory);
+            }
+        });
     }
 
     private ExitCode simulateFailures(ReportCollector reporting, Clock clock, TemporaryDirectory scratch)

@@ -3,10 +3,8 @@ package dev.runbook.cli.runs;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.cli.environment.CommandEnvironment;
-import dev.runbook.cli.inventory.InventoryConnectionFactory;
-import dev.runbook.cli.options.ConnectionOptions;
+import dev.runbook.cli.inventory.AbstractConnectingCommand;
 import dev.runbook.cli.options.InventoryOverrideOptions;
-import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.StateDirectory;
 import dev.runbook.cli.terminal.Terminal;
@@ -21,16 +19,13 @@ import dev.runbook.engine.controller.store.RunStore;
 import dev.runbook.engine.runtime.journal.UnsupportedJournalException;
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Lists the runs recorded on the local machine or on a remote host. */
-abstract sealed class AbstractRunListCommand implements Callable<Integer>
+abstract sealed class AbstractRunListCommand extends AbstractConnectingCommand
         permits RunsCommand, RunsCommand.ListRunsCommand {
-    @Mixin
-    OutputOptions output = new OutputOptions();
 
     @Option(
             names = "--from-node",
@@ -43,24 +38,14 @@ abstract sealed class AbstractRunListCommand implements Callable<Integer>
     @Mixin
     InventoryOverrideOptions inventory = new InventoryOverrideOptions();
 
-    @Mixin
-    final ConnectionOptions connections;
-
-    private final CommandEnvironment environment;
-
     AbstractRunListCommand(CommandEnvironment environment) {
-        this.environment = environment;
-        connections = new ConnectionOptions(environment);
+        super(environment);
     }
 
     @Override
-    public Integer call() throws Exception {
-        var terminal = Terminal.of(environment, output);
+    protected ExitCode execute(Terminal terminal) throws Exception {
         if (fromNode != null) {
-            return new RemoteRunLister(
-                            terminal, new InventoryConnectionFactory(terminal, inventory.inventories(), connections))
-                    .list(fromNode)
-                    .number();
+            return new RemoteRunLister(terminal, createHostConnector(inventory.inventories())).list(fromNode);
         }
         if (!inventory.inventories().isEmpty()) {
             throw new UsageException(
@@ -75,7 +60,7 @@ abstract sealed class AbstractRunListCommand implements Callable<Integer>
                 .describeRetainedFiles()
                 .forEach(terminal::printNote);
         new KeptValueCleanup(terminal).printDirectories();
-        return ExitCode.DONE.number();
+        return ExitCode.DONE;
     }
 
     /** Lists a run of another version of runbook. Such runs are normal after an upgrade, so they are not errors. */

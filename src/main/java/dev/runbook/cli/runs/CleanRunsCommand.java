@@ -2,10 +2,10 @@ package dev.runbook.cli.runs;
 
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.cli.environment.CommandEnvironment;
-import dev.runbook.cli.inventory.InventoryConnectionFactory;
+import dev.runbook.cli.inventory.AbstractConnectingCommand;
+import dev.runbook.cli.options.ConfirmOptions;
 import dev.runbook.cli.options.InventoryOverrideOptions;
 import dev.runbook.cli.options.OptionValues;
-import dev.runbook.cli.options.RunManagementOptions;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.StateDirectory;
 import dev.runbook.cli.terminal.Terminal;
@@ -17,7 +17,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -36,7 +35,7 @@ import picocli.CommandLine.Parameters;
                     + " The run can then no longer be reverted.",
             "The same holds for the old values that `runbook history` has kept. Their ID starts with history-."
         })
-final class CleanRunsCommand implements Callable<Integer> {
+final class CleanRunsCommand extends AbstractConnectingCommand {
     @Parameters(
             paramLabel = "RUN",
             arity = "0..*",
@@ -62,18 +61,14 @@ final class CleanRunsCommand implements Callable<Integer> {
     InventoryOverrideOptions inventory = new InventoryOverrideOptions();
 
     @Mixin
-    final RunManagementOptions options;
-
-    private final CommandEnvironment environment;
+    ConfirmOptions confirmation = new ConfirmOptions();
 
     CleanRunsCommand(CommandEnvironment environment) {
-        this.environment = environment;
-        options = new RunManagementOptions(environment);
+        super(environment);
     }
 
     @Override
-    public Integer call() throws Exception {
-        var terminal = Terminal.of(environment, options.output);
+    protected ExitCode execute(Terminal terminal) throws Exception {
         var store = new StateDirectory(environment).openRunStore();
         var clock = environment.clock();
         var age = parseMinimumAge();
@@ -89,8 +84,8 @@ final class CleanRunsCommand implements Callable<Integer> {
         for (var run : runs) {
             var kept = keptValues.findDirectory(run);
             if (kept.isPresent()) {
-                if (!keptValues.remove(kept.get(), options.assumeYes())) {
-                    return ExitCode.BAD_INPUT.number();
+                if (!keptValues.remove(kept.get(), confirmation.assumeYes)) {
+                    return ExitCode.BAD_INPUT;
                 }
             } else if (new DecryptedFileCleaner(store, clock).removeSavedPlanFiles(run)) {
                 terminal.println("Removed the decrypted files for the saved plan of run " + run
@@ -100,12 +95,11 @@ final class CleanRunsCommand implements Callable<Integer> {
             }
         }
         if (named.isEmpty() && !runs.isEmpty()) {
-            return ExitCode.DONE.number();
+            return ExitCode.DONE;
         }
-        var hosts = new InventoryConnectionFactory(terminal, inventory.inventories(), options.connections).hosts();
-        return new CleanupWorkflow(new Engine(store, hosts.connector(), clock), terminal, options.assumeYes())
-                .clean(new CleanupPlan.Selection(named, age, skipped), hosts.request())
-                .number();
+        var hosts = createHostConnector(inventory.inventories());
+        return new CleanupWorkflow(new Engine(store, hosts.connector(), clock), terminal, confirmation.assumeYes)
+                .clean(new CleanupPlan.Selection(named, age, skipped), hosts.request());
     }
 
     private Optional<Duration> parseMinimumAge() throws UsageException {

@@ -3,10 +3,10 @@ package dev.runbook.cli.runs;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SuggestedCommand;
-import dev.runbook.cli.inventory.InventoryConnectionFactory;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.caller.UsageException;
+import dev.runbook.engine.controller.hosts.InventoryHostConnector;
 import dev.runbook.engine.controller.reports.RunHistoryFormatter;
 import dev.runbook.engine.controller.reports.json.JsonOutputEnums;
 import dev.runbook.engine.controller.reports.json.RunJsonOutputMapper;
@@ -20,14 +20,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Lists the runs recorded on a host, for a user whose machine does not have the journals of those runs. */
-record RemoteRunLister(Terminal terminal, InventoryConnectionFactory hosts) {
+record RemoteRunLister(Terminal terminal, InventoryHostConnector hosts) {
     ExitCode list(String host) throws UsageException {
-        var opened = hosts.openHostConnections(List.of(host));
+        var opened = hosts.open(List.of(host));
         if (opened.isEmpty()) {
             return ExitCode.BAD_INPUT;
         }
         try (var fleet = opened.get();
-                var withSudo = hosts.hosts().openWithSudoWhereNeeded(fleet)) {
+                var withSudo = hosts.openWithSudoWhereNeeded(fleet)) {
             int count = printRuns(fleet, host);
             if (withSudo.nodes().isEmpty()) {
                 fleet.node(host).requireAccessToRuns(Node.NO_RUN);
@@ -106,7 +106,8 @@ record RemoteRunLister(Terminal terminal, InventoryConnectionFactory hosts) {
                     + SuggestedCommand.of("unlock").withInventory().inBackticks());
         }
         if (holder.isPresent() && !events.isEmpty()) {
-            var inventories = hosts.inventories().stream().map(String::valueOf).toList();
+            var inventories =
+                    hosts.request().inventories().stream().map(String::valueOf).toList();
             terminal.println("  the host has been locked by " + holder.get().owner() + " since "
                     + holder.get().since()
                     + (journal.connected() ? "; the lock owner is connected" : "; the lock owner is not connected"));

@@ -1,7 +1,7 @@
 package dev.runbook.cli.runs;
 
 import dev.runbook.cli.environment.CommandEnvironment;
-import dev.runbook.cli.options.OutputOptions;
+import dev.runbook.cli.terminal.AbstractCommand;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.ReportFile;
 import dev.runbook.cli.terminal.StateDirectory;
@@ -17,10 +17,8 @@ import dev.runbook.etcd.cluster.downtime.DowntimeEstimate;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -50,7 +48,7 @@ public final class RunsCommand extends AbstractRunListCommand {
 
     /** The {@code runbook runs show RUN} command, which prints the actions and the state of a run. */
     @Command(name = "show", description = "Shows the actions and the status of a run.")
-    static final class ShowRunCommand implements Callable<Integer> {
+    static final class ShowRunCommand extends AbstractCommand {
         @Parameters(paramLabel = "RUN", description = "The run ID, as listed by `runbook runs`.")
         String run = "";
 
@@ -62,22 +60,16 @@ public final class RunsCommand extends AbstractRunListCommand {
         @Nullable
         Path html;
 
-        @Mixin
-        OutputOptions output = new OutputOptions();
-
-        private final CommandEnvironment environment;
-
         ShowRunCommand(CommandEnvironment environment) {
-            this.environment = environment;
+            super(environment);
         }
 
         @Override
-        public Integer call() throws Exception {
-            var terminal = Terminal.of(environment, output);
+        protected ExitCode execute(Terminal terminal) throws Exception {
             var store = new StateDirectory(environment).openRunStore();
             if (html != null) {
                 ReportFile.writePage(terminal, html, renderPage(store, run, store.requireEvents(run)));
-                return ExitCode.DONE.number();
+                return ExitCode.DONE;
             }
             if (store.findJournalError(run)
                     .filter(error -> !(error instanceof UnsupportedJournalException))
@@ -96,7 +88,7 @@ public final class RunsCommand extends AbstractRunListCommand {
                         .ifPresent(later -> terminal.println(
                                 "This run is abandoned, because run " + later + " has changed the same paths."));
             }
-            return ExitCode.DONE.number();
+            return ExitCode.DONE;
         }
     }
 

@@ -1,16 +1,15 @@
 package dev.runbook.cli.runs;
 
 import dev.runbook.cli.environment.CommandEnvironment;
-import dev.runbook.cli.inventory.InventoryConnectionFactory;
+import dev.runbook.cli.inventory.AbstractConnectingCommand;
+import dev.runbook.cli.options.ConfirmOptions;
 import dev.runbook.cli.options.InventoryOptions;
-import dev.runbook.cli.options.RunManagementOptions;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.StateDirectory;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.Engine;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -24,7 +23,7 @@ import picocli.CommandLine.Parameters;
             "Use this command to remove a stale lock left by a crashed run. It does not roll anything back, so prefer"
                     + " resume or rollback for an unfinished run."
         })
-public final class UnlockCommand implements Callable<Integer> {
+public final class UnlockCommand extends AbstractConnectingCommand {
     @Parameters(
             paramLabel = "HOST",
             arity = "0..*",
@@ -32,10 +31,10 @@ public final class UnlockCommand implements Callable<Integer> {
     List<String> names = new ArrayList<>();
 
     @Mixin
-    final InventoryOptions inventory;
+    final InventoryOptions inventory = new InventoryOptions(environment);
 
     @Mixin
-    final RunManagementOptions options;
+    ConfirmOptions confirmation = new ConfirmOptions();
 
     @Option(
             names = "--force",
@@ -43,29 +42,22 @@ public final class UnlockCommand implements Callable<Integer> {
                     "Release a lock even if its owner is still connected, or its unfinished run has stopped etcd.")
     boolean force;
 
-    private final CommandEnvironment environment;
-
     public UnlockCommand(CommandEnvironment environment) {
-        this.environment = environment;
-        inventory = new InventoryOptions(environment);
-        options = new RunManagementOptions(environment);
+        super(environment);
     }
 
     @Override
-    public Integer call() throws Exception {
-        var terminal = Terminal.of(environment, options.output);
-        var hosts = new InventoryConnectionFactory(terminal, inventory.inventories(), options.connections).hosts();
+    protected ExitCode execute(Terminal terminal) throws Exception {
+        var hosts = createHostConnector(inventory.inventories());
         var opened = names.isEmpty() ? hosts.openAllHosts() : hosts.open(names);
         if (opened.isEmpty()) {
-            return ExitCode.BAD_INPUT.number();
+            return ExitCode.BAD_INPUT;
         }
         try (var fleet = opened.get();
                 var withSudo = hosts.openWithSudoWhereNeeded(fleet)) {
             var engine =
                     new Engine(new StateDirectory(environment).openRunStore(), hosts.connector(), environment.clock());
-            return new UnlockWorkflow(terminal, engine, fleet, withSudo)
-                    .unlock(options.assumeYes(), force)
-                    .number();
+            return new UnlockWorkflow(terminal, engine, fleet, withSudo).unlock(confirmation.assumeYes, force);
         }
     }
 }

@@ -2,7 +2,7 @@ package dev.runbook.cli.runs;
 
 import dev.runbook.cli.apply.RunProgressPrinter;
 import dev.runbook.cli.environment.CommandEnvironment;
-import dev.runbook.cli.options.OutputOptions;
+import dev.runbook.cli.terminal.AbstractCommand;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.StateDirectory;
 import dev.runbook.cli.terminal.Terminal;
@@ -21,9 +21,7 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** The {@code runbook runs watch RUN} command, which follows the journal that another process writes. */
@@ -31,31 +29,25 @@ import picocli.CommandLine.Parameters;
         name = "watch",
         description = "Shows the progress of a run until it ends, for example after its terminal was closed. Exits with"
                 + " the status of the run. Ctrl-C stops only this command, not the run.")
-final class WatchRunCommand implements Callable<Integer> {
+final class WatchRunCommand extends AbstractCommand {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
     @Parameters(paramLabel = "RUN", description = "The run ID, as listed by `runbook runs`.")
     String run = "";
 
-    @Mixin
-    OutputOptions output = new OutputOptions();
-
-    private final CommandEnvironment environment;
-
     WatchRunCommand(CommandEnvironment environment) {
-        this.environment = environment;
+        super(environment);
     }
 
     @Override
-    public Integer call() throws Exception {
-        var terminal = Terminal.of(environment, output);
+    protected ExitCode execute(Terminal terminal) throws Exception {
         var store = new StateDirectory(environment).openRunStore();
         var events = store.requireEvents(run);
         RunLock.findLockHolder(store, run)
                 .ifPresent(holder -> terminal.printNote("Run " + run + " is being executed by " + holder + ", "
                         + RunStatusFormatter.describeRunStatus(events) + ". Ctrl-C stops watching, not the run."));
         try (var view = new RunProgressPrinter(terminal, environment.clock(), false, 0, Optional.empty())) {
-            return printResult(terminal, view, followJournal(store, view)).number();
+            return printResult(terminal, view, followJournal(store, view));
         }
     }
 

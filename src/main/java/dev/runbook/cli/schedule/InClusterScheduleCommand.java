@@ -2,7 +2,9 @@ package dev.runbook.cli.schedule;
 
 import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.options.BackupEncryptionOptions;
+import dev.runbook.cli.terminal.AbstractCommand;
 import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.crypto.AgeRecipients;
 import dev.runbook.engine.crypto.BackupCryptoException;
@@ -12,7 +14,6 @@ import dev.runbook.etcd.backup.schedule.InvalidScheduleException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -23,7 +24,7 @@ import picocli.CommandLine.Parameters;
         description =
                 "Prints a CronJob that runs `runbook backups create` on a control plane node to back up etcd without"
                         + " SSH. Does not install anything. The defaults match kubeadm.")
-final class InClusterScheduleCommand implements Callable<Integer> {
+final class InClusterScheduleCommand extends AbstractCommand {
     @Parameters(
             paramLabel = "STORE",
             description = "The S3 store for this cluster's backups, such as s3://BUCKET/prod.")
@@ -70,17 +71,14 @@ final class InClusterScheduleCommand implements Callable<Integer> {
     BackupEncryptionOptions encryption = new BackupEncryptionOptions();
 
     @Mixin
-    final ScheduleOptions schedule;
-
-    private final CommandEnvironment environment;
+    final ScheduleOptions schedule = new ScheduleOptions(environment);
 
     InClusterScheduleCommand(CommandEnvironment environment) {
-        this.environment = environment;
-        schedule = new ScheduleOptions(environment);
+        super(environment);
     }
 
     @Override
-    public Integer call() throws UsageException, BackupCryptoException {
+    protected ExitCode execute(Terminal terminal) throws UsageException, BackupCryptoException {
         var recipients = encryption.recipients();
         AgeRecipients.of(recipients);
         var files = new LinkedHashMap<String, String>();
@@ -101,10 +99,10 @@ final class InClusterScheduleCommand implements Callable<Integer> {
                     schedule.times(),
                     schedule.zone(),
                     schedule.runTimeout());
-            schedule.writeFiles(schedule.createTerminal(), cronJob.render());
+            schedule.writeFiles(terminal, cronJob.render());
         } catch (InvalidScheduleException | IllegalArgumentException e) {
             throw new UsageException(String.valueOf(e.getMessage()));
         }
-        return ExitCode.DONE.number();
+        return ExitCode.DONE;
     }
 }

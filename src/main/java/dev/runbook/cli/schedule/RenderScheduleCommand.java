@@ -4,6 +4,7 @@ import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.options.RunbookTargetOptions;
 import dev.runbook.cli.options.ShippedFileLocator;
 import dev.runbook.cli.options.SkipUnreachableOptions;
+import dev.runbook.cli.terminal.AbstractCommand;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.caller.UsageException;
@@ -25,7 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -36,18 +36,18 @@ import picocli.CommandLine.Option;
         name = "render",
         description = "Validates a runbook with its inventories and inputs, and prints the systemd, cron or Kubernetes"
                 + " configuration to apply it on a schedule. Does not install anything.")
-final class RenderScheduleCommand implements Callable<Integer> {
+final class RenderScheduleCommand extends AbstractCommand {
     @ArgGroup(multiplicity = "1")
     SchedulerType scheduler = new SchedulerType();
 
     @Mixin
-    final RunbookTargetOptions target;
+    final RunbookTargetOptions target = new RunbookTargetOptions(environment);
 
     @Mixin
     SkipUnreachableOptions completeness = new SkipUnreachableOptions();
 
     @Mixin
-    final ScheduleOptions schedule;
+    final ScheduleOptions schedule = new ScheduleOptions(environment);
 
     @Option(
             names = "--image",
@@ -84,16 +84,12 @@ final class RenderScheduleCommand implements Callable<Integer> {
         boolean kubernetes;
     }
 
-    private final CommandEnvironment environment;
-
     RenderScheduleCommand(CommandEnvironment environment) {
-        this.environment = environment;
-        target = new RunbookTargetOptions(environment);
-        schedule = new ScheduleOptions(environment);
+        super(environment);
     }
 
     @Override
-    public Integer call() throws UsageException {
+    protected ExitCode execute(Terminal terminal) throws UsageException {
         if (scheduler.kubernetes != (image != null) || (clusters != null && !scheduler.kubernetes)) {
             throw new UsageException(
                     scheduler.kubernetes
@@ -104,11 +100,10 @@ final class RenderScheduleCommand implements Callable<Integer> {
         if (ships && (!scheduler.systemd || schedule.hasTimes())) {
             throw new UsageException("--ship renders a service that runs all the time; pass --systemd, and omit --at");
         }
-        var terminal = schedule.createTerminal();
         var clusterInventories = clusters == null ? List.<Path>of() : listInventories(clusters);
         var loaded = loadAndValidateRunbook(terminal, clusterInventories);
         if (loaded.isEmpty()) {
-            return ExitCode.BAD_INPUT.number();
+            return ExitCode.BAD_INPUT;
         }
         try {
             var paths = clusterInventories.stream()
@@ -120,7 +115,7 @@ final class RenderScheduleCommand implements Callable<Integer> {
         } catch (InvalidScheduleException e) {
             throw new UsageException(String.valueOf(e.getMessage()));
         }
-        return ExitCode.DONE.number();
+        return ExitCode.DONE;
     }
 
     /** Validates the runbook for every cluster, as the scheduled runs will. Returns empty on any error. */

@@ -1,7 +1,6 @@
 package dev.runbook.cli.schedule;
 
 import dev.runbook.cli.environment.CommandEnvironment;
-import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.controller.reports.json.CliJsonOutput;
@@ -18,7 +17,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options that set the times and the name of a schedule, and the destination of the rendered files. */
@@ -65,9 +63,6 @@ final class ScheduleOptions {
                     "Write the files to this directory instead of printing them. Existing files are never overwritten.")
     @Nullable
     Path directory;
-
-    @Mixin
-    OutputOptions output = new OutputOptions();
 
     private final CommandEnvironment environment;
 
@@ -135,10 +130,6 @@ final class ScheduleOptions {
                     "--name " + name + " is invalid; use at most 52 lowercase letters, digits and hyphens");
         }
         return name;
-    }
-
-    Terminal createTerminal() {
-        return Terminal.of(environment, output);
     }
 
     /** Prints the rendered files, or writes them to the output directory without overwriting existing files. */

@@ -1,11 +1,9 @@
 package dev.runbook.cli.snapshot;
 
 import dev.runbook.cli.environment.CommandEnvironment;
+import dev.runbook.cli.inventory.AbstractBackupReadingCommand;
 import dev.runbook.cli.inventory.ClusterSession;
-import dev.runbook.cli.options.BackupKeyOptions;
-import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.InventoryOptions;
-import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.ProgressTicker;
 import dev.runbook.cli.terminal.Terminal;
@@ -21,7 +19,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -34,7 +31,7 @@ import picocli.CommandLine.Parameters;
         description =
                 "Shows the objects that restoring FILE would delete (-), restore (+) and revert (~). Compares FILE"
                         + " with a later snapshot or, with --live, with the running cluster.")
-final class SnapshotDiffCommand implements Callable<Integer> {
+final class SnapshotDiffCommand extends AbstractBackupReadingCommand {
     @Parameters(
             index = "0",
             paramLabel = "FILE",
@@ -49,16 +46,13 @@ final class SnapshotDiffCommand implements Callable<Integer> {
     @Nullable
     String laterSnapshot;
 
-    @Mixin
-    BackupKeyOptions keys = new BackupKeyOptions();
-
     @Option(
             names = "--live",
             description = "Compare with the running cluster in the inventory, by reading the keys from one member.")
     boolean live;
 
     @Mixin
-    final InventoryOptions inventory;
+    final InventoryOptions inventory = new InventoryOptions(environment);
 
     @Mixin
     ObjectFilterOptions objects = new ObjectFilterOptions();
@@ -75,36 +69,24 @@ final class SnapshotDiffCommand implements Callable<Integer> {
                             + " given side effect, such as unregistered-nodes. Can be repeated.")
     List<String> failIfLost = new ArrayList<>();
 
-    @Mixin
-    final ConnectionOptions connections;
-
-    @Mixin
-    OutputOptions output = new OutputOptions();
-
-    private final CommandEnvironment environment;
-
     SnapshotDiffCommand(CommandEnvironment environment) {
-        this.environment = environment;
-        inventory = new InventoryOptions(environment);
-        connections = new ConnectionOptions(environment);
+        super(environment);
     }
 
     @Override
-    public Integer call() throws InvalidSnapshotException, UsageException, IOException {
+    protected ExitCode execute(Terminal terminal) throws InvalidSnapshotException, UsageException, IOException {
         if (live == (laterSnapshot != null)) {
             throw new UsageException(
                     "specify exactly one comparison target: either a second snapshot, or --live with -i FILE");
         }
-        var terminal = Terminal.of(environment, output);
 
         try (var before = new SnapshotArgument(file).open(terminal, keys)) {
             var old = KeyspaceView.openAtLatestRevision(before);
             var view = new SnapshotDiffPrinter(terminal, old, summary, objects, failIfLost);
             view.printAge(file);
-            return (laterSnapshot == null
-                            ? compareWithLiveCluster(terminal, view, old)
-                            : compareWithLaterSnapshot(terminal, view, old, laterSnapshot))
-                    .number();
+            return laterSnapshot == null
+                    ? compareWithLiveCluster(terminal, view, old)
+                    : compareWithLaterSnapshot(terminal, view, old, laterSnapshot);
         }
     }
 

@@ -3,7 +3,7 @@ package dev.runbook.cli.snapshot;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.runbook.cli.environment.CommandEnvironment;
-import dev.runbook.cli.options.OutputOptions;
+import dev.runbook.cli.terminal.AbstractCommand;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.caller.UsageException;
@@ -20,7 +20,6 @@ import java.nio.file.Path;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -31,7 +30,7 @@ import tools.jackson.databind.json.JsonMapper;
         description =
                 "Exports all keys and values as JSON Lines. Data that is not valid UTF-8 is base64-encoded. The output"
                         + " file is readable only by its owner, because it contains Secret values.")
-final class SnapshotExportCommand implements Callable<Integer> {
+final class SnapshotExportCommand extends AbstractCommand {
     @Mixin
     SnapshotSourceOptions source = new SnapshotSourceOptions();
 
@@ -42,18 +41,12 @@ final class SnapshotExportCommand implements Callable<Integer> {
             description = "The JSON Lines output file, which must not exist.")
     Path out = Path.of("");
 
-    @Mixin
-    OutputOptions output = new OutputOptions();
-
-    private final CommandEnvironment environment;
-
     SnapshotExportCommand(CommandEnvironment environment) {
-        this.environment = environment;
+        super(environment);
     }
 
     @Override
-    public Integer call() throws InvalidSnapshotException, UsageException, IOException {
-        var terminal = Terminal.of(environment, output);
+    protected ExitCode execute(Terminal terminal) throws InvalidSnapshotException, UsageException, IOException {
         try (var opened = source.open(terminal)) {
             var view = source.createView(opened);
             SnapshotOutputFile.create(out);
@@ -75,7 +68,7 @@ final class SnapshotExportCommand implements Callable<Integer> {
         } catch (IOException | UncheckedIOException failure) {
             throw SnapshotOutputFile.createWriteError(out, failure);
         }
-        return ExitCode.DONE.number();
+        return ExitCode.DONE;
     }
 
     private static void writeJsonLine(BufferedWriter writer, MvccKeyValue key) {

@@ -3,7 +3,7 @@ package dev.runbook.cli.snapshot;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.runbook.cli.environment.CommandEnvironment;
-import dev.runbook.cli.options.OutputOptions;
+import dev.runbook.cli.terminal.AbstractCommand;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.caller.UsageException;
@@ -24,7 +24,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -40,7 +39,7 @@ import picocli.CommandLine.Option;
                         + " omitted unless you pass --all. Objects that kubectl cannot apply correctly (unknown kinds,"
                         + " encrypted values, fields from a newer Kubernetes version) are written to .partial files,"
                         + " which kubectl ignores.")
-final class SnapshotExtractCommand implements Callable<Integer> {
+final class SnapshotExtractCommand extends AbstractCommand {
     @Mixin
     SnapshotSourceOptions source = new SnapshotSourceOptions();
 
@@ -66,9 +65,6 @@ final class SnapshotExtractCommand implements Callable<Integer> {
     @Mixin
     DecryptionOptions decryption = new DecryptionOptions();
 
-    @Mixin
-    OutputOptions output = new OutputOptions();
-
     private int written;
     private boolean hasNamespaceObject;
     private final List<String> partial = new ArrayList<>();
@@ -76,15 +72,12 @@ final class SnapshotExtractCommand implements Callable<Integer> {
     private final List<String> consequences = new ArrayList<>();
     private final List<String> claims = new ArrayList<>();
 
-    private final CommandEnvironment environment;
-
     SnapshotExtractCommand(CommandEnvironment environment) {
-        this.environment = environment;
+        super(environment);
     }
 
     @Override
-    public Integer call() throws InvalidSnapshotException, UsageException, IOException {
-        var terminal = Terminal.of(environment, output);
+    protected ExitCode execute(Terminal terminal) throws InvalidSnapshotException, UsageException, IOException {
         try (var opened = source.open(terminal)) {
             var view = source.createView(opened);
             List<MvccKeyValue> keys = new ArrayList<>();
@@ -133,7 +126,7 @@ final class SnapshotExtractCommand implements Callable<Integer> {
         }
         consequences.forEach(terminal::printNote);
         partial.forEach(name -> terminal.printNote("the incomplete file " + name + " cannot be applied with kubectl"));
-        return ExitCode.DONE.number();
+        return ExitCode.DONE;
     }
 
     private boolean belongsToNamespace(RegistryKey key) {

@@ -1,7 +1,7 @@
 package dev.runbook.cli.snapshot;
 
 import dev.runbook.cli.environment.CommandEnvironment;
-import dev.runbook.cli.options.OutputOptions;
+import dev.runbook.cli.terminal.AbstractCommand;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.caller.UsageException;
@@ -12,7 +12,6 @@ import dev.runbook.etcd.core.objects.StoredObject;
 import dev.runbook.etcd.core.store.MvccKeyValue;
 import dev.runbook.etcd.objects.history.ObjectPathArgument;
 import java.io.IOException;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -23,7 +22,7 @@ import picocli.CommandLine.Parameters;
         name = "get",
         description =
                 "Prints an object from a snapshot as YAML. Secret values are hidden unless you pass --show-secrets.")
-final class SnapshotGetCommand implements Callable<Integer> {
+final class SnapshotGetCommand extends AbstractCommand {
     @Mixin
     SnapshotSourceOptions source = new SnapshotSourceOptions();
 
@@ -40,18 +39,12 @@ final class SnapshotGetCommand implements Callable<Integer> {
     @Mixin
     DecryptionOptions decryption = new DecryptionOptions();
 
-    @Mixin
-    OutputOptions output = new OutputOptions();
-
-    private final CommandEnvironment environment;
-
     SnapshotGetCommand(CommandEnvironment environment) {
-        this.environment = environment;
+        super(environment);
     }
 
     @Override
-    public Integer call() throws InvalidSnapshotException, UsageException, IOException {
-        var terminal = Terminal.of(environment, output);
+    protected ExitCode execute(Terminal terminal) throws InvalidSnapshotException, UsageException, IOException {
         var reference = ObjectPathArgument.parse(object)
                 .orElseThrow(() -> new UsageException(
                         object + " is not a valid object reference; use KIND/NAMESPACE/NAME or KIND/NAME"));
@@ -76,7 +69,7 @@ final class SnapshotGetCommand implements Callable<Integer> {
                                 : "the value is encrypted; pass --encryption-config FILE to decrypt it");
             }
         }
-        return ExitCode.DONE.number();
+        return ExitCode.DONE;
     }
 
     private String renderYaml(MvccKeyValue key, byte[] value) throws UsageException {

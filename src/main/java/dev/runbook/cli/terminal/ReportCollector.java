@@ -1,7 +1,6 @@
 package dev.runbook.cli.terminal;
 
 import dev.runbook.api.model.Problem;
-import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.options.ReportOptions;
 import dev.runbook.cli.options.RunbookOptions;
 import dev.runbook.engine.controller.caller.UsageException;
@@ -69,8 +68,7 @@ public final class ReportCollector {
     }
 
     /** Creates a report collector for a command that operates on a runbook. */
-    public static ReportCollector of(CommandEnvironment environment, RunbookOptions options, String command) {
-        var terminal = Terminal.of(environment, options.output);
+    public static ReportCollector of(Terminal terminal, RunbookOptions options, String command) {
         options.target.findShippedRunbook().ifPresent(file -> {
             terminal.emitJson(new CliJsonOutput.ShippedRunbook(file.toString()));
             terminal.println("Using the runbook " + file + ", which is shipped with this program.");
@@ -78,7 +76,7 @@ public final class ReportCollector {
         var collector = new ReportCollector(
                 terminal,
                 options.reports,
-                environment.clock(),
+                terminal.environment().clock(),
                 command,
                 options.runbook().toString());
         collector.suggestedRunbook = options.target.suggestRunbook();
