@@ -132,9 +132,7 @@ final class ShipCommand extends AbstractConnectingCommand {
                 environment,
                 recipients.isEmpty() ? runbook.resolveSibling("parts/back-up-unencrypted.yml") : runbook,
                 inventory.inventories(),
-                values,
-                Optional.empty(),
-                List.of());
+                values);
     }
 
     private static PlanResult.PreparedPlan planBackup(Engine engine, RunbookLoadRequest request) throws IOException {

@@ -103,9 +103,7 @@ final class StoredBackupDrill {
                                         environment,
                                         new ShippedFileLocator(environment).resolveRunbook("replay"),
                                         inventory.requireInventories(),
-                                        inputs,
-                                        Optional.empty(),
-                                        List.of())
+                                        inputs)
                                 .with(backups),
                         RunIdentityGenerator.createRunIdentity(runs, environment.clock()),
                         command.connections,
@@ -140,9 +138,7 @@ final class StoredBackupDrill {
                                     environment,
                                     runbook,
                                     inventory.requireInventories(),
-                                    inputs,
-                                    Optional.empty(),
-                                    List.of()),
+                                    inputs),
                             command.connections,
                             new ApplyWorkflow.ApplySettings(true, false, false));
             if (code != ExitCode.DONE) {

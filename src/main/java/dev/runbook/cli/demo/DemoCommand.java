@@ -109,9 +109,7 @@ public final class DemoCommand extends AbstractCommand {
                 environment,
                 new ShippedFileLocator(environment).runbookDirectory().resolve(runbook),
                 inventories,
-                List.of(value),
-                Optional.empty(),
-                List.of());
+                List.of(value));
     }
 
     /** Returns the command name for hints: {@code runbook} if installed, or {@code ./runbook} in a source checkout. */

@@ -199,9 +199,7 @@ record SshLoginSettings(List<ConnectionVariable> variables, Map<String, String> 
                         options.environment(),
                         Path.of(""),
                         List.of(Path.of(String.join(",", addresses) + ",")),
-                        values,
-                        Optional.empty(),
-                        List.of())
+                        values)
                 .with(SudoPasswordProvider.determineSudoPasswordStatus(options))
                 .with(new AnsibleVaultPasswordLoader(options));
         var hosts = RunbookLoader.loadInventory(request);

@@ -154,13 +154,13 @@ public final class RunbookTargetOptions {
 
     /** Builds the request to load the given runbook with the inventories and inputs that these options specify. */
     public RunbookLoadRequest buildRequest(Path file) {
-        return buildRequest(environment, file, inventories(), values, Optional.ofNullable(limit), List.of())
+        return buildRequest(environment, file, inventories(), values, Optional.ofNullable(limit))
                 .with(buildOptions())
                 .withUnreachableHosts(Optional.ofNullable(unreachable));
     }
 
     public static RunbookLoadRequest buildInventoryRequest(CommandEnvironment environment, List<Path> inventories) {
-        return buildRequest(environment, Path.of(""), inventories, List.of(), Optional.empty(), List.of());
+        return buildRequest(environment, Path.of(""), inventories, List.of());
     }
 
     /** Converts the values of the {@code -e} option to runbook input arguments. */
@@ -170,20 +170,14 @@ public final class RunbookTargetOptions {
                 .toList();
     }
 
-    public static RunbookLoadRequest buildRequest(
-            CommandEnvironment environment,
-            Path runbook,
-            List<Path> inventories,
-            List<String> values,
-            Optional<String> limit,
-            List<String> tags) {
-        return new RunbookLoadRequest(
-                runbook,
-                inventories,
-                toInputArguments(values),
-                limit,
-                new LinkedHashSet<>(tags),
-                toInvocationEnvironment(environment));
+    /** Builds a request for all hosts, for a command that runs a runbook of its own choice. */
+    public static RunbookLoadRequest buildRequest(CommandEnvironment environment, Path runbook, List<Path> inventories, List<String> values) {
+        return buildRequest(environment, runbook, inventories, values, Optional.empty());
+    }
+
+    /** Builds a request for the hosts that match the limit. */
+    public static RunbookLoadRequest buildRequest(CommandEnvironment environment, Path runbook, List<Path> inventories, List<String> values, Optional<String> limit) {
+        return new RunbookLoadRequest(runbook, inventories, toInputArguments(values), limit, Set.of(), toInvocationEnvironment(environment));
     }
 
     /** Returns the environment in which the engine loads runbooks and inventories. */

@@ -187,8 +187,7 @@ record RevertWorkflow(
                         runbook,
                         session.inventory().inventories(),
                         inputs,
-                        limit,
-                        List.of())
+                        limit)
                 .withUnreachableHosts(unreachable);
     }
 

@@ -129,15 +129,7 @@ final class RenderScheduleCommand extends AbstractCommand {
             var inventories = new ArrayList<>(target.inventories());
             inventories.addAll(clusterInventories.isEmpty() ? List.of() : List.of(clusterInventories.get(index)));
             var loaded = new RunbookLoader(Catalog.installed())
-                    .load(RunbookTargetOptions.buildRequest(
-                                    environment,
-                                    request.runbook(),
-                                    inventories,
-                                    target.values,
-                                    request.limit(),
-                                    List.of())
-                            .with(request.options())
-                            .withUnreachableHosts(request.unreachable()));
+                    .load(request.withInventories(inventories));
             switch (loaded) {
                 case RunbookLoadResult.LoadedRunbook ok -> {
                     terminal.printProblems(ok.warnings());

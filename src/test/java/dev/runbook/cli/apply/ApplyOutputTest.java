@@ -362,8 +362,6 @@ class ApplyOutputTest {
                 List.of(Files.writeString(
                         directory.resolve("hosts.yml"),
                         "all: {hosts: {'web[1:4]': {}}, vars: {ansible_connection: local}}")),
-                List.of(),
-                Optional.empty(),
                 List.of());
         var bytes = new ByteArrayOutputStream();
         var out = new PrintStream(bytes, true, StandardCharsets.UTF_8);

@@ -107,9 +107,7 @@ class RunbookCatalogTest {
                 CliRunner.createEnvironment(),
                 DIRECTORY.resolve(parsed.matchedPositionalValue(0, Path.of("")) + ".yml"),
                 List.of(),
-                parsed.matchedOptionValue("-e", List.<String>of()),
-                Optional.empty(),
-                List.of());
+                parsed.matchedOptionValue("-e", List.<String>of()));
 
         var result = new RunbookLoader(Catalog.installed()).validateRunbook(request);
 

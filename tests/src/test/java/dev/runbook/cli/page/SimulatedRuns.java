@@ -60,9 +60,7 @@ record SimulatedRuns(Path directory) {
                                 CliRunner.createEnvironment(),
                                 CliRunner.shippedRunbook(runbook),
                                 inventories,
-                                List.of(value),
-                                Optional.empty(),
-                                List.of()),
+                                List.of(value)),
                         new ConnectionOptions(CliRunner.createEnvironment()).simulate(true),
                         new ApplyWorkflow.ApplySettings(true, false, false));
     }

@@ -85,9 +85,7 @@ class ProveByNameTest {
                 CliRunner.createEnvironment(),
                 CliRunner.shippedRunbook(name + ".yml"),
                 inventories,
-                values,
-                Optional.empty(),
-                List.of());
+                values);
     }
 
     private Planner.PlanningResult plan(RunbookLoadResult.LoadedRunbook loaded) {

@@ -207,7 +207,7 @@ class TypedStepPlansTest {
 
     private RunbookLoadRequest createRequest(Path file) {
         return RunbookTargetOptions.buildRequest(
-                CliRunner.createEnvironment(), file, inventories, values, Optional.empty(), List.of());
+                CliRunner.createEnvironment(), file, inventories, values);
     }
 
     private PlanResult plan(String text) throws Exception {

@@ -92,9 +92,7 @@ public class ReplayTest {
                 CliRunner.createEnvironment(),
                 recording.runbook(),
                 List.of(recording.inventory()),
-                List.of(value),
-                Optional.empty(),
-                List.of());
+                List.of(value));
         var loaded = switch (new RunbookLoader(Catalog.installed()).load(request)) {
             case RunbookLoadResult.LoadedRunbook ok -> ok;
             case RunbookLoadResult.LoadFailure(var problems, var _) -> throw new AssertionError(problems.toString());

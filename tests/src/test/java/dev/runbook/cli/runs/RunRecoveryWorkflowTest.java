@@ -43,9 +43,7 @@ class RunRecoveryWorkflowTest {
                 CliRunner.createEnvironment(),
                 CliRunner.shippedRunbook("restore.yml"),
                 List.of(CliRunner.home().resolve("inventory/simulated.yml")),
-                List.of("snapshot=" + SimulatedBackup.writeTo(directory.resolve("snapshot.db"))),
-                Optional.empty(),
-                List.of());
+                List.of("snapshot=" + SimulatedBackup.writeTo(directory.resolve("snapshot.db"))));
         var plan = (PlanResult.PreparedPlan) engine.plan(request, _ -> {});
         var start = plan.plan().steps().stream()
                 .filter(step -> step.type().equals("start-etcd"))

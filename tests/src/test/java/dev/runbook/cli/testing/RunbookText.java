@@ -34,7 +34,7 @@ public record RunbookText(String text) {
     public static RunbookText shipped(String name) {
         var file = CliRunner.shippedRunbook(name);
         var request = RunbookTargetOptions.buildRequest(
-                CliRunner.createEnvironment(), file, List.of(), List.of(), Optional.empty(), List.of());
+                CliRunner.createEnvironment(), file, List.of(), List.of());
         var inputs = new RunbookLoader(Catalog.installed())
                 .validateRunbook(request).loaded().orElseThrow().runbook().inputs().stream()
                         .collect(Collectors.toMap(
