@@ -1,5 +1,6 @@
 package dev.runbook.cli.catalog;
 
+import dev.runbook.cli.terminal.LineWrapper;
 import static java.util.stream.Collectors.joining;
 
 import dev.runbook.api.model.SuggestedCommand;
@@ -113,22 +114,6 @@ record RunbookHelpPage(
 
     /** Wraps text at spaces, but never inside a code span, so that a command can be copied. */
     private static List<String> wrapText(String text, String firstIndent, String otherIndent) {
-        var lines = new ArrayList<String>();
-        boolean isInCodeSpan = false;
-        var words = new ArrayList<String>();
-        for (var word : text.isBlank() ? new String[0] : text.strip().split("\\s+", -1)) {
-            words.add(isInCodeSpan ? words.removeLast() + " " + word : word);
-            isInCodeSpan ^= word.chars().filter(character -> character == '`').count() % 2 == 1;
-        }
-        for (var word : words) {
-            if (lines.isEmpty()) {
-                lines.add(firstIndent + word);
-            } else if (lines.getLast().length() + 1 + word.length() > WIDTH) {
-                lines.add(otherIndent + word);
-            } else {
-                lines.add(lines.removeLast() + " " + word);
-            }
-        }
-        return lines;
+        return text.isBlank() ? List.of() : LineWrapper.wrap(firstIndent + text.strip().replaceAll("\\s+", " "), WIDTH, otherIndent);
     }
 }

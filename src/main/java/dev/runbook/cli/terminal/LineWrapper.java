@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /** Breaks long lines between words. Lines of a diff and commands in backticks stay complete, so that they can be copied. */
-final class LineWrapper {
+public final class LineWrapper {
     private static final Pattern WORD = Pattern.compile(" *+(?:`[^`]*+`|[^ ])++");
     private static final Pattern COLOUR = Pattern.compile("\\e\\[[0-9;]*m");
     private static final Pattern DIFF_LINE = Pattern.compile(" +[+-] ");
@@ -16,7 +16,11 @@ final class LineWrapper {
         if (measure(line) <= columns || DIFF_LINE.matcher(line).lookingAt()) {
             return List.of(line);
         }
-        var indent = " ".repeat(line.length() - line.stripLeading().length() + 2);
+        return wrap(line, columns, " ".repeat(line.length() - line.stripLeading().length() + 2));
+    }
+
+    /** Breaks a line that is no line of a diff, and starts each further line with the given indentation. */
+    public static List<String> wrap(String line, int columns, String indent) {
         var lines = new ArrayList<String>();
         var current = "";
         for (var words = WORD.matcher(line); words.find(); ) {
