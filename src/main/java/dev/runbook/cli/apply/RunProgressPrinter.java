@@ -272,7 +272,7 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
                     + " Keep clients away from their hosts, because a rejoin does not carry over their writes.");
             terminal.println("Rolled back. To rejoin each host to the cluster, try "
                     + SuggestedCommand.apply("rejoin").withInputs("member=HOST").inBackticks() + ".");
-            return emitRollbackOutcome(result, ifRolledBack);
+            return emitOutcome(result, ifRolledBack);
         }
         return printRequestedRollback(
                 result,
@@ -282,7 +282,7 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
                 ifRolledBack);
     }
 
-    private ExitCode emitRollbackOutcome(RunResult result, ExitCode code) {
+    private ExitCode emitOutcome(RunResult result, ExitCode code) {
         var next = new FollowUpCommandSuggester(result.run(), events());
         terminal.emitJson(
                 RunJsonOutputMapper.of(next, result.outcome(), code.number(), List.of(), result.lockedHosts()));
@@ -297,7 +297,7 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
         terminal.printLines(new FailureFormatter(terminal.style()).renderRemainingChanges(remainingChanges));
         terminal.printProblems(result.logins().problems());
         warnAboutUnreleasedLocks(result.lockedHosts());
-        return emitRollbackOutcome(result, code);
+        return emitOutcome(result, code);
     }
 
     /** Warns about hosts whose lock could not be released, because the lock would block the next run. */
@@ -438,13 +438,7 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
         terminal.println(terminal.style().green("Done.") + " Run " + result.run()
                 + " is closed, and keeps no component stopped. The cluster has the data of run " + later + ".");
         warnAboutUnreleasedLocks(result.lockedHosts());
-        terminal.emitJson(RunJsonOutputMapper.of(
-                new FollowUpCommandSuggester(result.run(), events()),
-                result.outcome(),
-                ExitCode.DONE.number(),
-                List.of(),
-                result.lockedHosts()));
-        return ExitCode.DONE;
+        return emitOutcome(result, ExitCode.DONE);
     }
 
     /** Says where the data is if a run is left unfinished. The result of a finished run says that itself. */
