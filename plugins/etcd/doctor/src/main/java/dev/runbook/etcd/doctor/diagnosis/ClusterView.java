@@ -367,6 +367,13 @@ final class ClusterView {
                 .toList();
     }
 
+    /** Returns the members that belong neither to a reachable nor to an unreachable host of the inventory. */
+    List<ClusterMember> listMembersOutsideInventory() {
+        return membersWithoutReachableHost().stream()
+                .filter(entry -> failedHosts().stream().noneMatch(host -> findEntryOfFailedHost(host).equals(Optional.of(entry))))
+                .toList();
+    }
+
     /** Finds the member of a host that could not be examined, by its name, by its address, or by elimination. */
     Optional<ClusterMember> findEntryOfFailedHost(String host) {
         var candidates = membersWithoutReachableHost();

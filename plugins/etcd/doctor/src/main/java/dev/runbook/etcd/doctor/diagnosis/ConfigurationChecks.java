@@ -181,7 +181,7 @@ record ConfigurationChecks(ClusterView cluster, ShellCommandBuilder commands, Ho
     }
 
     private HostConfiguration configuration() {
-        return cluster.evidenceOf(host).configuration();
+        return cluster.configurationOf(host);
     }
 
     private boolean isExplainable(Cause cause) {
@@ -231,7 +231,7 @@ record ConfigurationChecks(ClusterView cluster, ShellCommandBuilder commands, Ho
         return cluster.listWorkingHosts(component).stream()
                 .filter(other -> !other.host().equals(host.host()))
                 .filter(other ->
-                        cluster.evidenceOf(other).configuration().settings().containsKey(component))
+                        cluster.configurationOf(other).settings().containsKey(component))
                 .toList();
     }
 
@@ -250,7 +250,7 @@ record ConfigurationChecks(ClusterView cluster, ShellCommandBuilder commands, Ho
         boolean blocksPods = isNodeService(fault.component()) && sandboxFailure.isPresent();
         return !blocksPods
                 && peers.stream()
-                        .flatMap(peer -> cluster.evidenceOf(peer).configuration().faults().stream())
+                        .flatMap(peer -> cluster.configurationOf(peer).faults().stream())
                         .anyMatch(fault::isEquivalentTo);
     }
 
@@ -487,7 +487,7 @@ record ConfigurationChecks(ClusterView cluster, ShellCommandBuilder commands, Ho
     private boolean worksOnPeer(ConfigurationFault fault) {
         var own = configuration().find(fault.component(), fault.setting());
         return listWorkingPeers(fault.component()).stream()
-                .map(peer -> cluster.evidenceOf(peer).configuration().find(fault.component(), fault.setting()))
+                .map(peer -> cluster.configurationOf(peer).find(fault.component(), fault.setting()))
                 .anyMatch(theirs -> own.isPresent() && theirs.equals(own));
     }
 

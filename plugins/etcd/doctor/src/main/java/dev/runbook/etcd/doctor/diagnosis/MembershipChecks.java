@@ -78,11 +78,7 @@ record MembershipChecks(ClusterView cluster, ShellCommandBuilder commands) {
         // A host whose data is unknown may have any member that has started.
         boolean knowsAllHosts =
                 cluster.etcdHostsWithData(ClusterView.MemberDataState.UNKNOWN).isEmpty();
-        return cluster.membersWithoutReachableHost().stream()
-                .filter(entry -> knowsAllHosts || entry.isUnstarted())
-                .filter(entry -> cluster.failedHosts().stream()
-                        .noneMatch(host -> cluster.findEntryOfFailedHost(host).equals(Optional.of(entry))))
-                .toList();
+        return cluster.listMembersOutsideInventory().stream().filter(entry -> knowsAllHosts || entry.isUnstarted()).toList();
     }
 
     /** Returns the members that have no host in the inventory and do not respond to their peers. */

@@ -68,7 +68,7 @@ record PeerComparison(ClusterView cluster, String component, HostFacts host, Lis
     }
 
     private static List<ComponentSetting> listSettings(ClusterView cluster, HostFacts host, String component) {
-        return cluster.evidenceOf(host).configuration().settings().getOrDefault(component, List.of());
+        return cluster.configurationOf(host).settings().getOrDefault(component, List.of());
     }
 
     /** Returns the differences in the selected settings. If a path differs, it stands for the content of its file. */
@@ -142,7 +142,7 @@ record PeerComparison(ClusterView cluster, String component, HostFacts host, Lis
     }
 
     private Optional<ComponentSetting> find(HostFacts on, String name) {
-        return cluster.evidenceOf(on).configuration().find(component, name);
+        return cluster.configurationOf(on).find(component, name);
     }
 
     private Optional<String> findValue(HostFacts on, String name) {
@@ -163,7 +163,7 @@ record PeerComparison(ClusterView cluster, String component, HostFacts host, Lis
 
     /** Replaces a host's names and addresses with placeholders. A member and a node keep their names if a host is renamed. */
     private String replaceIdentity(HostFacts on, String value) {
-        var configuration = cluster.evidenceOf(on).configuration();
+        var configuration = cluster.configurationOf(on);
         var hostname = on.identity().hostname();
         var own = new ArrayList<>(List.of(hostname, on.host(), hostname.replaceFirst("\\..*", "")));
         on.member().ifPresent(member -> own.add(member.name()));

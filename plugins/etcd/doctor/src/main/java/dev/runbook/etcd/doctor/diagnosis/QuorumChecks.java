@@ -118,7 +118,7 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
                                 .filter(cluster::hasLostData)
                                 .map(premises::buildLostData),
                         listEtcdHostsThatMayBeDown().stream().map(premises::buildHostDown),
-                        listMembersOutsideInventory().stream().map(premises::buildMemberDown))
+                        cluster.listMembersOutsideInventory().stream().map(premises::buildMemberDown))
                 .flatMap(each -> each)
                 .toList();
     }
@@ -129,12 +129,7 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
                 .toList();
     }
 
-    private List<ClusterMember> listMembersOutsideInventory() {
-        return cluster.membersWithoutReachableHost().stream()
-                .filter(entry -> cluster.failedHosts().stream()
-                        .noneMatch(host -> cluster.findEntryOfFailedHost(host).equals(Optional.of(entry))))
-                .toList();
-    }
+    
 
     /**
      * Makes the restore steps that lose data conditional: the operator must first try to recover the members whose data
@@ -142,7 +137,7 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
      */
     private List<NextStep> prependCheckOfAbsentMembers(List<NextStep> restoreSteps) {
         // A member that has never started has no data to wait for.
-        var withData = listMembersOutsideInventory().stream()
+        var withData = cluster.listMembersOutsideInventory().stream()
                 .filter(entry -> !entry.isUnstarted())
                 .toList();
         return prependCheck(restoreSteps, withData);
@@ -180,7 +175,7 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
         cluster.etcdHosts().forEach(host -> lines.add(host.host() + ": " + describeMemberData(host)));
         down.forEach(host ->
                 lines.add(host + ": " + cluster.connectionFailureOf(host).summary()));
-        listMembersOutsideInventory()
+        cluster.listMembersOutsideInventory()
                 .forEach(entry -> lines.add(
                         "The member " + LiveEtcdCluster.formatMemberName(entry) + " has no host in the inventory."));
         RecoverySource.listDirectories(cluster.facts()).stream()
