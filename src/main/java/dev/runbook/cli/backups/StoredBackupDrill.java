@@ -135,10 +135,7 @@ final class StoredBackupDrill {
             var code = new ApplyWorkflow(reporting, new StateDirectory(environment).openRunStore())
                     .apply(
                             RunbookTargetOptions.buildRequest(
-                                    environment,
-                                    runbook,
-                                    inventory.requireInventories(),
-                                    inputs),
+                                    environment, runbook, inventory.requireInventories(), inputs),
                             command.connections,
                             new ApplyWorkflow.ApplySettings(true, false, false));
             if (code != ExitCode.DONE) {

@@ -1,10 +1,10 @@
 package dev.runbook.cli.catalog;
 
-import dev.runbook.cli.terminal.LineWrapper;
 import static java.util.stream.Collectors.joining;
 
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.ValueType;
+import dev.runbook.cli.terminal.LineWrapper;
 import dev.runbook.engine.controller.reports.json.CliJsonOutput;
 import dev.runbook.engine.formats.text.OutputStyle;
 import dev.runbook.engine.language.InputDeclaration;
@@ -114,6 +114,8 @@ record RunbookHelpPage(
 
     /** Wraps text at spaces, but never inside a code span, so that a command can be copied. */
     private static List<String> wrapText(String text, String firstIndent, String otherIndent) {
-        return text.isBlank() ? List.of() : LineWrapper.wrap(firstIndent + text.strip().replaceAll("\\s+", " "), WIDTH, otherIndent);
+        return text.isBlank()
+                ? List.of()
+                : LineWrapper.wrap(firstIndent + text.strip().replaceAll("\\s+", " "), WIDTH, otherIndent);
     }
 }

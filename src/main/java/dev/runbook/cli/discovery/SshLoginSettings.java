@@ -196,10 +196,7 @@ record SshLoginSettings(List<ConnectionVariable> variables, Map<String, String> 
         variables.forEach(variable -> values.add(variable.name() + "=" + variable.value()));
         secrets.forEach((name, value) -> values.add(name + "=" + value));
         var request = RunbookTargetOptions.buildRequest(
-                        options.environment(),
-                        Path.of(""),
-                        List.of(Path.of(String.join(",", addresses) + ",")),
-                        values)
+                        options.environment(), Path.of(""), List.of(Path.of(String.join(",", addresses) + ",")), values)
                 .with(SudoPasswordProvider.determineSudoPasswordStatus(options))
                 .with(new AnsibleVaultPasswordLoader(options));
         var hosts = RunbookLoader.loadInventory(request);

@@ -11,7 +11,6 @@ import dev.runbook.engine.language.inventory.source.InvocationEnvironment;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -171,13 +170,20 @@ public final class RunbookTargetOptions {
     }
 
     /** Builds a request for all hosts, for a command that runs a runbook of its own choice. */
-    public static RunbookLoadRequest buildRequest(CommandEnvironment environment, Path runbook, List<Path> inventories, List<String> values) {
+    public static RunbookLoadRequest buildRequest(
+            CommandEnvironment environment, Path runbook, List<Path> inventories, List<String> values) {
         return buildRequest(environment, runbook, inventories, values, Optional.empty());
     }
 
     /** Builds a request for the hosts that match the limit. */
-    public static RunbookLoadRequest buildRequest(CommandEnvironment environment, Path runbook, List<Path> inventories, List<String> values, Optional<String> limit) {
-        return new RunbookLoadRequest(runbook, inventories, toInputArguments(values), limit, Set.of(), toInvocationEnvironment(environment));
+    public static RunbookLoadRequest buildRequest(
+            CommandEnvironment environment,
+            Path runbook,
+            List<Path> inventories,
+            List<String> values,
+            Optional<String> limit) {
+        return new RunbookLoadRequest(
+                runbook, inventories, toInputArguments(values), limit, Set.of(), toInvocationEnvironment(environment));
     }
 
     /** Returns the environment in which the engine loads runbooks and inventories. */

@@ -128,8 +128,7 @@ final class RenderScheduleCommand extends AbstractCommand {
         for (int index = 0; index < Math.max(1, clusterInventories.size()); index++) {
             var inventories = new ArrayList<>(target.inventories());
             inventories.addAll(clusterInventories.isEmpty() ? List.of() : List.of(clusterInventories.get(index)));
-            var loaded = new RunbookLoader(Catalog.installed())
-                    .load(request.withInventories(inventories));
+            var loaded = new RunbookLoader(Catalog.installed()).load(request.withInventories(inventories));
             switch (loaded) {
                 case RunbookLoadResult.LoadedRunbook ok -> {
                     terminal.printProblems(ok.warnings());

@@ -16,7 +16,8 @@ public final class LineWrapper {
         if (measure(line) <= columns || DIFF_LINE.matcher(line).lookingAt()) {
             return List.of(line);
         }
-        return wrap(line, columns, " ".repeat(line.length() - line.stripLeading().length() + 2));
+        return wrap(
+                line, columns, " ".repeat(line.length() - line.stripLeading().length() + 2));
     }
 
     /** Breaks a line that is no line of a diff, and starts each further line with the given indentation. */

@@ -22,7 +22,6 @@ import dev.runbook.engine.transport.NodeSet;
 import dev.runbook.etcd.cluster.facts.gather.ClusterFactCollector;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -82,10 +81,7 @@ class ProveByNameTest {
 
     private static RunbookLoadRequest request(String name, List<Path> inventories, List<String> values) {
         return RunbookTargetOptions.buildRequest(
-                CliRunner.createEnvironment(),
-                CliRunner.shippedRunbook(name + ".yml"),
-                inventories,
-                values);
+                CliRunner.createEnvironment(), CliRunner.shippedRunbook(name + ".yml"), inventories, values);
     }
 
     private Planner.PlanningResult plan(RunbookLoadResult.LoadedRunbook loaded) {

@@ -23,7 +23,6 @@ import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -206,8 +205,7 @@ class TypedStepPlansTest {
     }
 
     private RunbookLoadRequest createRequest(Path file) {
-        return RunbookTargetOptions.buildRequest(
-                CliRunner.createEnvironment(), file, inventories, values);
+        return RunbookTargetOptions.buildRequest(CliRunner.createEnvironment(), file, inventories, values);
     }
 
     private PlanResult plan(String text) throws Exception {

@@ -16,7 +16,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -89,10 +88,7 @@ public class ReplayTest {
         var began = Recording.startEvent(events);
         var value = snapshot.map(file -> "snapshot=" + file).orElse("to=" + directory.resolve("backup.db"));
         var request = dev.runbook.cli.options.RunbookTargetOptions.buildRequest(
-                CliRunner.createEnvironment(),
-                recording.runbook(),
-                List.of(recording.inventory()),
-                List.of(value));
+                CliRunner.createEnvironment(), recording.runbook(), List.of(recording.inventory()), List.of(value));
         var loaded = switch (new RunbookLoader(Catalog.installed()).load(request)) {
             case RunbookLoadResult.LoadedRunbook ok -> ok;
             case RunbookLoadResult.LoadFailure(var problems, var _) -> throw new AssertionError(problems.toString());

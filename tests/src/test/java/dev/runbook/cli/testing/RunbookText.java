@@ -14,7 +14,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -33,8 +32,7 @@ public record RunbookText(String text) {
 
     public static RunbookText shipped(String name) {
         var file = CliRunner.shippedRunbook(name);
-        var request = RunbookTargetOptions.buildRequest(
-                CliRunner.createEnvironment(), file, List.of(), List.of());
+        var request = RunbookTargetOptions.buildRequest(CliRunner.createEnvironment(), file, List.of(), List.of());
         var inputs = new RunbookLoader(Catalog.installed())
                 .validateRunbook(request).loaded().orElseThrow().runbook().inputs().stream()
                         .collect(Collectors.toMap(

@@ -370,7 +370,8 @@ final class ClusterView {
     /** Returns the members that belong neither to a reachable nor to an unreachable host of the inventory. */
     List<ClusterMember> listMembersOutsideInventory() {
         return membersWithoutReachableHost().stream()
-                .filter(entry -> failedHosts().stream().noneMatch(host -> findEntryOfFailedHost(host).equals(Optional.of(entry))))
+                .filter(entry -> failedHosts().stream()
+                        .noneMatch(host -> findEntryOfFailedHost(host).equals(Optional.of(entry))))
                 .toList();
     }
 

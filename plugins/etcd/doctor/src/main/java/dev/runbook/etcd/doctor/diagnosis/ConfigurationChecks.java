@@ -230,8 +230,7 @@ record ConfigurationChecks(ClusterView cluster, ShellCommandBuilder commands, Ho
     private List<HostFacts> listWorkingPeers(String component) {
         return cluster.listWorkingHosts(component).stream()
                 .filter(other -> !other.host().equals(host.host()))
-                .filter(other ->
-                        cluster.configurationOf(other).settings().containsKey(component))
+                .filter(other -> cluster.configurationOf(other).settings().containsKey(component))
                 .toList();
     }
 

@@ -78,7 +78,9 @@ record MembershipChecks(ClusterView cluster, ShellCommandBuilder commands) {
         // A host whose data is unknown may have any member that has started.
         boolean knowsAllHosts =
                 cluster.etcdHostsWithData(ClusterView.MemberDataState.UNKNOWN).isEmpty();
-        return cluster.listMembersOutsideInventory().stream().filter(entry -> knowsAllHosts || entry.isUnstarted()).toList();
+        return cluster.listMembersOutsideInventory().stream()
+                .filter(entry -> knowsAllHosts || entry.isUnstarted())
+                .toList();
     }
 
     /** Returns the members that have no host in the inventory and do not respond to their peers. */

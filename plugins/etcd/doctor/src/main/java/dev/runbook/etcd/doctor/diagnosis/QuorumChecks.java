@@ -129,8 +129,6 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
                 .toList();
     }
 
-    
-
     /**
      * Makes the restore steps that lose data conditional: the operator must first try to recover the members whose data
      * could not be examined.
