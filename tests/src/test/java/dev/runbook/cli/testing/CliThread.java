@@ -76,7 +76,11 @@ final class CliThread extends RunningCommand {
             }
         };
         printer.start();
-        var logger = (Logger) LoggerFactory.getLogger(DiagnosticLog.class);
+        Logger logger;
+        // SLF4J holds this lock while it starts, and meanwhile gives other threads a substitute logger.
+        synchronized (LoggerFactory.class) {
+            logger = (Logger) LoggerFactory.getLogger(DiagnosticLog.class);
+        }
         logger.setLevel(Level.ERROR);
         logger.addAppender(printer);
     }
