@@ -1,14 +1,11 @@
 package dev.runbook.etcd.operations.restore;
 
-import static dev.runbook.engine.runtime.simulator.SimulatedActionResults.createSuccessResult;
 
 import dev.runbook.api.action.ActionId;
 import dev.runbook.api.action.PluginAction;
 import dev.runbook.api.action.ShellCall;
 import dev.runbook.api.action.ShellScript;
-import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.StoredName;
-import dev.runbook.etcd.cluster.simulation.SimulatedControlPlane;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,11 +63,5 @@ public record AttemptForTrial(RemoteTemporaryDirectory scratch, Preparation acti
         var arguments = new ArrayList<>(List.of(directory(), action.describe(), call.function()));
         arguments.addAll(call.arguments());
         return TRIAL_SCRIPT.call("rb_attempt_for_trial", arguments);
-    }
-
-    /** Always succeeds, as on a real host. A simulated API server reads no objects, so it needs no data. */
-    @Override
-    public ActionResult simulateInDirectory(SimulatedControlPlane host) {
-        return createSuccessResult();
     }
 }

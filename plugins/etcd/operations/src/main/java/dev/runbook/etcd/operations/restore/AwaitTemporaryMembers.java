@@ -1,15 +1,12 @@
 package dev.runbook.etcd.operations.restore;
 
-import static dev.runbook.engine.runtime.simulator.SimulatedActionResults.createSuccessResult;
 import static dev.runbook.engine.transport.shell.script.ScriptArguments.concatArguments;
 import static dev.runbook.engine.transport.shell.script.ScriptArguments.formatSeconds;
 
 import dev.runbook.api.action.ActionId;
 import dev.runbook.api.action.ShellCall;
-import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.StoredName;
 import dev.runbook.etcd.cluster.simulation.ControlPlaneLatencies;
-import dev.runbook.etcd.cluster.simulation.SimulatedControlPlane;
 import dev.runbook.etcd.cluster.simulation.TimedAction;
 import java.time.Duration;
 import java.util.List;
@@ -42,19 +39,9 @@ public record AwaitTemporaryMembers(RemoteTemporaryDirectory scratch, List<Strin
     }
 
     @Override
-    public boolean requiresFreeDiskSpace() {
-        return false;
-    }
-
-    @Override
     public ShellCall execution(ActionId id) {
         return SCRIPT.call(
                 "rb_await_temporary_members", concatArguments(List.of(directory(), formatSeconds(deadline)), names));
-    }
-
-    @Override
-    public ActionResult simulateInDirectory(SimulatedControlPlane host) {
-        return createSuccessResult();
     }
 
     @Override

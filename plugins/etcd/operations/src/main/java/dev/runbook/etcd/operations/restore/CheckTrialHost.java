@@ -1,13 +1,10 @@
 package dev.runbook.etcd.operations.restore;
 
-import static dev.runbook.engine.runtime.simulator.SimulatedActionResults.createSuccessResult;
 
 import dev.runbook.api.action.ActionId;
 import dev.runbook.api.action.ShellCall;
-import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.StoredName;
 import dev.runbook.etcd.cluster.model.EtcdConnectionConfig.ClientCertificate;
-import dev.runbook.etcd.cluster.simulation.SimulatedControlPlane;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -48,10 +45,5 @@ public record CheckTrialHost(
                 identity.map(ClientCertificate::key).orElse("")));
         arguments.addAll(servers);
         return AttemptForTrial.TRIAL_SCRIPT.call("rb_check_trial_host", arguments);
-    }
-
-    @Override
-    public ActionResult simulateInDirectory(SimulatedControlPlane host) {
-        return createSuccessResult();
     }
 }

@@ -1,13 +1,10 @@
 package dev.runbook.etcd.operations.restore;
 
-import static dev.runbook.engine.runtime.simulator.SimulatedActionResults.createSuccessResult;
 import static dev.runbook.engine.transport.shell.script.ScriptArguments.normalizePath;
 
 import dev.runbook.api.action.ActionId;
 import dev.runbook.api.action.ShellCall;
-import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.StoredName;
-import dev.runbook.etcd.cluster.simulation.SimulatedControlPlane;
 
 /**
  * Disables authentication in an uploaded snapshot, whose checksum no longer matches afterwards. The members of the
@@ -33,11 +30,5 @@ public record DisableAuthentication(RemoteTemporaryDirectory scratch, String pat
     public ShellCall execution(ActionId id) {
         return SCRIPT.call(
                 "rb_disable_temporary_authentication", directory(), normalizePath(path), Long.toString(offset));
-    }
-
-    /** Changes nothing, because a simulated member has no authentication. */
-    @Override
-    public ActionResult simulateInDirectory(SimulatedControlPlane host) {
-        return createSuccessResult();
     }
 }

@@ -1,6 +1,5 @@
 package dev.runbook.etcd.operations.restore;
 
-import static dev.runbook.engine.runtime.simulator.SimulatedActionResults.createSuccessResult;
 
 import dev.runbook.api.action.ActionId;
 import dev.runbook.api.action.Execution;
@@ -17,7 +16,6 @@ import dev.runbook.etcd.cluster.client.TemporaryMemberClient;
 import dev.runbook.etcd.cluster.client.TunnelledMemberConnector;
 import dev.runbook.etcd.cluster.facts.gather.RemoteDatabase;
 import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
-import dev.runbook.etcd.cluster.simulation.SimulatedControlPlane;
 import dev.runbook.etcd.cluster.snapshot.SnapshotOnHost;
 import dev.runbook.etcd.core.bbolt.BboltWriter;
 import dev.runbook.etcd.core.bbolt.CorruptPageException;
@@ -97,11 +95,6 @@ public record ExamineTemporaryMember(
 
     @Override
     public boolean changesHostState() {
-        return false;
-    }
-
-    @Override
-    public boolean requiresFreeDiskSpace() {
         return false;
     }
 
@@ -236,10 +229,5 @@ public record ExamineTemporaryMember(
             file.force(true);
             return new SnapshotOnHost.Outline(path, hasDefaultPrefix);
         }
-    }
-
-    @Override
-    public ActionResult simulateInDirectory(SimulatedControlPlane host) {
-        return createSuccessResult();
     }
 }

@@ -1,6 +1,5 @@
 package dev.runbook.etcd.operations.restore;
 
-import static dev.runbook.engine.runtime.simulator.SimulatedActionResults.createSuccessResult;
 
 import dev.runbook.api.action.ActionId;
 import dev.runbook.api.action.Execution;
@@ -15,7 +14,6 @@ import dev.runbook.engine.transport.shell.wire.Stopwatch;
 import dev.runbook.etcd.cluster.client.TunnelledMemberConnector;
 import dev.runbook.etcd.cluster.facts.gather.RemoteDatabase;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
-import dev.runbook.etcd.cluster.simulation.SimulatedControlPlane;
 import dev.runbook.etcd.cluster.snapshot.CachingSnapshotReader;
 import dev.runbook.etcd.cluster.snapshot.SnapshotOnHost;
 import dev.runbook.etcd.core.bbolt.CorruptPageException;
@@ -86,11 +84,6 @@ public record RecordSnapshotOnHost(
 
     @Override
     public boolean changesHostState() {
-        return false;
-    }
-
-    @Override
-    public boolean requiresFreeDiskSpace() {
         return false;
     }
 
@@ -169,11 +162,5 @@ public record RecordSnapshotOnHost(
         return key.keyAsString().contains("/leases/")
                 ? LogClock.readRenewTime(key.value())
                 : SnapshotAgeEstimator.readCreationTime(key);
-    }
-
-    /** Always succeeds. A plan for simulated hosts downloads its snapshot, because those hosts end with their run. */
-    @Override
-    public ActionResult simulateInDirectory(SimulatedControlPlane host) {
-        return createSuccessResult();
     }
 }

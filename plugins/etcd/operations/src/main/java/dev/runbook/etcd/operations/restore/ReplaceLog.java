@@ -1,13 +1,10 @@
 package dev.runbook.etcd.operations.restore;
 
-import static dev.runbook.engine.runtime.simulator.SimulatedActionResults.createSuccessResult;
 import static dev.runbook.engine.transport.shell.script.ScriptArguments.normalizePath;
 
 import dev.runbook.api.action.ActionId;
 import dev.runbook.api.action.ShellCall;
-import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.StoredName;
-import dev.runbook.etcd.cluster.simulation.SimulatedControlPlane;
 import dev.runbook.etcd.core.wal.ReplayLogWriter;
 
 /**
@@ -30,11 +27,5 @@ public record ReplaceLog(RemoteTemporaryDirectory scratch, String name, String p
     @Override
     public ShellCall execution(ActionId id) {
         return SCRIPT.call("rb_replace_temporary_log", directory(), name, normalizePath(path), ReplayLogWriter.SEGMENT);
-    }
-
-    /** Changes nothing, because a simulated member has no write-ahead log. */
-    @Override
-    public ActionResult simulateInDirectory(SimulatedControlPlane host) {
-        return createSuccessResult();
     }
 }

@@ -1,16 +1,13 @@
 package dev.runbook.etcd.operations.restore;
 
-import static dev.runbook.engine.runtime.simulator.SimulatedActionResults.createSuccessResult;
 import static dev.runbook.engine.transport.shell.script.ScriptArguments.formatSeconds;
 
 import dev.runbook.api.action.ActionId;
 import dev.runbook.api.action.ShellCall;
-import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.StoredName;
 import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
 import dev.runbook.etcd.cluster.model.EtcdTool;
 import dev.runbook.etcd.cluster.shell.EtcdToolScriptRenderer;
-import dev.runbook.etcd.cluster.simulation.SimulatedControlPlane;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -94,10 +91,5 @@ public record StartTrialApiServer(
                 "--watch-cache=false",
                 // The server writes while it starts, and an unreachable webhook would refuse those writes.
                 "--disable-admission-plugins=MutatingAdmissionWebhook,ValidatingAdmissionWebhook");
-    }
-
-    @Override
-    public ActionResult simulateInDirectory(SimulatedControlPlane host) {
-        return createSuccessResult();
     }
 }

@@ -1,6 +1,7 @@
 package dev.runbook.etcd.operations.restore;
 
 import static dev.runbook.engine.runtime.simulator.SimulatedActionResults.createPreconditionFailedResult;
+import static dev.runbook.engine.runtime.simulator.SimulatedActionResults.createSuccessResult;
 
 import dev.runbook.api.action.RollbackStrategy;
 import dev.runbook.api.action.ShellScript;
@@ -48,11 +49,16 @@ public sealed interface TemporaryClusterAction extends ControlPlaneAction
 
     @Override
     default boolean requiresFreeDiskSpace() {
-        return true;
+        return changesHostState();
     }
 
-    /** Simulates the action once it is known that the temporary directory belongs to the current run. */
-    ActionResult simulateInDirectory(SimulatedControlPlane host);
+    /**
+     * Simulates the action once it is known that the temporary directory belongs to the current run. By default, the
+     * action succeeds, because a simulated member has no log and no authentication, and its API server reads no objects.
+     */
+    default ActionResult simulateInDirectory(SimulatedControlPlane host) {
+        return createSuccessResult();
+    }
 
     @Override
     default ActionResult simulateOn(SimulatedControlPlane host) {

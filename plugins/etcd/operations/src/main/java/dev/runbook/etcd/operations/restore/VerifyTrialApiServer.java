@@ -1,6 +1,5 @@
 package dev.runbook.etcd.operations.restore;
 
-import static dev.runbook.engine.runtime.simulator.SimulatedActionResults.createSuccessResult;
 
 import dev.runbook.api.action.ActionId;
 import dev.runbook.api.action.Execution;
@@ -10,7 +9,6 @@ import dev.runbook.api.model.OperationFailure;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.StoredName;
 import dev.runbook.etcd.cluster.checks.PreflightStep;
-import dev.runbook.etcd.cluster.simulation.SimulatedControlPlane;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -63,11 +61,6 @@ public record VerifyTrialApiServer(
 
     @Override
     public boolean changesHostState() {
-        return false;
-    }
-
-    @Override
-    public boolean requiresFreeDiskSpace() {
         return false;
     }
 
@@ -128,10 +121,5 @@ public record VerifyTrialApiServer(
                         "only etcd is tested, because " + reason,
                         "to learn whether Kubernetes can read the snapshot, remove the cause and run the runbook `drill`")
                 .asWarning();
-    }
-
-    @Override
-    public ActionResult simulateInDirectory(SimulatedControlPlane host) {
-        return createSuccessResult();
     }
 }
