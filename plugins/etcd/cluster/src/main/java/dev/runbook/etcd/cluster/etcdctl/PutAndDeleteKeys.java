@@ -13,7 +13,6 @@ import dev.runbook.etcd.cluster.action.ControlPlaneAction;
 import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
 import dev.runbook.etcd.cluster.model.EtcdTool;
 import dev.runbook.etcd.cluster.shell.EtcdToolScriptRenderer;
-import dev.runbook.etcd.cluster.simulation.ControlPlaneLatencies;
 import dev.runbook.etcd.cluster.simulation.SimulatedControlPlane;
 import dev.runbook.etcd.cluster.simulation.TimedAction;
 import java.nio.charset.StandardCharsets;
@@ -110,10 +109,5 @@ public record PutAndDeleteKeys(
         return written.isEmpty()
                 ? createSuccessResult()
                 : createFailedResult("a simulated member does not accept writes");
-    }
-
-    @Override
-    public Duration simulatedDuration() {
-        return ControlPlaneLatencies.SAVE;
     }
 }

@@ -1,8 +1,5 @@
 package dev.runbook.etcd.cluster.wal;
 
-import static dev.runbook.engine.runtime.simulator.SimulatedActionResults.createSuccessResult;
-
-import dev.runbook.api.action.ActionId;
 import dev.runbook.api.action.Execution;
 import dev.runbook.api.action.HostQuery;
 import dev.runbook.api.action.NodeUnreachableException;
@@ -12,13 +9,10 @@ import dev.runbook.api.model.StoredName;
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.engine.transport.shell.result.ActionResultParser;
 import dev.runbook.engine.transport.shell.wire.Stopwatch;
-import dev.runbook.etcd.cluster.action.ControlPlaneAction;
+import dev.runbook.etcd.cluster.action.ControllerAction;
 import dev.runbook.etcd.cluster.client.TunnelledMemberConnector;
 import dev.runbook.etcd.cluster.facts.MemberDataOnDisk;
 import dev.runbook.etcd.cluster.facts.gather.RemoteWalTail;
-import dev.runbook.etcd.cluster.simulation.ControlPlaneLatencies;
-import dev.runbook.etcd.cluster.simulation.SimulatedControlPlane;
-import dev.runbook.etcd.cluster.simulation.TimedAction;
 import dev.runbook.etcd.core.bbolt.CorruptPageException;
 import dev.runbook.etcd.core.wal.WalTailReader;
 import java.time.Duration;
@@ -35,7 +29,7 @@ import java.util.stream.Stream;
  */
 @StoredName("data.verify-log-unchanged")
 public record VerifyLogUnchangedAction(String directory, String segment, long term, long index)
-        implements ControlPlaneAction, TimedAction {
+        implements ControllerAction {
     public VerifyLogUnchangedAction(MemberDataOnDisk.RecoverableData data) {
         this(data.files().walDirectory(), data.files().segment(), data.term(), data.index());
     }
@@ -56,16 +50,7 @@ public record VerifyLogUnchangedAction(String directory, String segment, long te
     }
 
     @Override
-    public boolean changesHostState() {
-        return false;
-    }
-
-    @Override
-    public Execution.ControllerTask execution(ActionId id) {
-        return this::verifyLogUnchanged;
-    }
-
-    private ActionResult verifyLogUnchanged(Execution.Context context) {
+    public ActionResult run(Execution.Context context) {
         var watch = Stopwatch.createStarted();
         var node = TunnelledMemberConnector.of(context.host()).node();
         WalTailReader.WalEndPosition end;
@@ -100,16 +85,5 @@ public record VerifyLogUnchangedAction(String directory, String segment, long te
                                 + SuggestedCommand.of("doctor").withInventory().inBackticks()
                                 + ". If a recovery is still needed, stop etcd on every member and create a new plan",
                         watch);
-    }
-
-    /** Always succeeds, because a simulated member has no Raft log. */
-    @Override
-    public ActionResult simulateOn(SimulatedControlPlane host) {
-        return createSuccessResult();
-    }
-
-    @Override
-    public Duration simulatedDuration() {
-        return ControlPlaneLatencies.SAVE;
     }
 }

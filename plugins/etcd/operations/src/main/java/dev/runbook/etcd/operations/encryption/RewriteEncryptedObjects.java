@@ -3,7 +3,6 @@ package dev.runbook.etcd.operations.encryption;
 import static dev.runbook.engine.runtime.simulator.SimulatedActionResults.createFailedResult;
 import static dev.runbook.engine.runtime.simulator.SimulatedActionResults.createSuccessResult;
 
-import dev.runbook.api.action.ActionId;
 import dev.runbook.api.action.Execution;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.ActionResult;
@@ -11,6 +10,7 @@ import dev.runbook.api.model.StoredName;
 import dev.runbook.engine.transport.shell.result.ActionResultParser;
 import dev.runbook.engine.transport.shell.wire.Deadline;
 import dev.runbook.engine.transport.shell.wire.Stopwatch;
+import dev.runbook.etcd.cluster.action.ControllerAction;
 import dev.runbook.etcd.cluster.client.TunnelledMemberConnector;
 import dev.runbook.etcd.cluster.simulation.SimulatedControlPlane;
 import java.time.Duration;
@@ -22,7 +22,7 @@ import java.time.Duration;
  */
 @StoredName("encryption.rewrite-objects")
 record RewriteEncryptedObjects(ApiServerAccess api, String configuration, Duration deadline)
-        implements EncryptionAction {
+        implements ControllerAction {
     @Override
     public String describe() {
         return "store every object that " + configuration + " encrypts again, with its content unchanged";
@@ -34,16 +34,7 @@ record RewriteEncryptedObjects(ApiServerAccess api, String configuration, Durati
     }
 
     @Override
-    public boolean changesHostState() {
-        return false;
-    }
-
-    @Override
-    public Execution.ControllerTask execution(ActionId id) {
-        return this::rewriteObjects;
-    }
-
-    private ActionResult rewriteObjects(Execution.Context context) {
+    public ActionResult run(Execution.Context context) {
         var watch = Stopwatch.createStarted();
         var node = TunnelledMemberConnector.of(context.host()).node();
         try (var client = TunnelledApiClient.open(node, api)) {

@@ -19,8 +19,10 @@ import dev.runbook.api.model.PredictedHostState;
 import dev.runbook.api.model.StoredName;
 import dev.runbook.engine.transport.shell.result.ActionResultParser;
 import dev.runbook.engine.transport.shell.wire.Stopwatch;
+import dev.runbook.etcd.cluster.action.ControlPlaneAction;
 import dev.runbook.etcd.cluster.client.TunnelledMemberConnector;
 import dev.runbook.etcd.cluster.simulation.SimulatedControlPlane;
+import dev.runbook.etcd.cluster.simulation.TimedAction;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +42,7 @@ record StageEncryptionConfig(
         KeyChange change,
         String key,
         Map<String, String> peers)
-        implements EncryptionAction {
+        implements ControlPlaneAction, TimedAction {
     private static final ShellScript SCRIPT = ShellScript.of(StageEncryptionConfig.class, "encryption.sh");
 
     /** A change to an EncryptionConfiguration, with the condition that all other API servers must meet first. */

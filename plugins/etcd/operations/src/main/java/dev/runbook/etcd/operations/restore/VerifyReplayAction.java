@@ -1,18 +1,12 @@
 package dev.runbook.etcd.operations.restore;
 
-import static dev.runbook.engine.runtime.simulator.SimulatedActionResults.createSuccessResult;
-
-import dev.runbook.api.action.ActionId;
 import dev.runbook.api.action.Execution;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.StoredName;
 import dev.runbook.engine.formats.io.DurableFile;
 import dev.runbook.engine.transport.shell.result.ActionResultParser;
 import dev.runbook.engine.transport.shell.wire.Stopwatch;
-import dev.runbook.etcd.cluster.action.ControlPlaneAction;
-import dev.runbook.etcd.cluster.simulation.ControlPlaneLatencies;
-import dev.runbook.etcd.cluster.simulation.SimulatedControlPlane;
-import dev.runbook.etcd.cluster.simulation.TimedAction;
+import dev.runbook.etcd.cluster.action.ControllerAction;
 import dev.runbook.etcd.cluster.snapshot.SnapshotOnHost;
 import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.core.history.KeyspaceDigest;
@@ -35,7 +29,7 @@ import java.util.Optional;
 @StoredName("data.verify-replay")
 public record VerifyReplayAction(
         Path target, long revision, long digest, Duration deadline, Optional<Boolean> acceptsDifference)
-        implements ControlPlaneAction, TimedAction {
+        implements ControllerAction {
     /** Returns the location of the snapshot before it is verified. */
     public Path unverifiedPath() {
         return target.resolveSibling(target.getFileName() + ".unverified");
@@ -55,16 +49,7 @@ public record VerifyReplayAction(
     }
 
     @Override
-    public boolean changesHostState() {
-        return false;
-    }
-
-    @Override
-    public Execution.ControllerTask execution(ActionId id) {
-        return _ -> verifyReplay();
-    }
-
-    private ActionResult verifyReplay() {
+    public ActionResult run(Execution.Context context) {
         var watch = Stopwatch.createStarted();
         // An earlier attempt may already have renamed the file.
         var path = Files.exists(unverifiedPath()) ? unverifiedPath() : target;
@@ -94,16 +79,5 @@ public record VerifyReplayAction(
             return ActionResultParser.createFailedResult(
                     "cannot verify and save the replayed snapshot: " + e.getMessage(), watch);
         }
-    }
-
-    /** Always succeeds, because a simulated member has no Raft log. */
-    @Override
-    public ActionResult simulateOn(SimulatedControlPlane host) {
-        return createSuccessResult();
-    }
-
-    @Override
-    public Duration simulatedDuration() {
-        return ControlPlaneLatencies.SAVE;
     }
 }

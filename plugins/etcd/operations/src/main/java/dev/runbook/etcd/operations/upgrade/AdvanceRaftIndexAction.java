@@ -1,8 +1,5 @@
 package dev.runbook.etcd.operations.upgrade;
 
-import static dev.runbook.engine.runtime.simulator.SimulatedActionResults.createSuccessResult;
-
-import dev.runbook.api.action.ActionId;
 import dev.runbook.api.action.Execution;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.ActionResult;
@@ -12,14 +9,11 @@ import dev.runbook.engine.transport.NodeSet;
 import dev.runbook.engine.transport.shell.result.ActionResultParser;
 import dev.runbook.engine.transport.shell.wire.Deadline;
 import dev.runbook.engine.transport.shell.wire.Stopwatch;
-import dev.runbook.etcd.cluster.action.ControlPlaneAction;
+import dev.runbook.etcd.cluster.action.ControllerAction;
 import dev.runbook.etcd.cluster.client.EtcdMemberClient;
 import dev.runbook.etcd.cluster.client.MemberUnreachableException;
 import dev.runbook.etcd.cluster.client.TunnelledMemberConnector;
 import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
-import dev.runbook.etcd.cluster.simulation.ControlPlaneLatencies;
-import dev.runbook.etcd.cluster.simulation.SimulatedControlPlane;
-import dev.runbook.etcd.cluster.simulation.TimedAction;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -32,7 +26,7 @@ import java.util.stream.IntStream;
  */
 @StoredName("raft.advance-index")
 record AdvanceRaftIndexAction(EtcdConnectionConfig access, long entries, Duration deadline)
-        implements ControlPlaneAction, TimedAction {
+        implements ControllerAction {
     private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
     /**
@@ -55,18 +49,9 @@ record AdvanceRaftIndexAction(EtcdConnectionConfig access, long entries, Duratio
         return "triggering a Raft snapshot on the etcd member";
     }
 
-    @Override
-    public boolean changesHostState() {
-        return false;
-    }
-
-    @Override
-    public Execution.ControllerTask execution(ActionId id) {
-        return this::advanceRaftLog;
-    }
-
     /** Sends requests until etcd's Raft log has grown by the requested number of entries. Reports how many remain. */
-    private ActionResult advanceRaftLog(Execution.Context context) {
+    @Override
+    public ActionResult run(Execution.Context context) {
         var watch = Stopwatch.createStarted();
         var node = TunnelledMemberConnector.of(context.host()).node();
         var limit = Deadline.after(deadline);
@@ -109,16 +94,5 @@ record AdvanceRaftIndexAction(EtcdConnectionConfig access, long entries, Duratio
         } catch (MemberUnreachableException e) {
             return Optional.of(String.valueOf(e.getMessage()));
         }
-    }
-
-    /** Always succeeds, because a simulated member has no Raft log. */
-    @Override
-    public ActionResult simulateOn(SimulatedControlPlane host) {
-        return createSuccessResult();
-    }
-
-    @Override
-    public Duration simulatedDuration() {
-        return ControlPlaneLatencies.SAVE;
     }
 }
