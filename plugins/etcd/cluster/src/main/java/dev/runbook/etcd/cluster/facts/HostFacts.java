@@ -104,43 +104,11 @@ public record HostFacts(
     }
 
     public HostFacts withMemberDataOnDisk(List<MemberDataOnDisk> found) {
-        return new HostFacts(
-                host,
-                identity,
-                clockSkew,
-                tools,
-                manifests,
-                units,
-                containers,
-                member,
-                certificates,
-                problems,
-                start,
-                Optional.of(found),
-                encryption,
-                paths,
-                apiServer,
-                lineage);
+        return withFindings(problems, start, Optional.of(found), lineage);
     }
 
     public HostFacts withLineage(MemberLineage other) {
-        return new HostFacts(
-                host,
-                identity,
-                clockSkew,
-                tools,
-                manifests,
-                units,
-                containers,
-                member,
-                certificates,
-                problems,
-                start,
-                surviving,
-                encryption,
-                paths,
-                apiServer,
-                Optional.of(other));
+        return withFindings(problems, start, surviving, Optional.of(other));
     }
 
     /** Returns the member's own data directory, if it was read and a member could start from it. */
@@ -163,28 +131,21 @@ public record HostFacts(
     }
 
     public HostFacts withProblems(List<Problem> others) {
-        return new HostFacts(
-                host,
-                identity,
-                clockSkew,
-                tools,
-                manifests,
-                units,
-                containers,
-                member,
-                certificates,
-                others,
-                start,
-                surviving,
-                encryption,
-                paths,
-                apiServer,
-                lineage);
+        return withFindings(others, start, surviving, lineage);
     }
 
     public HostFacts withMorePrerequisites(List<StartupPrerequisite> more) {
         var all = new ArrayList<>(start.orElse(List.of()));
         all.addAll(more);
+        return withFindings(problems, Optional.of(all), surviving, lineage);
+    }
+
+    /** Returns a copy with other values for the facts that are added after the host was first read. */
+    private HostFacts withFindings(
+            List<Problem> problems,
+            Optional<List<StartupPrerequisite>> start,
+            Optional<List<MemberDataOnDisk>> surviving,
+            Optional<MemberLineage> lineage) {
         return new HostFacts(
                 host,
                 identity,
@@ -196,7 +157,7 @@ public record HostFacts(
                 member,
                 certificates,
                 problems,
-                Optional.of(all),
+                start,
                 surviving,
                 encryption,
                 paths,
