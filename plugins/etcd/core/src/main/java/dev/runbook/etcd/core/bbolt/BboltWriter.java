@@ -23,13 +23,19 @@ public final class BboltWriter {
         }
     }
 
-    private final FileChannel file;
+    /** Receives the pages in any order, like {@link FileChannel#write(ByteBuffer, long)}. */
+    @FunctionalInterface
+    public interface Target {
+        int write(ByteBuffer bytes, long position) throws IOException;
+    }
+
+    private final Target file;
     private final SortedMap<String, Long> rootPages = new TreeMap<>();
     private Level leaves = new Level(BboltPage.LEAF);
     private long nextPage = 2;
 
     /** Writes to an empty file, which the caller closes after {@link #finish}. */
-    public BboltWriter(FileChannel file) {
+    public BboltWriter(Target file) {
         this.file = file;
     }
 

@@ -1,6 +1,5 @@
 package dev.runbook.etcd.operations.restore;
 
-
 import dev.runbook.api.action.ActionId;
 import dev.runbook.api.action.Execution;
 import dev.runbook.api.action.NodeUnreachableException;
@@ -203,7 +202,7 @@ public record ExamineTemporaryMember(
         Files.deleteIfExists(path);
         var options = Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
         try (var file = FileChannel.open(path, options, OwnerOnly.FILE)) {
-            var writer = new BboltWriter(file);
+            var writer = new BboltWriter(file::write);
             long count = 0;
             boolean hasDefaultPrefix = false;
             for (var page = member.readKeyPage(revision, pageSize, Optional.empty());
