@@ -2,7 +2,6 @@ package dev.runbook.etcd.cluster.facts.gather;
 
 import dev.runbook.api.action.HostQuery;
 import dev.runbook.api.action.NodeUnreachableException;
-import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.engine.runtime.facts.CachingHostQueryClient;
 import dev.runbook.engine.transport.NodeSet;
 import dev.runbook.etcd.cluster.facts.ClusterFactRequest;
@@ -128,16 +127,11 @@ public final class MemberDataFactCollector {
 
     private RemoteBboltFile<NodeUnreachableException> openDatabase(String path)
             throws NodeUnreachableException, IncompleteDataException {
-        if (readBlocks(path, 0, 1).length == 0) {
+        var file = new RemoteDatabase(host.node(), path);
+        if (!file.isReadable()) {
             throw new IncompleteDataException("the database " + path + " is missing, empty or unreadable");
         }
-        return RemoteBboltFile.open((offset, length) -> {
-            long first = offset / HostQuery.FileBlocksQuery.BLOCK_BYTES;
-            return readBlocks(
-                    path,
-                    first,
-                    Math.toIntExact((offset + length - 1) / HostQuery.FileBlocksQuery.BLOCK_BYTES - first + 1));
-        });
+        return file.open();
     }
 
     /** Finds the end of the WAL. If the newest segment has no entries yet, the previous segment is read too. */
@@ -151,13 +145,6 @@ public final class MemberDataFactCollector {
             throw new IncompleteDataException("the write-ahead log in " + walDirectory + " contains no complete entry");
         }
         return tail;
-    }
-
-    private byte[] readBlocks(String path, long first, int count) throws NodeUnreachableException {
-        return host.queryUncached(new HostQuery.FileBlocksQuery(path, first, count))
-                        instanceof HostQueryResult.BinaryContent content
-                ? content.toByteArray()
-                : new byte[0];
     }
 
     private List<String> listMatchingNames(String path, Pattern pattern) throws NodeUnreachableException {
