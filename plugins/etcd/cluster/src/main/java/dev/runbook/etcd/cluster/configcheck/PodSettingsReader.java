@@ -1,6 +1,7 @@
 package dev.runbook.etcd.cluster.configcheck;
 
 import dev.runbook.etcd.cluster.configcheck.ConfigurationFault.Certainty;
+import dev.runbook.etcd.cluster.facts.ControlPlaneComponent;
 import dev.runbook.etcd.core.config.ContainerMounts;
 import java.util.List;
 import java.util.Optional;
@@ -12,8 +13,7 @@ import tools.jackson.databind.JsonNode;
 record PodSettingsReader(ComponentConfiguration configuration, String file, JsonNode pod) {
     void read() {
         var spec = pod.path("spec");
-        var container = findNamed(spec.path("containers"), configuration.component())
-                .orElse(spec.path("containers").path(0));
+        var container = ControlPlaneComponent.findContainerSpec(spec, configuration.component());
         if (!pod.path("kind").asString("").equals("Pod")
                 || !pod.path("apiVersion").asString("").equals("v1")
                 || !container.isObject()) {
@@ -39,12 +39,6 @@ record PodSettingsReader(ComponentConfiguration configuration, String file, Json
         var mounts = ContainerMounts.read(spec, container);
         mounts.mounts().forEach(mount -> checkVolume(mount.volume(), mounts));
         new FileReferenceResolver(configuration, Optional.of(mounts)).resolveAll();
-    }
-
-    private static Optional<JsonNode> findNamed(JsonNode list, String name) {
-        return list.valueStream()
-                .filter(item -> item.path("name").asString("").equals(name))
-                .findFirst();
     }
 
     private void addFieldsExcept(JsonNode node, Set<String> excluded) {

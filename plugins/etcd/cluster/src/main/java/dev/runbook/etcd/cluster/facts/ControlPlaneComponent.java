@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /** The names of the control-plane components, in startup order. */
 public final class ControlPlaneComponent {
@@ -93,5 +94,15 @@ public final class ControlPlaneComponent {
     public static boolean hasUntestedKubeletSettings(HostFacts facts) {
         return facts.start().orElse(List.of()).stream()
                 .anyMatch(found -> found.requirement() instanceof StartupRequirement.RequiredKubeletSettings);
+    }
+
+    /** Returns the container of a pod's spec that has the component's name, or else the first container. */
+    public static JsonNode findContainerSpec(JsonNode podSpec, String component) {
+        for (var container : podSpec.path("containers")) {
+            if (container.path("name").asString("").equals(component)) {
+                return container;
+            }
+        }
+        return podSpec.path("containers").path(0);
     }
 }

@@ -7,6 +7,7 @@ import dev.runbook.engine.transport.Node;
 import dev.runbook.etcd.cluster.configcheck.ComponentSetting;
 import dev.runbook.etcd.cluster.configcheck.HostConfiguration;
 import dev.runbook.etcd.cluster.facts.ApiServerFacts;
+import dev.runbook.etcd.cluster.facts.ControlPlaneComponent;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
 import dev.runbook.etcd.cluster.handshake.TlsEndpoint.Certificates;
@@ -185,12 +186,7 @@ final class TlsEndpointReader {
     private ContainerMounts readMounts(String component) {
         String manifest = host.manifest(component).orElseThrow().text();
         var spec = KubernetesYaml.readTreeOrMissing(manifest).path("spec");
-        for (var container : spec.path("containers")) {
-            if (container.path("name").asString("").equals(component)) {
-                return ContainerMounts.read(spec, container);
-            }
-        }
-        return ContainerMounts.read(spec, spec.path("containers").path(0));
+        return ContainerMounts.read(spec, ControlPlaneComponent.findContainerSpec(spec, component));
     }
 
     private Optional<Certificates> readAuthorities(Flags flags, String name) {

@@ -223,7 +223,7 @@ final class TrialPlanner {
 
     private static Optional<EtcdTool.EtcdBinary> findBinary(HostFacts host) {
         if (host.manifest(API_SERVER).isPresent()) {
-            var container = findContainer(readPodSpec(host));
+            var container = ControlPlaneComponent.findContainerSpec(readPodSpec(host), API_SERVER);
             var program = container.path("command").path(0).asString("");
             return Optional.of(container.path("image").asString(""))
                     .filter(image -> !image.isEmpty())
@@ -245,7 +245,8 @@ final class TrialPlanner {
         var mounts = new HashMap<String, String>();
         if (host.apiServer().orElseThrow().flag("encryption-provider-config").isPresent()) {
             var spec = readPodSpec(host);
-            for (var mount : ContainerMounts.read(spec, findContainer(spec)).mounts()) {
+            var container = ControlPlaneComponent.findContainerSpec(spec, API_SERVER);
+            for (var mount : ContainerMounts.read(spec, container).mounts()) {
                 mount.hostPath().ifPresent(source -> mounts.put(mount.mountPath(), source));
             }
         }
@@ -256,14 +257,5 @@ final class TrialPlanner {
         return KubernetesYaml.readTreeOrMissing(
                         host.manifest(API_SERVER).map(file -> file.text()).orElse(""))
                 .path("spec");
-    }
-
-    private static JsonNode findContainer(JsonNode spec) {
-        for (var container : spec.path("containers")) {
-            if (container.path("name").asString("").equals(API_SERVER)) {
-                return container;
-            }
-        }
-        return spec.path("containers").path(0);
     }
 }
