@@ -269,11 +269,7 @@ public final class ControlPlaneAvailability implements PluginFacts {
 
     /** Returns whether the host's API server uses only the etcd member on the same host, as with kubeadm. */
     public boolean usesOnlyLocalMember(String host) {
-        return facts.of(host).member().isPresent()
-                && ApiServerFacts.of(facts.of(host))
-                        .flatMap(server -> server.flag("etcd-servers"))
-                        .filter(urls -> !urls.contains(","))
-                        .isPresent();
+        return facts.of(host).member().isPresent() && ApiServerFacts.hasSingleEtcdEndpoint(facts.of(host));
     }
 
     private boolean isServiceServingOnHost(String host, ControlPlaneService service) {

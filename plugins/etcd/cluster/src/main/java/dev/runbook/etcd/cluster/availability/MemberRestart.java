@@ -14,7 +14,6 @@ import dev.runbook.etcd.cluster.components.StaticPodRestart.ContainerStopBatch;
 import dev.runbook.etcd.cluster.components.SystemdUnitManager;
 import dev.runbook.etcd.cluster.facts.ApiServerFacts;
 import dev.runbook.etcd.cluster.facts.ControlPlaneComponent;
-import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberConfigSource;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
 import dev.runbook.etcd.cluster.planning.ActionListBuilder;
@@ -93,19 +92,12 @@ public final class MemberRestart {
     private Optional<ApiServerAddress> findDependentApiServer() {
         boolean depends = member.source() instanceof MemberConfigSource.StaticPodSource
                 && context.facts().runsContainer(ControlPlaneComponent.API_SERVER)
-                && hasApiServerWithSingleEtcdEndpoint(context.facts());
+                && ApiServerFacts.hasSingleEtcdEndpoint(context.facts());
         var api = ApiServerAddress.of(context.facts());
         if (api.isPresent() && depends && !serving.isDatabaseFull() && ServiceRestartChecks.hasActiveLease(context)) {
             return api;
         }
         return Optional.empty();
-    }
-
-    static boolean hasApiServerWithSingleEtcdEndpoint(HostFacts host) {
-        return ApiServerFacts.of(host)
-                .flatMap(api -> api.flag("etcd-servers"))
-                .filter(urls -> !urls.contains(","))
-                .isPresent();
     }
 
     /**

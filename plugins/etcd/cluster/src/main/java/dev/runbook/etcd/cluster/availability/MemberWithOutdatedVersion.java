@@ -13,6 +13,7 @@ import dev.runbook.etcd.cluster.components.ApiServerAddress;
 import dev.runbook.etcd.cluster.components.SystemdUnitManager;
 import dev.runbook.etcd.cluster.containers.ContainerRunningProbe;
 import dev.runbook.etcd.cluster.containers.StopContainers;
+import dev.runbook.etcd.cluster.facts.ApiServerFacts;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.ControlPlaneComponent;
 import dev.runbook.etcd.cluster.facts.HostFacts;
@@ -98,7 +99,7 @@ public record MemberWithOutdatedVersion(
         var deadline = context.computeTimeoutForDatabaseSize(Duration.ofMinutes(3));
         var kubelet = ControlPlaneComponent.KUBELET_UNIT;
         boolean pod = member.source() instanceof MemberConfigSource.StaticPodSource;
-        boolean restartsApiServer = pod && MemberRestart.hasApiServerWithSingleEtcdEndpoint(host);
+        boolean restartsApiServer = pod && ApiServerFacts.hasSingleEtcdEndpoint(host);
         Optional<ApiServerAddress> api = restartsApiServer ? ApiServerAddress.of(host) : Optional.empty();
         var containers = api.isPresent() ? List.of(ControlPlaneComponent.API_SERVER, ETCD) : List.of(ETCD);
         return MemberConfigChange.withTargetVersion(next, context, member).buildStepPlan((actions, edit) -> {

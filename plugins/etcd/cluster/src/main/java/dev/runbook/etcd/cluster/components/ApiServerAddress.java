@@ -35,9 +35,7 @@ public record ApiServerAddress(
                                 .map(Integer::parseInt)
                                 .orElse(KUBEADM_PORT),
                         server.flag("client-ca-file").orElse(KUBEADM_CA_FILE),
-                        server.flag("kubelet-client-certificate")
-                                .flatMap(certificate -> server.flag("kubelet-client-key")
-                                        .map(key -> new EtcdConnectionConfig.ClientCertificate(certificate, key)))));
+                        server.findClientCertificate("kubelet-client-certificate", "kubelet-client-key")));
     }
 
     public String url() {

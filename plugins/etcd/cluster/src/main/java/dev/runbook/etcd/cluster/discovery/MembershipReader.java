@@ -130,16 +130,14 @@ public record MembershipReader(Node node, HostFacts facts) {
     }
 
     List<String> listEtcdServers() {
-        return ApiServerFacts.of(facts)
-                .flatMap(server -> server.flag("etcd-servers"))
+        return ApiServerFacts.findEtcdServers(facts)
                 .map(urls -> List.of(urls.split(",", -1)))
                 .orElse(List.of());
     }
 
     /** Queries an endpoint with the API server's client certificate. Returns empty if the endpoint does not respond. */
     Optional<ClusterMembership> queryEtcdServer(String url) throws NodeUnreachableException {
-        var access = EtcdConnectionConfig.fromUrl(
-                url, buildTlsFiles(ApiServerFacts.of(facts).orElseThrow()));
+        var access = EtcdConnectionConfig.fromUrl(url, ApiServerFacts.of(facts).map(ApiServerFacts::findEtcdTlsFiles));
         if (access.isEmpty()) {
             return Optional.empty();
         }
@@ -176,16 +174,6 @@ public record MembershipReader(Node node, HostFacts facts) {
                         "cannot discover the cluster from this host because it has neither an etcd member nor an API"
                                 + " server",
                         "specify a control plane host, or pass a snapshot with --from FILE");
-    }
-
-    private static Optional<EtcdConnectionConfig.TlsFiles> buildTlsFiles(ApiServerFacts server) {
-        var certificate = server.flag("etcd-certfile");
-        var key = server.flag("etcd-keyfile");
-        return Optional.of(new EtcdConnectionConfig.TlsFiles(
-                server.flag("etcd-cafile"),
-                certificate.isPresent() && key.isPresent()
-                        ? Optional.of(new EtcdConnectionConfig.ClientCertificate(certificate.get(), key.get()))
-                        : Optional.empty()));
     }
 
     private static ClusterMembership buildMembership(String url, EtcdMemberClient reader)

@@ -2,6 +2,8 @@ package dev.runbook.etcd.cluster.facts;
 
 import static dev.runbook.api.model.UrlHostFormatter.parseAddress;
 
+import dev.runbook.etcd.cluster.model.EtcdConnectionConfig.ClientCertificate;
+import dev.runbook.etcd.cluster.model.EtcdConnectionConfig.TlsFiles;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -91,6 +93,26 @@ public record ApiServerFacts(String starter, Map<String, String> flags, List<Str
 
     public Optional<String> flag(String name) {
         return Optional.ofNullable(flags.get(name));
+    }
+
+    /** Returns {@code --etcd-servers} of the host's API server. */
+    public static Optional<String> findEtcdServers(HostFacts host) {
+        return of(host).flatMap(server -> server.flag("etcd-servers"));
+    }
+
+    /** Returns whether the host has an API server that is configured with exactly one etcd endpoint. */
+    public static boolean hasSingleEtcdEndpoint(HostFacts host) {
+        return findEtcdServers(host).filter(urls -> !urls.contains(",")).isPresent();
+    }
+
+    /** Returns the files with which the API server connects to etcd. */
+    public TlsFiles findEtcdTlsFiles() {
+        return new TlsFiles(flag("etcd-cafile"), findClientCertificate("etcd-certfile", "etcd-keyfile"));
+    }
+
+    /** Returns the certificate and the key that two flags name, if both flags are set. */
+    public Optional<ClientCertificate> findClientCertificate(String certificateFlag, String keyFlag) {
+        return flag(certificateFlag).flatMap(path -> flag(keyFlag).map(key -> new ClientCertificate(path, key)));
     }
 
     /**

@@ -117,9 +117,7 @@ public final class ConnectionCheck {
                 }
             }
             case API_SERVER -> {
-                String urls = ApiServerFacts.of(client.host())
-                        .flatMap(api -> api.flag("etcd-servers"))
-                        .orElse("");
+                String urls = ApiServerFacts.findEtcdServers(client.host()).orElse("");
                 List<Link> all = parseTargets(client, List.of(urls.split(",", -1))).stream()
                         .map(target -> new Link(client, findServer(client, target), target))
                         .toList();

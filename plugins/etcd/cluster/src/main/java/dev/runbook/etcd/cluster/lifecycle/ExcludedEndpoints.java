@@ -56,7 +56,7 @@ public final class ExcludedEndpoints {
         }
         var flag = manifest.isPresent()
                 ? StaticPodManifest.parse(manifest.get()).flag("etcd-servers")
-                : ApiServerFacts.of(context.facts()).flatMap(server -> server.flag("etcd-servers"));
+                : ApiServerFacts.findEtcdServers(context.facts());
         var current = EtcdServersFlag.parse(flag.orElse(""));
         var reachable = new HashSet<String>();
         for (var member : cluster.members()) {

@@ -61,10 +61,9 @@ final class ClusterFactsLoader {
         if (facts.member().filter(member -> !facts.isMemberRunning(member)).isPresent()) {
             host.services.preventMemberStart();
         }
-        ApiServerFacts.of(facts)
-                .flatMap(server -> server.flag("etcd-servers"))
-                .filter(urls -> facts.member().isPresent() && !urls.contains(","))
-                .ifPresent(_ -> host.cluster().availabilityTracker().markAsUsingOnlyLocalMember(host.node.name()));
+        if (facts.member().isPresent() && ApiServerFacts.hasSingleEtcdEndpoint(facts)) {
+            host.cluster().availabilityTracker().markAsUsingOnlyLocalMember(host.node.name());
+        }
     }
 
     private static void setUpDataDirectory(SimulatedControlPlane host, ManifestDirectory directory) {

@@ -84,11 +84,7 @@ record EncryptingApiServer(
     /** Returns the etcd members and the key prefix in the API server's flags. */
     static ApiServerStorage findStorage(HostFacts host) {
         var server = ApiServerFacts.of(host).orElseThrow();
-        var tls = new EtcdConnectionConfig.TlsFiles(
-                server.flag("etcd-cafile"),
-                server.flag("etcd-certfile")
-                        .flatMap(certificate -> server.flag("etcd-keyfile")
-                                .map(key -> new EtcdConnectionConfig.ClientCertificate(certificate, key))));
+        var tls = server.findEtcdTlsFiles();
         var endpoints = Stream.of(server.flag("etcd-servers").orElse("").split(",", -1))
                 .flatMap(url -> EtcdConnectionConfig.fromUrl(url, Optional.of(tls)).stream())
                 .toList();

@@ -177,9 +177,8 @@ public record Rejoin(
         }
         var mixed = new ArrayList<String>();
         for (var host : facts.hosts().values()) {
-            var servers = EtcdServersFlag.parse(ApiServerFacts.of(host)
-                    .flatMap(server -> server.flag("etcd-servers"))
-                    .orElse(""));
+            var servers =
+                    EtcdServersFlag.parse(ApiServerFacts.findEtcdServers(host).orElse(""));
             if (!facts.findCurrent().isObsolete(host.host())
                     && HeldComponents.findApiServerUnit(host).isEmpty()
                     && servers.containsAnyHost(Set.copyOf(PeerUrls.listRemoteHosts(obsolete)))) {

@@ -301,7 +301,7 @@ public final class StopObsoleteStep extends ControlPlaneStep<StopObsoleteStep.Pa
 
     /** Returns whether a host has an API server that reaches no other members than those on the given hosts. */
     private static boolean usesOnly(HostFacts host, List<String> members, ClusterFacts cluster) {
-        var flag = ApiServerFacts.of(host).flatMap(server -> server.flag("etcd-servers"));
+        var flag = ApiServerFacts.findEtcdServers(host);
         if (flag.isEmpty()) {
             return false;
         }
