@@ -17,7 +17,6 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.AccessDeniedException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -121,10 +120,7 @@ public final class TunnelledMemberConnector implements MemberConnector, HostServ
 
     public MemberDialer.TlsCredentials readTlsFiles(EtcdConnectionConfig.TlsFiles files)
             throws NodeUnreachableException, MemberUnreachableException {
-        var paths = new ArrayList<String>();
-        files.caFile().ifPresent(paths::add);
-        files.identity().ifPresent(identity -> paths.addAll(List.of(identity.certificate(), identity.key())));
-        var texts = readPemFiles(paths);
+        var texts = readPemFiles(files.listPaths());
         return new MemberDialer.TlsCredentials(
                 files.caFile().map(texts::get),
                 files.identity()

@@ -5,13 +5,10 @@ import static dev.runbook.engine.transport.shell.script.ScriptArguments.formatSe
 import dev.runbook.api.action.ActionId;
 import dev.runbook.api.action.ShellCall;
 import dev.runbook.etcd.cluster.action.ControlPlaneAction;
-import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
 import dev.runbook.etcd.cluster.shell.EtcdToolScriptRenderer;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.stream.Collectors;
 
 /**
  * An operation on a running cluster. The operation runs etcdctl on a host, so it requires that host's lock and is
@@ -45,15 +42,8 @@ public interface EtcdctlAction extends ControlPlaneAction {
                 EtcdToolScriptRenderer.runsInContainer(connection.etcdctl()) ? container : "",
                 formatSeconds(deadline())));
         arguments.addAll(call.arguments());
-        var tls = connection.members().getFirst().tls();
-        arguments.addAll(EtcdToolScriptRenderer.buildCommandPrefix(
-                connection.etcdctl(),
-                container,
-                tls.map(EtcdToolScriptRenderer::collectCertificateDirectories).orElseGet(LinkedHashSet::new),
-                true));
-        arguments.add("--endpoints="
-                + connection.members().stream().map(EtcdConnectionConfig::url).collect(Collectors.joining(",")));
-        tls.ifPresent(files -> arguments.addAll(EtcdToolScriptRenderer.buildTlsFlags(files)));
+        arguments.addAll(
+                EtcdToolScriptRenderer.buildEtcdctlCommand(connection.etcdctl(), container, connection.members()));
         return call.script().call(call.function(), arguments);
     }
 }

@@ -19,7 +19,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -78,18 +77,12 @@ public record PutAndDeleteKeys(
         removed.forEach(key -> requests.append("del " + quoteAsGoString(key) + "\n"));
         var arguments = new ArrayList<>(
                 List.of(EtcdToolScriptRenderer.runsInContainer(etcdctl) ? container : "", requests + "\n\n"));
-        var tls = access.tls();
-        var program = new ArrayList<>(EtcdToolScriptRenderer.buildCommandPrefix(
-                etcdctl,
-                container,
-                tls.map(EtcdToolScriptRenderer::collectCertificateDirectories).orElseGet(LinkedHashSet::new),
-                true));
+        var program = new ArrayList<>(EtcdToolScriptRenderer.buildEtcdctlCommand(etcdctl, container, List.of(access)));
         if (etcdctl instanceof EtcdTool.DockerImageBinary) {
             program.add(2, "-i");
         }
         arguments.addAll(program);
-        arguments.add("--endpoints=" + access.url());
-        tls.ifPresent(files -> arguments.addAll(EtcdToolScriptRenderer.buildTlsFlags(files)));
+
         return EtcdctlScript.SCRIPT.call("rb_change_keys", arguments);
     }
 

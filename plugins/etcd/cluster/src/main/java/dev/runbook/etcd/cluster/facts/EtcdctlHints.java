@@ -1,5 +1,6 @@
 package dev.runbook.etcd.cluster.facts;
 
+import dev.runbook.etcd.cluster.shell.EtcdToolScriptRenderer;
 import java.util.ArrayList;
 import java.util.Comparator;
 
@@ -30,10 +31,7 @@ public final class EtcdctlHints {
                     .ifPresent(container -> words.add("kubectl -n kube-system exec " + container.pod() + " --"));
         }
         words.add("etcdctl --endpoints=" + member.access().url());
-        member.access().tls().ifPresent(tls -> {
-            words.add(tls.caFile().map(path -> "--cacert=" + path).orElse("--insecure-skip-tls-verify"));
-            tls.identity().ifPresent(own -> words.add("--cert=" + own.certificate() + " --key=" + own.key()));
-        });
+        member.access().tls().ifPresent(tls -> words.addAll(EtcdToolScriptRenderer.buildTlsFlags(tls)));
         words.add(arguments);
         return "`" + String.join(" ", words) + "` on " + host.host();
     }

@@ -1,6 +1,8 @@
 package dev.runbook.etcd.cluster.model;
 
 import dev.runbook.api.model.UrlHostFormatter;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -30,7 +32,15 @@ public record EtcdConnectionConfig(String host, int port, Optional<TlsFiles> tls
      * @param caFile the CA certificate that verifies the member, or empty with {@code --auto-tls}
      * @param identity the client certificate, if the member requires one
      */
-    public record TlsFiles(Optional<String> caFile, Optional<ClientCertificate> identity) {}
+    public record TlsFiles(Optional<String> caFile, Optional<ClientCertificate> identity) {
+        /** Returns the paths of the CA certificate, the client certificate and its key, as far as they are set. */
+        public List<String> listPaths() {
+            var paths = new ArrayList<String>();
+            caFile.ifPresent(paths::add);
+            identity.ifPresent(own -> paths.addAll(List.of(own.certificate(), own.key())));
+            return paths;
+        }
+    }
 
     public record ClientCertificate(String certificate, String key) {}
 

@@ -2,7 +2,6 @@ package dev.runbook.etcd.cluster.model;
 
 import dev.runbook.api.model.StoredName;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -194,12 +193,7 @@ public sealed interface StartupRequirement {
 
         @Override
         public List<String> listFiles() {
-            var files = new ArrayList<String>();
-            target.tls().ifPresent(tls -> {
-                tls.caFile().ifPresent(files::add);
-                tls.identity().ifPresent(own -> files.addAll(List.of(own.certificate(), own.key())));
-            });
-            return files;
+            return target.tls().map(EtcdConnectionConfig.TlsFiles::listPaths).orElse(List.of());
         }
     }
 

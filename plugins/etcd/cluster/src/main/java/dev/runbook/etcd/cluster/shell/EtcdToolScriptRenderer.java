@@ -22,11 +22,7 @@ public final class EtcdToolScriptRenderer {
 
     public static SequencedSet<String> collectCertificateDirectories(EtcdConnectionConfig.TlsFiles tls) {
         var directories = new LinkedHashSet<String>();
-        tls.caFile().ifPresent(file -> directories.add(getParentDirectory(file)));
-        tls.identity().ifPresent(identity -> {
-            directories.add(getParentDirectory(identity.certificate()));
-            directories.add(getParentDirectory(identity.key()));
-        });
+        tls.listPaths().forEach(file -> directories.add(getParentDirectory(file)));
         return directories;
     }
 
@@ -39,6 +35,19 @@ public final class EtcdToolScriptRenderer {
             arguments.add("--key=" + identity.key());
         });
         return arguments;
+    }
+
+    /** Returns an etcdctl command up to its subcommand. The TLS files of the first member are used for all members. */
+    public static List<String> buildEtcdctlCommand(
+            EtcdTool etcdctl, String container, List<EtcdConnectionConfig> members) {
+        var tls = members.getFirst().tls();
+        var directories =
+                tls.map(EtcdToolScriptRenderer::collectCertificateDirectories).orElseGet(LinkedHashSet::new);
+        var command = new ArrayList<>(buildCommandPrefix(etcdctl, container, directories, true));
+        var urls = members.stream().map(EtcdConnectionConfig::url).toList();
+        command.add("--endpoints=" + String.join(",", urls));
+        tls.ifPresent(files -> command.addAll(buildTlsFlags(files)));
+        return command;
     }
 
     public static boolean runsInContainer(EtcdTool tool) {
