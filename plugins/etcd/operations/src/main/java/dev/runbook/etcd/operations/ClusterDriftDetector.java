@@ -6,6 +6,7 @@ import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.ControllerFileAccess;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.engine.runtime.plan.Plan;
+import dev.runbook.engine.runtime.plan.PlannedStep;
 import dev.runbook.engine.runtime.planfile.DriftDetector;
 import dev.runbook.engine.runtime.planfile.HostFingerprint;
 import dev.runbook.engine.runtime.planfile.SavedPlan;
@@ -127,8 +128,7 @@ public final class ClusterDriftDetector implements DriftDetector<HostFacts> {
                         changes.add(new HostChange(host, "the ConfigMap kube-system/kubeadm-config has changed")));
         if (plan.steps().stream().anyMatch(step -> step.roles().contains(StepExecutionRole.STOPS_MEMBERS))) {
             boolean restores = plan.steps().stream()
-                    .flatMap(step -> step.hosts().values().stream())
-                    .flatMap(host -> host.actions().stream())
+                    .flatMap(PlannedStep::streamForwardActions)
                     .anyMatch(RestoreSnapshot.class::isInstance);
             changes.addAll(
                     UnreachableMemberCheck.findReturnedMembers(fleet, ClusterFacts.from(plan.facts()), restores));

@@ -1,5 +1,6 @@
 package dev.runbook.etcd.operations;
 
+import dev.runbook.api.action.Action;
 import dev.runbook.api.action.Effect;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.engine.controller.reports.PlanConsequences;
@@ -8,6 +9,7 @@ import dev.runbook.engine.runtime.plan.Plan;
 import dev.runbook.engine.runtime.plan.PlannedStep;
 import dev.runbook.etcd.backup.actions.BackupAction;
 import dev.runbook.etcd.backup.actions.StreamSnapshot;
+import dev.runbook.etcd.cluster.availability.SystemStepRule;
 import dev.runbook.etcd.cluster.downtime.EstimatedApiDowntime;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.MemberDataOnDisk;
@@ -21,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** Works out which etcd data a plan discards, when clients cannot reach the cluster, and how the run is taken back. */
 final class EtcdPlanAssessment {
@@ -63,10 +66,7 @@ final class EtcdPlanAssessment {
         if (restoresWithSurvivor()) {
             describeUnreadData().ifPresent(loss::add);
         }
-        if (steps.stream()
-                .filter(step -> !EtcdStepCondenser.isEtcdStep(step.type()))
-                .flatMap(PlannedStep::streamForwardActions)
-                .anyMatch(action -> action.hasEffect(Effect.DiscardsContent.class))) {
+        if (streamActionsOfOtherSteps().anyMatch(action -> action.hasEffect(Effect.DiscardsContent.class))) {
             loss.add("The steps below also replace or remove files.");
         }
         return new PlanConsequences(loss, describeDowntime(), describeWayBack(), false);
@@ -196,13 +196,13 @@ final class EtcdPlanAssessment {
 
     /** Returns whether a step that is not an etcd step interrupts a service, possibly on all hosts at once. */
     private boolean hasOtherInterruptions() {
+        return streamActionsOfOtherSteps().anyMatch(SystemStepRule::mayInterruptUnit);
+    }
+
+    private Stream<Action> streamActionsOfOtherSteps() {
         return steps.stream()
                 .filter(step -> !EtcdStepCondenser.isEtcdStep(step.type()))
-                .flatMap(PlannedStep::streamForwardActions)
-                .anyMatch(action -> action.hasEffect(Effect.StopsService.class)
-                        || action.hasEffect(Effect.RestartsService.class)
-                        || action.hasEffect(Effect.MayRestartServices.class)
-                        || action.hasEffect(Effect.RebootsHost.class));
+                .flatMap(PlannedStep::streamForwardActions);
     }
 
     private List<String> describeAnnouncedDowntime() {

@@ -38,7 +38,7 @@ public final class EtcdRunSummary {
     public static boolean hasOnlyEtcdSteps(RunPlan plan) {
         var condenser = new EtcdStepCondenser();
         var acting = plan.steps().stream()
-                .filter(step -> step.actions().values().stream().anyMatch(actions -> !actions.isEmpty()))
+                .filter(step -> step.streamActions().findAny().isPresent())
                 .toList();
         return !acting.isEmpty() && acting.stream().allMatch(step -> condenser.canCondense(step.type()));
     }
@@ -89,12 +89,9 @@ public final class EtcdRunSummary {
     /** Returns the reason why a run has saved snapshots, but none that is known to be of the current cluster. */
     public static Optional<String> explainMissingBackup(FollowUpCommandSuggester run) {
         var sides = new ArrayList<BackupSide>();
-        for (var step : run.plan().steps()) {
-            for (var action :
-                    step.actions().values().stream().flatMap(List::stream).toList()) {
-                if (action instanceof SnapshotAction snapshot) {
-                    snapshot.side().ifPresent(sides::add);
-                }
+        for (var action : run.plan().streamActions().toList()) {
+            if (action instanceof SnapshotAction snapshot) {
+                snapshot.side().ifPresent(sides::add);
             }
         }
         return hasCommittedRestore(run) ? Optional.empty() : BackupSide.explainMissingCurrent(sides);

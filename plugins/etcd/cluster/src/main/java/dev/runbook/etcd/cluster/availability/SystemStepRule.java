@@ -120,7 +120,7 @@ public final class SystemStepRule implements PlanRule {
         };
     }
 
-    private static boolean mayInterruptUnit(Action action) {
+    public static boolean mayInterruptUnit(Action action) {
         return action.hasEffect(Effect.StopsService.class)
                 || action.hasEffect(Effect.RestartsService.class)
                 || action.hasEffect(Effect.MayRestartServices.class)

@@ -85,21 +85,19 @@ final class StepDurationEstimator {
     /** Returns the estimated duration of the phases in which members read the entire restored database. */
     static Map<ApiDowntimePhase, Duration> estimateDatabaseReadTimes(
             List<DowntimeStepSummary> steps, List<DowntimeStepSummary> outageSteps) {
-        var restored = steps.stream()
+        var restoreActions = steps.stream()
                 .filter(step -> step.roles().contains(ControlPlaneRoles.RESTORES_DATA))
                 .flatMap(step -> step.actions().values().stream().flatMap(List::stream))
-                .filter(TransferAction.SendFile.class::isInstance)
-                .map(TransferAction.SendFile.class::cast)
                 .toList();
-        long bytes = steps.stream()
-                .filter(step -> step.roles().contains(ControlPlaneRoles.RESTORES_DATA))
-                .flatMap(step -> step.actions().values().stream().flatMap(List::stream))
+        long bytes = restoreActions.stream()
                 .mapToLong(StepDurationEstimator::findSnapshotSize)
                 .max()
                 .orElse(0);
         // If the plan has no predicted HashKV, the etcd members are queried for their hashes one at a time.
-        long sequentialHashes = restored.stream()
-                .filter(send -> !send.needsLocalSourceFile() && send.heldBy().isEmpty())
+        long sequentialHashes = restoreActions.stream()
+                .filter(action -> action instanceof TransferAction.SendFile send
+                        && !send.needsLocalSourceFile()
+                        && send.heldBy().isEmpty())
                 .count();
         var transfers = Duration.ZERO;
         for (var step : outageSteps) {

@@ -1,6 +1,5 @@
 package dev.runbook.etcd.cluster.kubeadm;
 
-import dev.runbook.api.action.Action;
 import dev.runbook.api.action.HostQuery;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.HostQueryResult;
@@ -26,7 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * Appends a step to a plan that records the run's changes in kubeadm's ClusterConfiguration. kubeadm generates
@@ -119,7 +117,9 @@ public final class KubeadmConfigUpdate {
         if (!sans.isEmpty()) {
             settings.add(new KubeadmSetting.ApiServerSans(sans));
         }
-        boolean restores = streamPlannedActions().anyMatch(MemberDataRestore.class::isInstance);
+        boolean restores = plan.steps().stream()
+                .flatMap(PlannedStep::streamForwardActions)
+                .anyMatch(MemberDataRestore.class::isInstance);
         if (restores
                 && settings.stream().noneMatch(KubeadmSetting.EtcdDataDirectory.class::isInstance)
                 && changes.hostSpecificSettings().isEmpty()) {
@@ -307,12 +307,6 @@ public final class KubeadmConfigUpdate {
                             + String.join(", ", settings),
                     "`kubeadm upgrade` will undo these settings unless you pass them with --patches"));
         }
-    }
-
-    private Stream<Action> streamPlannedActions() {
-        return plan.steps().stream()
-                .flatMap(step -> step.hosts().values().stream())
-                .flatMap(host -> host.actions().stream());
     }
 
     private static List<String> describeSettings(List<KubeadmSetting> settings) {

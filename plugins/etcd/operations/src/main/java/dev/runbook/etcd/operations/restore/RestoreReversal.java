@@ -1,6 +1,5 @@
 package dev.runbook.etcd.operations.restore;
 
-import dev.runbook.api.action.Action;
 import dev.runbook.api.action.TransferAction;
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.StepExecutionRole;
@@ -28,7 +27,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
@@ -238,7 +236,7 @@ public final class RestoreReversal {
     private static Set<String> listRestoredSnapshots(List<RunPlan.Step> steps) {
         var uploads = new HashMap<String, String>();
         var snapshots = new HashSet<String>();
-        for (var action : steps.stream().flatMap(RestoreReversal::streamActions).toList()) {
+        for (var action : steps.stream().flatMap(RunPlan.Step::streamActions).toList()) {
             if (action instanceof TransferAction.SendFile send) {
                 uploads.put(send.path(), send.source().toString());
             } else if (action instanceof RestoreSnapshot restore) {
@@ -252,11 +250,7 @@ public final class RestoreReversal {
         return steps.stream()
                 .dropWhile(step -> !step.roles().contains(ControlPlaneRoles.RESTORES_DATA))
                 .filter(step -> step.roles().contains(StepExecutionRole.STARTS_MEMBERS))
-                .anyMatch(step -> streamActions(step).findAny().isPresent());
-    }
-
-    private static Stream<Action> streamActions(RunPlan.Step step) {
-        return step.actions().values().stream().flatMap(List::stream);
+                .anyMatch(step -> step.streamActions().findAny().isPresent());
     }
 
     /** Explains how to get the data back without the original runbook. */

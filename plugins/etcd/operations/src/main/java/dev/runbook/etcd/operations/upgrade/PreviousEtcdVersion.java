@@ -78,8 +78,7 @@ record PreviousEtcdVersion(String version, Optional<String> image, boolean upgra
     private static List<WaitForProbeAction> listWaits(List<RunPlan.Step> steps) {
         return steps.stream()
                 .filter(step -> step.roles().contains(ControlPlaneRoles.CHANGES_ETCD_VERSION))
-                .flatMap(step -> step.actions().values().stream())
-                .flatMap(List::stream)
+                .flatMap(RunPlan.Step::streamActions)
                 .filter(WaitForProbeAction.class::isInstance)
                 .map(WaitForProbeAction.class::cast)
                 .toList();
