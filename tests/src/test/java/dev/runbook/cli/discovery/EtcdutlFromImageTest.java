@@ -77,7 +77,9 @@ class EtcdutlFromImageTest {
                     PathAttributes.PRIVATE_DIRECTORY,
                     false,
                     Duration.ofMinutes(1),
-                    Optional.empty());
+                    Optional.empty(),
+                    Optional.empty(),
+                    OptionalLong.empty());
 
             var result = node.execute(new ActionBatch("r1", 1, 1, List.of(restore)), (_, _) -> {});
 

@@ -193,7 +193,9 @@ public final class ScriptExamples {
                         PathAttributes.PRIVATE_DIRECTORY,
                         false,
                         MINUTE,
-                        Optional.empty()),
+                        Optional.empty(),
+                        Optional.empty(),
+                        OptionalLong.empty()),
                 new CopyMemberData(SCRATCH, "salvage", MEMBER_FILES, MINUTE),
                 new CopyDatabase(SCRATCH, SCRATCH.path() + "/database.db", MEMBER_FILES, MINUTE),
                 startMemberAction(new EtcdTool.HostBinary("etcd", "/usr/bin/etcd"), Optional.empty(), true),
@@ -374,7 +376,9 @@ public final class ScriptExamples {
                 PathAttributes.PRIVATE_DIRECTORY,
                 false,
                 MINUTE,
-                Optional.empty());
+                Optional.empty(),
+                Optional.empty(),
+                OptionalLong.empty());
     }
 
     static List<Probe> probes() {

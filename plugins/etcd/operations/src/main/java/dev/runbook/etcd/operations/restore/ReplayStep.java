@@ -22,7 +22,6 @@ import dev.runbook.etcd.cluster.checks.RestorePreflightErrors;
 import dev.runbook.etcd.cluster.facts.ClusterFactRequest;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.model.EtcdTool;
-import dev.runbook.etcd.cluster.model.RestoredMemberSpec;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
 import dev.runbook.etcd.cluster.planning.ControlPlaneStep;
 import dev.runbook.etcd.cluster.planning.LeastDisruptiveHostSelector;
@@ -32,16 +31,11 @@ import dev.runbook.etcd.cluster.snapshot.SnapshotFileChecks;
 import dev.runbook.etcd.cluster.snapshot.SnapshotReader;
 import dev.runbook.etcd.core.config.startup.EtcdVersion;
 import dev.runbook.etcd.core.history.RecoveryTarget;
-import dev.runbook.etcd.core.identity.InitialCluster;
-import dev.runbook.etcd.core.identity.PeerUrl;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.TreeMap;
 
 /** Creates a snapshot of a point in time by replaying a write-ahead log onto an older snapshot. */
 public final class ReplayStep extends ControlPlaneStep<ReplayStep.Parameters> {
@@ -255,6 +249,9 @@ public final class ReplayStep extends ControlPlaneStep<ReplayStep.Parameters> {
             var directory = staysOnHost ? context.run().resolveRunDirectoryIn(parameters.workDir()) : scratch.path();
             var result = directory + "/snapshot.db";
             int port = TemporaryMemberResources.FIRST_PORT;
+            var restoreTool = new EtcdTool.ResourceLimitedBinary(tool.tool(), memory);
+            var spec = RestoredCluster.describeOnlyMember(
+                    MEMBER_NAME, replay.peerUrls(), ReplayFacts.TOKEN, snapshot.revision());
             var verification = new VerifyReplayAction(
                     target,
                     replay.revision(),
@@ -268,16 +265,8 @@ public final class ReplayStep extends ControlPlaneStep<ReplayStep.Parameters> {
                     new TransferAction.SendFile(
                             replay.log(), entries, log.size(), log.sha256(), PathAttributes.PRIVATE_FILE),
                     // The controller has verified the snapshot's checksum, and the upload verifies the copy.
-                    new RestoreSnapshot(
-                            new EtcdTool.ResourceLimitedBinary(tool.tool(), memory),
-                            base,
-                            scratch.path() + "/" + MEMBER_NAME,
-                            Optional.empty(),
-                            describeMember(),
-                            PathAttributes.PRIVATE_DIRECTORY,
-                            true,
-                            timeout,
-                            Optional.empty()),
+                    RestoreSnapshot.intoTemporaryDirectory(
+                            scratch, restoreTool, base, spec, /* skipHashCheck= */ true, timeout),
                     new ReplaceLog(scratch, MEMBER_NAME, entries),
                     // With a quota, the member could raise an alarm that the original cluster never had.
                     new StartTemporaryMember(
@@ -308,23 +297,6 @@ public final class ReplayStep extends ControlPlaneStep<ReplayStep.Parameters> {
             actions.add(verification);
             actions.add(new RemoveTemporaryDirectory(scratch));
             return actions;
-        }
-
-        private RestoredMemberSpec describeMember() {
-            var cluster = new InitialCluster(new TreeMap<>(Map.of(
-                    MEMBER_NAME, replay.peerUrls().stream().map(PeerUrl::new).toList())));
-            var ids = cluster.computeClusterAndMemberIds(ReplayFacts.TOKEN);
-            return new RestoredMemberSpec(
-                    MEMBER_NAME,
-                    replay.peerUrls(),
-                    cluster.toString(),
-                    ReplayFacts.TOKEN,
-                    OptionalLong.empty(),
-                    ids.getMemberId(MEMBER_NAME).toString(),
-                    ids.clusterId().toString(),
-                    snapshot.revision(),
-                    OptionalLong.empty(),
-                    Optional.empty());
         }
     }
 }

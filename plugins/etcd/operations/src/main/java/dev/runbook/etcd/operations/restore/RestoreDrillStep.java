@@ -29,7 +29,6 @@ import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
 import dev.runbook.etcd.cluster.model.EtcdTool;
 import dev.runbook.etcd.cluster.model.ExpectedMemberState;
 import dev.runbook.etcd.cluster.model.HashAtRevision;
-import dev.runbook.etcd.cluster.model.RestoredMemberSpec;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
 import dev.runbook.etcd.cluster.planning.ControlPlaneStep;
 import dev.runbook.etcd.cluster.planning.LeastDisruptiveHostSelector;
@@ -293,29 +292,13 @@ public final class RestoreDrillStep extends ControlPlaneStep<RestoreDrillStep.Pa
             members.forEach(member -> urls.put(member.name(), member.peerUrl()));
             var cluster = InitialCluster.of(urls);
             var membership = cluster.computeClusterAndMemberIds(context.run().token());
+            var restored = new RestoredCluster(cluster, context.run().token(), bump, prediction, List.of());
+            var tool = new EtcdTool.ResourceLimitedBinary(host.restore().tool(), memory);
             for (var member : members) {
-                var spec = new RestoredMemberSpec(
-                        member.name(),
-                        List.of(member.peerUrl()),
-                        cluster.toString(),
-                        context.run().token(),
-                        bump,
-                        membership.getMemberId(member.name()).toString(),
-                        membership.clusterId().toString(),
-                        prediction.revision(),
-                        prediction.hash(),
-                        Optional.empty());
-                actions.add(new RestoreSnapshot(
-                        new EtcdTool.ResourceLimitedBinary(host.restore().tool(), memory),
-                        uploaded,
-                        scratch.path() + "/" + member.name(),
-                        Optional.empty(),
-                        spec,
-                        PathAttributes.PRIVATE_DIRECTORY,
-                        // The controller has verified the checksum of the unchanged snapshot.
-                        parameters.skipHashCheck() || hasAuth,
-                        time,
-                        Optional.empty()));
+                var spec = restored.describeMember(member.name(), List.of(member.peerUrl()));
+                // The controller has verified the checksum of the unchanged snapshot.
+                actions.add(RestoreSnapshot.intoTemporaryDirectory(
+                        scratch, tool, uploaded, spec, parameters.skipHashCheck() || hasAuth, time));
             }
             actions.addAll(members);
             actions.add(new AwaitTemporaryMembers(

@@ -236,19 +236,10 @@ final class RestorePlanner {
     }
 
     private RestoredMemberSpec buildMemberSpec(MemberFacts member, InitialCluster cluster, OptionalLong bump) {
-        var membership = cluster.computeClusterAndMemberIds(context.run().token());
+
         var prediction = context.snapshots().predictRevisionAndHash(snapshot.path(), bump);
-        return new RestoredMemberSpec(
-                member.name(),
-                member.peerUrls(),
-                cluster.toString(),
-                context.run().token(),
-                bump,
-                membership.getMemberId(member.name()).toString(),
-                membership.clusterId().toString(),
-                prediction.revision(),
-                prediction.hash(),
-                Optional.of(snapshot.alarms()).filter(alarms -> !alarms.isEmpty()));
+        return new RestoredCluster(cluster, context.run().token(), bump, prediction, snapshot.alarms())
+                .describeMember(member.name(), member.peerUrls());
     }
 
     private StepPlan buildPlan(

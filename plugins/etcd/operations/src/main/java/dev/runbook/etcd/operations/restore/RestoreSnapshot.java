@@ -64,26 +64,24 @@ public record RestoreSnapshot(
     /** The suffix of the file next to the data directory that records a completed restore. */
     static final String RESTORE_MARKER_SUFFIX = ".restored";
 
-    public RestoreSnapshot(
+    /** Returns the restore of a temporary member, whose data directory has the member's name. */
+    static RestoreSnapshot intoTemporaryDirectory(
+            RemoteTemporaryDirectory scratch,
             EtcdTool tool,
             String snapshot,
-            String dataDir,
-            Optional<String> walDir,
             RestoredMemberSpec member,
-            PathAttributes attributes,
             boolean skipHashCheck,
-            Duration deadline,
-            Optional<MemberDataLocation> replaces) {
-        this(
+            Duration deadline) {
+        return new RestoreSnapshot(
                 tool,
                 snapshot,
-                dataDir,
-                walDir,
+                scratch.path() + "/" + member.name(),
+                Optional.empty(),
                 member,
-                attributes,
+                PathAttributes.PRIVATE_DIRECTORY,
                 skipHashCheck,
                 deadline,
-                replaces,
+                Optional.empty(),
                 Optional.empty(),
                 OptionalLong.empty());
     }

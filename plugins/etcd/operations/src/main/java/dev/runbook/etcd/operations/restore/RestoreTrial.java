@@ -10,18 +10,14 @@ import dev.runbook.etcd.cluster.facts.ControlPlaneComponent;
 import dev.runbook.etcd.cluster.model.ControlPlaneFlag;
 import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
 import dev.runbook.etcd.cluster.model.EtcdTool;
-import dev.runbook.etcd.cluster.model.RestoredMemberSpec;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
 import dev.runbook.etcd.cluster.planning.LeastDisruptiveHostSelector;
 import dev.runbook.etcd.cluster.snapshot.SnapshotFacts;
 import dev.runbook.etcd.cluster.snapshot.SnapshotOnHost;
-import dev.runbook.etcd.core.identity.InitialCluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 
 /** Plans the trial API server of a restore, which runs on one host before anything is stopped. */
 final class RestoreTrial {
@@ -153,30 +149,11 @@ final class RestoreTrial {
         var time = context.timeoutOrDefault(Duration.ofMinutes(2), snapshot.size());
         int port = TemporaryMemberResources.FIRST_PORT;
         var peerUrl = EtcdConnectionConfig.formatRelativeSocketUrl(port + 1);
-        var cluster = InitialCluster.of(Map.of(MEMBER, peerUrl));
-        var ids = cluster.computeClusterAndMemberIds(context.run().token());
-        var spec = new RestoredMemberSpec(
-                MEMBER,
-                List.of(peerUrl),
-                cluster.toString(),
-                context.run().token(),
-                OptionalLong.empty(),
-                ids.getMemberId(MEMBER).toString(),
-                ids.clusterId().toString(),
-                snapshot.revision(),
-                OptionalLong.empty(),
-                Optional.empty());
+        var spec = RestoredCluster.describeOnlyMember(
+                MEMBER, List.of(peerUrl), context.run().token(), snapshot.revision());
+        var tool = new EtcdTool.ResourceLimitedBinary(restoreTool.tool(), memory);
         return List.of(
-                new RestoreSnapshot(
-                        new EtcdTool.ResourceLimitedBinary(restoreTool.tool(), memory),
-                        source,
-                        scratch.path() + "/" + MEMBER,
-                        Optional.empty(),
-                        spec,
-                        PathAttributes.PRIVATE_DIRECTORY,
-                        /* skipHashCheck= */ true,
-                        time,
-                        Optional.empty()),
+                RestoreSnapshot.intoTemporaryDirectory(scratch, tool, source, spec, /* skipHashCheck= */ true, time),
                 new StartTemporaryMember(
                         scratch,
                         new EtcdTool.ResourceLimitedBinary(etcd.tool(), memory),

@@ -348,7 +348,9 @@ class EtcdNodeTest {
                 PathAttributes.PRIVATE_DIRECTORY,
                 false,
                 TIMEOUT,
-                Optional.empty());
+                Optional.empty(),
+                Optional.empty(),
+                OptionalLong.empty());
     }
 
     @Test

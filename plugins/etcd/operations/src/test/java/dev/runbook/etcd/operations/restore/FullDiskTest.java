@@ -145,7 +145,9 @@ class FullDiskTest {
                 PRIVATE,
                 false,
                 TIMEOUT,
-                Optional.empty());
+                Optional.empty(),
+                Optional.empty(),
+                OptionalLong.empty());
     }
 
     @Test

@@ -134,7 +134,9 @@ class ScratchClusterTest {
                 PathAttributes.PRIVATE_DIRECTORY,
                 false,
                 TIMEOUT,
-                Optional.empty());
+                Optional.empty(),
+                Optional.empty(),
+                OptionalLong.empty());
     }
 
     /** Each temporary member learns the address of its peer only from the restored data. */
