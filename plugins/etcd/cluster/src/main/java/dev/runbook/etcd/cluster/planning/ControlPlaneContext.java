@@ -11,9 +11,13 @@ import dev.runbook.etcd.cluster.facts.ControlPlaneComponent;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.NewControlPlaneFacts;
 import dev.runbook.etcd.cluster.snapshot.CachingSnapshotReader;
+import dev.runbook.etcd.cluster.snapshot.SnapshotFacts;
 import dev.runbook.etcd.cluster.snapshot.SnapshotReader;
+import dev.runbook.etcd.cluster.snapshot.SnapshotReader.SnapshotReadResult;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -65,6 +69,14 @@ public final class ControlPlaneContext {
 
     static SnapshotReader getSnapshotReader(ControllerFileAccess files) {
         return files.getOrCreateReader(SnapshotReader.class, () -> CachingSnapshotReader.of(files));
+    }
+
+    /** Plans a step with the facts of a snapshot, or returns the reason why the snapshot is unusable. */
+    public StepPlan planWithSnapshot(Path path, Function<SnapshotFacts, StepPlan> planner) {
+        return switch (snapshots().read(path)) {
+            case SnapshotReadResult.UnusableSnapshot(var problem) -> StepPlan.PlanningFailure.createFailure(problem);
+            case SnapshotReadResult.ValidSnapshot(var snapshot) -> planner.apply(snapshot);
+        };
     }
 
     public HostFacts facts() {

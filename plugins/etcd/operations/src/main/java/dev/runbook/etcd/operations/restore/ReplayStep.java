@@ -155,12 +155,9 @@ public final class ReplayStep extends ControlPlaneStep<ReplayStep.Parameters> {
                     .routineNote(Optional.of("the log is replayed on " + host.get()))
                     .build();
         }
-        return switch (context.snapshots().read(replay.get().snapshot())) {
-            case SnapshotReader.SnapshotReadResult.UnusableSnapshot(var problem) ->
-                StepPlan.PlanningFailure.createFailure(problem);
-            case SnapshotReader.SnapshotReadResult.ValidSnapshot(var snapshot) ->
-                new ReplayPlanner(parameters, context, replay.get(), snapshot).plan();
-        };
+        return context.planWithSnapshot(
+                replay.get().snapshot(),
+                snapshot -> new ReplayPlanner(parameters, context, replay.get(), snapshot).plan());
     }
 
     private static int computeHostScore(HostFacts host, ReplayFacts.Replay replay) {

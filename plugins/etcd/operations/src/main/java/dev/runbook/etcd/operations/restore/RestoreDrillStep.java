@@ -132,12 +132,8 @@ public final class RestoreDrillStep extends ControlPlaneStep<RestoreDrillStep.Pa
 
     @Override
     public StepPlan plan(Parameters parameters, ControlPlaneContext context) {
-        return switch (context.snapshots().read(parameters.snapshot())) {
-            case SnapshotReader.SnapshotReadResult.UnusableSnapshot(Problem problem) ->
-                StepPlan.PlanningFailure.createFailure(problem);
-            case SnapshotReader.SnapshotReadResult.ValidSnapshot(var snapshot) ->
-                new DrillPlanner(parameters, context, snapshot).plan();
-        };
+        return context.planWithSnapshot(
+                parameters.snapshot(), snapshot -> new DrillPlanner(parameters, context, snapshot).plan());
     }
 
     private static final class DrillPlanner {

@@ -144,11 +144,7 @@ public final class RestoreStep extends ControlPlaneStep<RestoreStep.Parameters> 
 
     @Override
     public StepPlan plan(Parameters parameters, ControlPlaneContext context) {
-        return switch (context.snapshots().read(parameters.snapshot())) {
-            case SnapshotReader.SnapshotReadResult.UnusableSnapshot(Problem problem) ->
-                StepPlan.PlanningFailure.createFailure(problem);
-            case SnapshotReader.SnapshotReadResult.ValidSnapshot(var snapshot) ->
-                new RestorePlanner(parameters, context, snapshot).plan();
-        };
+        return context.planWithSnapshot(
+                parameters.snapshot(), snapshot -> new RestorePlanner(parameters, context, snapshot).plan());
     }
 }

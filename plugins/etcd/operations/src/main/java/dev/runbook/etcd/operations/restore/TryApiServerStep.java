@@ -1,6 +1,5 @@
 package dev.runbook.etcd.operations.restore;
 
-import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.Doc;
 import dev.runbook.api.step.FactRequest;
 import dev.runbook.api.step.RawStepParameter;
@@ -11,7 +10,6 @@ import dev.runbook.api.step.StepPlan;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
 import dev.runbook.etcd.cluster.planning.ControlPlaneStep;
-import dev.runbook.etcd.cluster.snapshot.SnapshotReader.SnapshotReadResult;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -46,11 +44,7 @@ public final class TryApiServerStep extends ControlPlaneStep<TryApiServerStep.Pa
 
     @Override
     public StepPlan plan(Parameters parameters, ControlPlaneContext context) {
-        return switch (context.snapshots().read(parameters.snapshot())) {
-            case SnapshotReadResult.UnusableSnapshot(Problem problem) ->
-                StepPlan.PlanningFailure.createFailure(problem);
-            case SnapshotReadResult.ValidSnapshot(var snapshot) ->
-                RestoreTrial.plan(context, snapshot, Optional.empty());
-        };
+        return context.planWithSnapshot(
+                parameters.snapshot(), snapshot -> RestoreTrial.plan(context, snapshot, Optional.empty()));
     }
 }
