@@ -17,14 +17,12 @@ import dev.runbook.api.step.StepPlan;
 import dev.runbook.api.step.StepPlan.PlannedActions;
 import dev.runbook.api.step.StepType;
 import dev.runbook.engine.interpreter.stage.ActionStep;
-import dev.runbook.engine.runtime.facts.FileFacts;
 import dev.runbook.engine.runtime.plan.PlanRule;
 import dev.runbook.engine.runtime.plan.PlannedStep;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.ControlPlaneComponent;
 import dev.runbook.etcd.cluster.facts.ControlPlaneService;
 import dev.runbook.etcd.cluster.facts.HostFacts;
-import dev.runbook.etcd.cluster.facts.MemberConfigSource;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
 import dev.runbook.etcd.cluster.planning.ControlPlaneStep;
@@ -34,7 +32,6 @@ import dev.runbook.system.FileStep;
 import dev.runbook.system.RebootStep;
 import dev.runbook.system.SystemdServiceStep;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
@@ -158,11 +155,7 @@ public final class SystemStepRule implements PlanRule {
 
     /** Returns whether an action changes a manifest, or a file that configures the host's member. */
     private static boolean changesConfiguration(Action action, HostFacts host) {
-        var files = new ArrayList<FileFacts>();
-        if (host.member().map(MemberFacts::source).orElse(null) instanceof MemberConfigSource.SystemdUnitSource unit) {
-            files.addAll(unit.environmentFiles());
-            unit.configFile().ifPresent(files::add);
-        }
+        var files = host.member().map(MemberFacts::listUnitFiles).orElse(List.of());
         return affectsStaticPods(action, host)
                 || action.streamAffectedPaths()
                         .anyMatch(path ->
@@ -298,7 +291,7 @@ public final class SystemStepRule implements PlanRule {
                         .mayBeServing()) {
             return false;
         }
-        return Stream.concat(Stream.of(member.get().data()), member.get().walDir().stream())
+        return member.get().listDirectories().stream()
                 .map(data -> Path.of(data.path()))
                 .anyMatch(data -> data.startsWith(removed) || removed.startsWith(data));
     }

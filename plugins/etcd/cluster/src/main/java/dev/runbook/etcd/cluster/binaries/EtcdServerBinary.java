@@ -66,9 +66,8 @@ public final class EtcdServerBinary {
 
     public static Optional<String> findUnitBinaryPath(HostFacts host) {
         return host.member()
-                .filter(member -> member.source() instanceof MemberConfigSource.SystemdUnitSource)
-                .flatMap(member -> Optional.ofNullable(
-                        host.units().get(((MemberConfigSource.SystemdUnitSource) member.source()).unit())))
+                .flatMap(MemberFacts::findUnit)
+                .map(host.units()::get)
                 .map(unit -> EXEC_START_PATH.matcher(unit.properties().getOrDefault("ExecStart", "")))
                 .filter(Matcher::find)
                 .map(found -> found.group(1));

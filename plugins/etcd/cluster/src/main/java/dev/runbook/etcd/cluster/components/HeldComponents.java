@@ -4,7 +4,6 @@ import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.etcd.cluster.facts.ControlPlaneComponent;
 import dev.runbook.etcd.cluster.facts.HostFacts;
-import dev.runbook.etcd.cluster.facts.MemberConfigSource;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,10 +18,7 @@ public final class HeldComponents {
 
     /** Returns the unit without which a host's member cannot start, or empty if the host has no member. */
     public static Optional<String> findUnitOfMember(HostFacts host) {
-        return host.member().map(member -> switch (member.source()) {
-            case MemberConfigSource.StaticPodSource _ -> ControlPlaneComponent.KUBELET_UNIT;
-            case MemberConfigSource.SystemdUnitSource unit -> unit.unit();
-        });
+        return host.member().map(member -> member.findUnit().orElse(ControlPlaneComponent.KUBELET_UNIT));
     }
 
     /** Returns the units that start the API server, the controller manager and the scheduler, in that order. */

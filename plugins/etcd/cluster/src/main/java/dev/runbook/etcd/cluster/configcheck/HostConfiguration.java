@@ -9,7 +9,6 @@ import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.facts.SystemdUnitFacts;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.etcd.cluster.facts.HostFacts;
-import dev.runbook.etcd.cluster.facts.MemberConfigSource;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -113,10 +112,7 @@ public record HostConfiguration(
         var components = new ArrayList<ComponentConfiguration>();
         for (var name : CONTROL_PLANE) {
             Optional<MemberFacts> member = name.equals(ETCD) ? host.member() : Optional.empty();
-            var unit =
-                    member.map(MemberFacts::source).orElse(null) instanceof MemberConfigSource.SystemdUnitSource source
-                            ? source.unit()
-                            : name + ".service";
+            var unit = member.flatMap(MemberFacts::findUnit).orElse(name + ".service");
             host.manifest(name)
                     .map(file -> ComponentConfiguration.readManifest(name, file.path(), file.text(), resources))
                     .or(() -> Optional.ofNullable(host.units().get(unit))

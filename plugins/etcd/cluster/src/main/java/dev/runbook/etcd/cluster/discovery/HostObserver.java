@@ -8,7 +8,6 @@ import dev.runbook.etcd.cluster.discovery.MembershipReader.MembershipResult.Memb
 import dev.runbook.etcd.cluster.discovery.PeerTraceQuery.TraceKind;
 import dev.runbook.etcd.cluster.facts.ApiServerFacts;
 import dev.runbook.etcd.cluster.facts.HostFacts;
-import dev.runbook.etcd.cluster.facts.MemberConfigSource;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
 import dev.runbook.etcd.cluster.facts.PeerUrls;
 import dev.runbook.etcd.cluster.facts.gather.NameLookupQuery;
@@ -134,9 +133,6 @@ record HostObserver(Node node, HostFacts facts) {
     }
 
     private String unit() {
-        return facts.member().map(MemberFacts::source).orElse(null)
-                        instanceof MemberConfigSource.SystemdUnitSource source
-                ? source.unit()
-                : "";
+        return facts.member().flatMap(MemberFacts::findUnit).orElse("");
     }
 }

@@ -33,11 +33,7 @@ public enum ControlPlaneService {
     /** Returns the systemd unit that runs the service on the host. Empty for a static pod. */
     public Optional<String> findUnit(HostFacts host) {
         return switch (this) {
-            case ETCD ->
-                host.member()
-                        .flatMap(member -> member.source() instanceof MemberConfigSource.SystemdUnitSource unit
-                                ? Optional.of(unit.unit())
-                                : Optional.empty());
+            case ETCD -> host.member().flatMap(MemberFacts::findUnit);
             case API_SERVER -> findApiServerUnit(host);
         };
     }

@@ -61,13 +61,7 @@ public final class HostFactsFingerprint {
                     member.data().present() + " " + member.data().memberPresent());
             member.findMissingMount()
                     .ifPresent(mount -> parts.put("a missing mount on " + mount.mountPoint(), mount.source()));
-            switch (member.source()) {
-                case MemberConfigSource.StaticPodSource _ -> {}
-                case MemberConfigSource.SystemdUnitSource unit -> {
-                    unit.environmentFiles().forEach(file -> parts.put(file.path(), file.sha256() + file.attributes()));
-                    unit.configFile().ifPresent(file -> parts.put(file.path(), file.sha256() + file.attributes()));
-                }
-            }
+            member.listUnitFiles().forEach(file -> parts.put(file.path(), file.sha256() + file.attributes()));
             if (member.live() instanceof MemberStatusResult.ReachableMemberStatus status) {
                 parts.put(MEMBERS, status.memberId() + status.clusterId() + status.members());
                 status.leaderId().ifPresent(_ -> parts.put(LEADER, "known"));

@@ -24,16 +24,8 @@ final class InitialHostStateFactory {
             if (member.walDir().isPresent()) {
                 state = withDirectory(state, member.walDir().get());
             }
-            switch (member.source()) {
-                case MemberConfigSource.StaticPodSource _ -> {}
-                case MemberConfigSource.SystemdUnitSource unit -> {
-                    for (var file : unit.environmentFiles()) {
-                        state = withFile(state, file, facts);
-                    }
-                    if (unit.configFile().isPresent()) {
-                        state = withFile(state, unit.configFile().get(), facts);
-                    }
-                }
+            for (var file : member.listUnitFiles()) {
+                state = withFile(state, file, facts);
             }
         }
         return state;

@@ -1,6 +1,8 @@
 package dev.runbook.etcd.cluster.facts;
 
 import dev.runbook.api.model.MissingMount;
+import dev.runbook.engine.runtime.facts.FileFacts;
+import dev.runbook.etcd.cluster.facts.MemberConfigSource.SystemdUnitSource;
 import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
 import dev.runbook.etcd.core.config.startup.BackendQuota;
 import java.util.List;
@@ -71,6 +73,19 @@ public record MemberFacts(
     /** Returns the data directory, followed by the WAL directory if it is separate. */
     public List<DataDirectoryFacts> listDirectories() {
         return Stream.concat(Stream.of(data), walDir.stream()).toList();
+    }
+
+    /** Returns the member's systemd unit, or empty for a static pod. */
+    public Optional<String> findUnit() {
+        return source instanceof SystemdUnitSource unit ? Optional.of(unit.unit()) : Optional.empty();
+    }
+
+    /** Returns the environment files and the configuration file of the member's unit. A static pod has none. */
+    public List<FileFacts> listUnitFiles() {
+        return source instanceof SystemdUnitSource unit
+                ? Stream.concat(unit.environmentFiles().stream(), unit.configFile().stream())
+                        .toList()
+                : List.of();
     }
 
     /** Returns a file system that is configured for the data or the WAL, but is not mounted. */

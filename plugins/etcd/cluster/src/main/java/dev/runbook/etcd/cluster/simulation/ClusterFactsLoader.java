@@ -10,7 +10,6 @@ import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.DataDirectoryFacts;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.ManifestDirectory;
-import dev.runbook.etcd.cluster.facts.MemberConfigSource;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
 import dev.runbook.etcd.cluster.facts.MemberStatusResult;
 import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
@@ -109,11 +108,8 @@ final class ClusterFactsLoader {
         }
         member.walDir().ifPresent(wal -> setUpDataDirectory(host, wal, memberMarker));
         host.services.setMemberDirectories(member.data().path(), member.walDir().map(DataDirectoryFacts::path));
-        if (member.source() instanceof MemberConfigSource.SystemdUnitSource unit) {
-            host.services.etcdUnit = unit.unit();
-            unit.environmentFiles().forEach(file -> host.tree.createEntry(file.path(), file.text(), file.attributes()));
-            unit.configFile().ifPresent(file -> host.tree.createEntry(file.path(), file.text(), file.attributes()));
-        }
+        member.findUnit().ifPresent(unit -> host.services.etcdUnit = unit);
+        member.listUnitFiles().forEach(file -> host.tree.createEntry(file.path(), file.text(), file.attributes()));
     }
 
     private static String registerMember(SimulatedCluster cluster, MemberStatusResult live) {

@@ -387,13 +387,10 @@ public final class AddMemberStep extends ControlPlaneStep<AddMemberStep.Paramete
     }
 
     private static boolean isMemberStopped(ControlPlaneContext context, MemberFacts member) {
-        return switch (member.source()) {
-            case MemberConfigSource.StaticPodSource _ -> false;
-            case MemberConfigSource.SystemdUnitSource unit ->
-                Optional.ofNullable(context.facts().units().get(unit.unit()))
-                        .filter(SystemdUnitFacts::isStopped)
-                        .isPresent();
-        };
+        return member.findUnit()
+                .map(context.facts().units()::get)
+                .filter(SystemdUnitFacts::isStopped)
+                .isPresent();
     }
 
     /**

@@ -24,7 +24,6 @@ import dev.runbook.etcd.cluster.binaries.EtcdServerBinary;
 import dev.runbook.etcd.cluster.binaries.TargetEtcdVersion;
 import dev.runbook.etcd.cluster.containers.StartupRequirementsProbe;
 import dev.runbook.etcd.cluster.facts.ClusterFactRequest;
-import dev.runbook.etcd.cluster.facts.DataDirectoryFacts;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberConfigSource;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
@@ -391,9 +390,7 @@ public final class StageEtcdVersionStep extends ControlPlaneStep<StageEtcdVersio
                     .flatMap(running -> {
                         var member = host.member().orElseThrow();
                         var snapshots = member.data().path() + "/member/snap";
-                        var wal = member.walDir()
-                                .map(DataDirectoryFacts::path)
-                                .orElse(member.data().path() + "/member/wal");
+                        var wal = member.walPath();
                         return switch (target.minor()) {
                             case 6 ->
                                 Optional.of(new WalCompatibilityCheck(

@@ -11,7 +11,6 @@ import dev.runbook.etcd.cluster.containers.StartupRequirementQuery;
 import dev.runbook.etcd.cluster.facts.ApiServerFacts;
 import dev.runbook.etcd.cluster.facts.EncryptionConfigFile;
 import dev.runbook.etcd.cluster.facts.ManifestDirectory;
-import dev.runbook.etcd.cluster.facts.MemberConfigSource;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
 import dev.runbook.etcd.cluster.facts.StartupPrerequisite;
 import dev.runbook.etcd.cluster.model.StartupRequirement;
@@ -89,9 +88,7 @@ public final class StartupFactCollector {
                         name,
                         file.text(),
                         name.equals(ETCD) ? member.map(MemberFacts::flags) : Optional.empty())));
-        var memberUnit = member.map(MemberFacts::source)
-                .filter(MemberConfigSource.SystemdUnitSource.class::isInstance)
-                .map(source -> ((MemberConfigSource.SystemdUnitSource) source).unit());
+        var memberUnit = member.flatMap(MemberFacts::findUnit);
         var running = units.values().stream()
                 .filter(unit -> Optional.of(unit.unit()).equals(memberUnit)
                         || (unit.unit().equals(KUBELET) ? pods : unit.isActive()))
