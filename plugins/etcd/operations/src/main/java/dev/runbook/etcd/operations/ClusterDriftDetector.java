@@ -16,7 +16,6 @@ import dev.runbook.etcd.cluster.discovery.UnreachableMemberCheck;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.HostFactsFingerprint;
-import dev.runbook.etcd.cluster.facts.MemberStatusResult;
 import dev.runbook.etcd.cluster.facts.MemberUnreachableReason;
 import dev.runbook.etcd.cluster.facts.file.FactsFile;
 import dev.runbook.etcd.cluster.kubeadm.KubeadmConfigUpdate;
@@ -71,26 +70,16 @@ public final class ClusterDriftDetector implements DriftDetector<HostFacts> {
                             ? "systemd has stopped answering in time"
                             : "systemd has started to answer");
         }
-        if (isMemberStateUnknown(after) && isMemberAnswering(before)) {
+        if (isMemberStateUnknown(after) && before.memberStatus().isPresent()) {
             return Optional.of("the etcd member has stopped answering in time");
         }
-        return isMemberStateUnknown(before) && isMemberAnswering(after)
+        return isMemberStateUnknown(before) && after.memberStatus().isPresent()
                 ? Optional.of("the etcd member has started to answer")
                 : Optional.empty();
     }
 
-    private static boolean isMemberAnswering(HostFacts host) {
-        return host.member()
-                .filter(member -> member.live() instanceof MemberStatusResult.ReachableMemberStatus)
-                .isPresent();
-    }
-
     private static boolean isMemberStateUnknown(HostFacts host) {
-        return host.member()
-                .filter(member -> member.live() instanceof MemberStatusResult.UnreachableMemberStatus status
-                        && (status.cause() == MemberUnreachableReason.TIMED_OUT
-                                || status.cause() == MemberUnreachableReason.TUNNEL_FAILED))
-                .isPresent();
+        return host.isMemberUnreachable(MemberUnreachableReason.TIMED_OUT, MemberUnreachableReason.TUNNEL_FAILED);
     }
 
     @Override

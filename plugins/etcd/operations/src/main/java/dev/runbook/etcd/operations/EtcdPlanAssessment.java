@@ -93,7 +93,7 @@ final class EtcdPlanAssessment {
     private boolean restoresWithSurvivor() {
         var cluster = ClusterFacts.from(plan.facts());
         return hasType("restore")
-                && cluster.memberStatuses().allMatch(status -> status.leaderId().isEmpty())
+                && !cluster.hasMemberWithLeader()
                 && !listMembersWithoutReadableData().containsAll(cluster.hostsInGroup("etcd"));
     }
 
@@ -141,9 +141,7 @@ final class EtcdPlanAssessment {
         describeOutage("The Kubernetes API", StepExecutionRole.BEGINS_OUTAGE, StepExecutionRole.ENDS_OUTAGE)
                 .or(() -> describeOutage("etcd", StepExecutionRole.STOPS_MEMBERS, StepExecutionRole.STARTS_MEMBERS))
                 .ifPresent(lines::add);
-        if (!lines.isEmpty()
-                && ClusterFacts.from(plan.facts()).hosts().values().stream()
-                        .allMatch(host -> host.findMemberStatusIfLeaderKnown().isEmpty())) {
+        if (!lines.isEmpty() && !ClusterFacts.from(plan.facts()).hasMemberWithLeader()) {
             lines.add("No member reports a leader, so the outage may already have begun.");
         }
         if (!lines.isEmpty() && (hasType("add-member") || hasType("remove-member"))) {

@@ -21,9 +21,7 @@ public record DataConflict(Directory directory, DataFingerprint others) {
 
     /** Returns the conflict of the directory with the highest revision, if there is a conflict. */
     public static Optional<DataConflict> find(ClusterFacts cluster) {
-        return find(
-                cluster,
-                cluster.memberStatuses().anyMatch(status -> status.leaderId().isPresent()));
+        return find(cluster, cluster.hasMemberWithLeader());
     }
 
     /** Compares the directories with the running cluster if it has quorum, and otherwise with each other. */

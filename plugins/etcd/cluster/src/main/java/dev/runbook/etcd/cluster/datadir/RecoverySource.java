@@ -136,8 +136,7 @@ public sealed interface RecoverySource {
             ClusterFacts cluster, SnapshotFacts snapshot, SnapshotReader snapshots) {
         // The plan compares the snapshot with a running cluster key by key, so only data beyond that cluster counts
         // here.
-        boolean isRunning =
-                cluster.memberStatuses().anyMatch(status -> status.leaderId().isPresent());
+        boolean isRunning = cluster.hasMemberWithLeader();
         var directories = isRunning
                 ? DataConflict.find(cluster).map(DataConflict::directory).stream()
                         .toList()

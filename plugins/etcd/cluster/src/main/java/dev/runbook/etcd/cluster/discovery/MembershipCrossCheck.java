@@ -211,9 +211,8 @@ final class MembershipCrossCheck {
         if (member.isEmpty() && ApiServerFacts.of(host.facts()).isEmpty()) {
             return true;
         }
-        boolean isStopped = member.isEmpty()
-                || (member.get().live() instanceof MemberStatusResult.UnreachableMemberStatus status
-                        && status.cause() == MemberUnreachableReason.NOTHING_LISTENS);
+        boolean isStopped =
+                member.isEmpty() || host.facts().isMemberUnreachable(MemberUnreachableReason.NOTHING_LISTENS);
         // --force-new-cluster also records removals, but the other members keep their data and can form a quorum again.
         boolean canResume = member.filter(found -> found.data().memberPresent()).isPresent()
                 && !Collections.disjoint(host.listedHosts(), host.ownAddresses());

@@ -102,8 +102,7 @@ public record ClusterFacts(
     /** Returns whether an API server is running and can read from etcd, as far as the facts show. It need not be ready. */
     public boolean mayServeApi() {
         return hosts.values().stream().anyMatch(host -> host.isComponentRunning(ControlPlaneComponent.API_SERVER))
-                && (members().isEmpty()
-                        || memberStatuses().anyMatch(status -> status.leaderId().isPresent()));
+                && (members().isEmpty() || hasMemberWithLeader());
     }
 
     public ClusterFacts withHost(HostFacts host) {
@@ -315,6 +314,11 @@ public record ClusterFacts(
 
     public Stream<MemberStatusResult.ReachableMemberStatus> memberStatuses() {
         return hosts.values().stream().flatMap(host -> host.memberStatus().stream());
+    }
+
+    /** Returns whether any member reports a leader. That member may belong to an obsolete cluster. */
+    public boolean hasMemberWithLeader() {
+        return memberStatuses().anyMatch(status -> status.leaderId().isPresent());
     }
 
     /** Returns the revision of the current cluster, or 0 if no member has a leader. */

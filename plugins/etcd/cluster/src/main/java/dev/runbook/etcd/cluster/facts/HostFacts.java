@@ -223,6 +223,13 @@ public record HostFacts(
         return member.isPresent() && memberStatus().isEmpty();
     }
 
+    /** Returns whether the host has a member that could not be queried for one of the given reasons. */
+    public boolean isMemberUnreachable(MemberUnreachableReason... reasons) {
+        return member.isPresent()
+                && member.get().live() instanceof MemberStatusResult.UnreachableMemberStatus status
+                && List.of(reasons).contains(status.cause());
+    }
+
     public boolean isLeader() {
         return memberStatus()
                 .filter(status -> status.leaderId().equals(Optional.of(status.memberId())))

@@ -70,9 +70,7 @@ public final class MemberDiagnostics {
 
     /** Returns whether the host's member has reported that it is a learner. */
     public static boolean isLearner(HostFacts host) {
-        return findUnreachableMember(host)
-                .filter(unreachable -> unreachable.cause() == MemberUnreachableReason.LEARNER)
-                .isPresent();
+        return host.isMemberUnreachable(MemberUnreachableReason.LEARNER);
     }
 
     public static boolean isRunningButUnreachable(HostFacts host) {
@@ -85,19 +83,16 @@ public final class MemberDiagnostics {
 
     /** Returns whether the member hangs, meaning that its process accepts connections but never responds. */
     public static boolean isMemberHanging(HostFacts host) {
-        return findUnreachableMember(host)
-                .filter(unreachable -> unreachable.cause() == MemberUnreachableReason.TIMED_OUT)
-                .isPresent();
+        return host.isMemberUnreachable(MemberUnreachableReason.TIMED_OUT);
     }
 
     /** Returns whether the member runs, but no tunnel reaches it. Such a member may be healthy. */
     public static boolean hasFailedTunnel(HostFacts host) {
         return isMemberRunning(host)
-                && findUnreachableMember(host)
-                        .filter(unreachable -> unreachable.cause() == MemberUnreachableReason.TUNNEL_FAILED
-                                || unreachable.cause() == MemberUnreachableReason.FORWARDING_REFUSED
-                                || unreachable.cause() == MemberUnreachableReason.SESSION_LIMIT)
-                        .isPresent();
+                && host.isMemberUnreachable(
+                        MemberUnreachableReason.TUNNEL_FAILED,
+                        MemberUnreachableReason.FORWARDING_REFUSED,
+                        MemberUnreachableReason.SESSION_LIMIT);
     }
 
     public static String describeUnreachableReasons(ControlPlaneContext context) {

@@ -8,7 +8,6 @@ import dev.runbook.etcd.cluster.client.EtcdMemberClient;
 import dev.runbook.etcd.cluster.client.MemberUnreachableException;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.HostFacts;
-import dev.runbook.etcd.cluster.facts.MemberStatusResult;
 import dev.runbook.etcd.cluster.facts.gather.RemoteDatabase;
 import dev.runbook.etcd.core.bbolt.CorruptPageException;
 import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
@@ -59,12 +58,6 @@ public final class SnapshotClusterComparator {
         record ConnectionLostResult(String host, String reason) implements ComparisonResult {}
     }
 
-    private record ReachableMember(String host, MemberStatusResult.ReachableMemberStatus status) {
-        private boolean isQueriedMemberLeader() {
-            return status.leaderId().equals(Optional.of(status.memberId()));
-        }
-    }
-
     /** Compares the snapshot's keys with the cluster's keys. {@code keysRead} counts the keys read from the cluster. */
     public static ComparisonResult compareSnapshotWithCluster(
             NodeSet fleet, ClusterFacts facts, KeyspaceView snapshot, LongAdder keysRead, Consumer<KeyChange> changes)
@@ -110,13 +103,12 @@ public final class SnapshotClusterComparator {
             DiffCompletionCallback finisher)
             throws InvalidSnapshotException {
         var answer = facts.findCurrent();
-        var newest = facts.hosts().entrySet().stream()
-                .filter(entry -> !answer.isObsolete(entry.getKey()))
-                .flatMap(entry -> entry.getValue().memberStatus().stream()
-                        .map(status -> new ReachableMember(entry.getKey(), status)))
-                .max(Comparator.comparingLong(
-                                (ReachableMember one) -> one.status().revision())
-                        .thenComparing(one -> !one.isQueriedMemberLeader()));
+        var newest = facts.hosts().values().stream()
+                .filter(host ->
+                        !answer.isObsolete(host.host()) && host.memberStatus().isPresent())
+                .max(Comparator.comparingLong((HostFacts host) ->
+                                host.memberStatus().orElseThrow().revision())
+                        .thenComparing(host -> !host.isLeader()));
         if (newest.isEmpty()) {
             return new ComparisonResult.ClusterUnreachableResult();
         }

@@ -103,8 +103,7 @@ final class RestoreTrial {
         var hosts = context.cluster().hosts().values();
         if (context.isStateFlagSetByEarlierStep(ControlPlaneFlag.API_STOPPED)
                 || context.isStateFlagSetByEarlierStep(ControlPlaneFlag.MEMBER_STOPPED)
-                || hosts.stream()
-                        .allMatch(host -> host.findMemberStatusIfLeaderKnown().isEmpty())) {
+                || !context.cluster().hasMemberWithLeader()) {
             return List.of();
         }
         return hosts.stream()

@@ -131,8 +131,7 @@ sealed interface RevisionBump {
     static boolean isHighestRevisionUncertain(ClusterFacts cluster, long snapshotRevision) {
         var listedElsewhere = cluster.findMembersOnOtherHosts();
         // The members on other hosts may have gone on for days after the reachable members lost their leader.
-        boolean mayBeCutOff = !listedElsewhere.isEmpty()
-                && cluster.memberStatuses().allMatch(status -> status.leaderId().isEmpty());
+        boolean mayBeCutOff = !listedElsewhere.isEmpty() && !cluster.hasMemberWithLeader();
         boolean hasUnlistedHost = cluster.findUnreachableInGroup("etcd").size() > listedElsewhere.size();
         return isCurrentRevisionKnown(cluster, snapshotRevision)
                 && (mayBeCutOff

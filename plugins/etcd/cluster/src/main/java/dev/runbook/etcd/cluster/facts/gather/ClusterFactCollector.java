@@ -17,7 +17,6 @@ import dev.runbook.etcd.cluster.facts.DataDirectoryFacts;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberDataOnDisk;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
-import dev.runbook.etcd.cluster.facts.MemberStatusResult;
 import dev.runbook.etcd.cluster.facts.MemberUnreachableReason;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -147,16 +146,10 @@ public final class ClusterFactCollector implements FactGatherer {
         checkMemberConnections(fleet, collected);
         restarts.addPrerequisites(collected, Set.copyOf(groups.getOrDefault("etcd", List.copyOf(collected.keySet()))));
         PeerNameCheck.addWarnings(fleet, collected);
-        if (collected.values().stream().noneMatch(ClusterFactCollector::hasMemberWithLeader)) {
+        if (!new ClusterFacts(collected, groups).hasMemberWithLeader()) {
             collected.replaceAll((_, facts) -> addMemberDataOnDisk(fleet, facts));
         }
         return new RunningClusterReader(fleet, new ClusterFacts(collected, groups)).addOrigins();
-    }
-
-    private static boolean hasMemberWithLeader(HostFacts host) {
-        return host.memberStatus()
-                .flatMap(MemberStatusResult.ReachableMemberStatus::leaderId)
-                .isPresent();
     }
 
     /**
