@@ -253,16 +253,6 @@ public final class Timeline {
                 .toList();
     }
 
-    /** Returns an index before the target, usually by less than a segment, or empty if the archive begins later. */
-    public OptionalLong findIndexBefore(RecoveryTarget target) {
-        return marks.stream()
-                .filter(mark -> target instanceof RecoveryTarget.Time(var time)
-                        ? mark.time().isBefore(time)
-                        : !mark.isAtOrAfter(target))
-                .mapToLong(ArchiveMark::index)
-                .max();
-    }
-
     /** Returns an index at or after the target, usually by less than a segment, or empty if no archiver has seen the target. */
     public OptionalLong findIndexAfter(RecoveryTarget target) {
         return marks.stream()

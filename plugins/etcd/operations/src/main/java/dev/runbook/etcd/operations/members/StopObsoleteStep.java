@@ -10,8 +10,6 @@ import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.Default;
 import dev.runbook.api.step.Doc;
 import dev.runbook.api.step.FactRequest;
-import dev.runbook.api.step.RawStepParameter;
-import dev.runbook.api.step.StepConditions;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.engine.language.RunbookLoadResult;
@@ -98,11 +96,6 @@ public final class StopObsoleteStep extends ControlPlaneStep<StopObsoleteStep.Pa
             parameters.field("joining").items().forEach(host -> host.text().ifPresent(hosts::add));
         }
         return hosts;
-    }
-
-    @Override
-    public StepConditions declarePreAndPostconditions(RawStepParameter parameters) {
-        return StepConditions.of(StepConditions.StepCategory.CHANGES);
     }
 
     @Override
