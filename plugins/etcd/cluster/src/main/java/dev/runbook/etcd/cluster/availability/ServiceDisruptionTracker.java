@@ -1,5 +1,7 @@
 package dev.runbook.etcd.cluster.availability;
 
+import static dev.runbook.etcd.cluster.facts.ControlPlaneComponent.KUBELET_UNIT;
+
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.Effect;
 import dev.runbook.api.action.PathPrediction;
@@ -28,7 +30,6 @@ import java.util.List;
  */
 record ServiceDisruptionTracker(
         boolean interrupts, boolean leavesRestartToKubelet, boolean awaitsHealth, ServiceState after) {
-    private static final String KUBELET = "kubelet.service";
 
     /** Returns whether the actions restart the service, which means that they interrupt it and leave it running. */
     boolean restartsService() {
@@ -155,7 +156,7 @@ record ServiceDisruptionTracker(
             boolean isPresent = after.exists(manifest)
                     && !(after.findPathState(host.resolvePath(manifest)).orElse(null) instanceof PathState.AbsentPath);
             // If the kubelet does not run as kubelet.service, its state is unknown, so assume that it is running.
-            boolean kubeletRuns = after.units().getOrDefault(KUBELET, true);
+            boolean kubeletRuns = after.units().getOrDefault(KUBELET_UNIT, true);
             if (!isPresent) {
                 recordServiceStopIfAffected(kubeletRuns || !isServicePossiblyAvailable());
             } else if (kubeletRuns && !isRuntimeStopped(after)) {

@@ -1,6 +1,5 @@
 package dev.runbook.etcd.cluster.configcheck;
 
-import static dev.runbook.etcd.cluster.configcheck.ComponentConfiguration.API_SERVER;
 import static dev.runbook.etcd.cluster.configcheck.ComponentConfiguration.ETCD;
 import static dev.runbook.etcd.cluster.configcheck.ComponentConfiguration.KUBELET;
 
@@ -8,6 +7,7 @@ import dev.runbook.api.action.HostQuery;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.facts.SystemdUnitFacts;
 import dev.runbook.api.model.HostQueryResult;
+import dev.runbook.etcd.cluster.facts.ControlPlaneComponent;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
 import java.time.Instant;
@@ -38,9 +38,6 @@ public record HostConfiguration(
     /** The container runtimes, by the names of their units. */
     public static final List<String> RUNTIMES = List.of("crio", "cri-docker", "containerd");
 
-    private static final List<String> CONTROL_PLANE =
-            List.of(ETCD, API_SERVER, "kube-controller-manager", "kube-scheduler");
-
     /** Answers queries in one round trip, in their order. */
     @FunctionalInterface
     public interface QueryRunner {
@@ -66,7 +63,7 @@ public record HostConfiguration(
             var components = new ArrayList<>(readControlPlane(host, resources));
             var kubelet = host.units().get(KUBELET + ".service");
             if (kubelet != null
-                    && CONTROL_PLANE.stream()
+                    && ControlPlaneComponent.ALL.stream()
                             .anyMatch(name -> host.manifest(name).isPresent())) {
                 components.add(readService(KUBELET, kubelet, Map.of(), resources));
             }
@@ -101,7 +98,8 @@ public record HostConfiguration(
     private static List<ComponentConfiguration> readComponents(HostFacts host, HostResources resources) {
         var components = new ArrayList<ComponentConfiguration>();
         if (host.isUnitActive(KUBELET + ".service")
-                || CONTROL_PLANE.stream().anyMatch(name -> host.manifest(name).isPresent())) {
+                || ControlPlaneComponent.ALL.stream()
+                        .anyMatch(name -> host.manifest(name).isPresent())) {
             components.addAll(readRuntimeAndKubelet(host, resources));
         }
         components.addAll(readControlPlane(host, resources));
@@ -110,7 +108,7 @@ public record HostConfiguration(
 
     private static List<ComponentConfiguration> readControlPlane(HostFacts host, HostResources resources) {
         var components = new ArrayList<ComponentConfiguration>();
-        for (var name : CONTROL_PLANE) {
+        for (var name : ControlPlaneComponent.ALL) {
             Optional<MemberFacts> member = name.equals(ETCD) ? host.member() : Optional.empty();
             var unit = member.flatMap(MemberFacts::findUnit).orElse(name + ".service");
             host.manifest(name)

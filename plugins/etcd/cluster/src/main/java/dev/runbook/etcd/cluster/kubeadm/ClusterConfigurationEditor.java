@@ -1,5 +1,8 @@
 package dev.runbook.etcd.cluster.kubeadm;
 
+import static dev.runbook.etcd.cluster.facts.ControlPlaneComponent.API_SERVER;
+import static dev.runbook.etcd.cluster.facts.ControlPlaneComponent.ETCD;
+
 import dev.runbook.etcd.core.config.HostMount;
 import dev.runbook.etcd.core.config.KubernetesYaml;
 import dev.runbook.etcd.core.config.MemberConfigException;
@@ -35,8 +38,6 @@ import org.snakeyaml.engine.v2.nodes.Tag;
  * @see <a href="https://kubernetes.io/docs/reference/config-api/kubeadm-config.v1beta4/">kubeadm configuration</a>
  */
 final class ClusterConfigurationEditor {
-    private static final String ETCD = "etcd";
-    private static final String API_SERVER = "kube-apiserver";
     private static final String EXTRA_ARGS = "extraArgs";
     private static final Map<String, List<String>> SECTIONS = Map.ofEntries(
             Map.entry(ETCD, List.of(ETCD, "local")),

@@ -1,6 +1,6 @@
 package dev.runbook.etcd.cluster.simulation;
 
-import static dev.runbook.etcd.cluster.facts.ControlPlaneService.API_SERVER;
+import static dev.runbook.etcd.cluster.facts.ControlPlaneComponent.API_SERVER;
 import static java.util.stream.Collectors.joining;
 
 import dev.runbook.api.action.Action;
@@ -35,7 +35,6 @@ import java.util.Set;
 
 /** The etcd member, the kubelet and the control plane components of one simulated host. A host may have none of them. */
 public final class SimulatedControlPlane implements HostModel, MemberConnector {
-    private static final String API_SERVER = "kube-apiserver";
 
     final SimulatedNode node;
     final SimulatedFileSystem tree;

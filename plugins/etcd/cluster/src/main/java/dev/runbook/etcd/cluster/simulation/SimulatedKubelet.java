@@ -1,11 +1,12 @@
 package dev.runbook.etcd.cluster.simulation;
 
-import static dev.runbook.etcd.cluster.facts.ControlPlaneService.API_SERVER;
-import static dev.runbook.etcd.cluster.facts.ControlPlaneService.ETCD;
+import static dev.runbook.etcd.cluster.facts.ControlPlaneComponent.API_SERVER;
+import static dev.runbook.etcd.cluster.facts.ControlPlaneComponent.ETCD;
 
 import dev.runbook.engine.runtime.simulator.SimulatedFileSystem;
 import dev.runbook.engine.runtime.simulator.SimulatedNode;
 import dev.runbook.engine.runtime.simulator.SimulatedServiceManager;
+import dev.runbook.etcd.cluster.facts.ControlPlaneComponent;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -18,9 +19,6 @@ import java.util.Optional;
  * next directory scan. After a restart, the kubelet does not remove any pod until it has reached an API server.
  */
 public final class SimulatedKubelet {
-    private static final String ETCD = "etcd";
-    private static final String API_SERVER = "kube-apiserver";
-    private static final List<String> PODS = List.of(ETCD, API_SERVER, "kube-controller-manager", "kube-scheduler");
 
     private final String host;
     private final SimulatedFileSystem tree;
@@ -98,7 +96,7 @@ public final class SimulatedKubelet {
         sourcesReady |= usesLocalApiServer
                 ? services.containers.contains(API_SERVER) && cluster.isEtcdAvailableTo(host)
                 : cluster.isApiAvailable();
-        for (var pod : PODS) {
+        for (var pod : ControlPlaneComponent.ALL) {
             boolean shouldRun =
                     tree.exists(services.manifestPath(pod)) && !(pod.equals(ETCD) && services.isPodCrashLooping());
             if (shouldRun && services.containers.contains(pod) && hasManifestChanged(pod)) {
@@ -118,7 +116,7 @@ public final class SimulatedKubelet {
 
     /** Stops every container, which is the worst case when a container runtime stops. */
     void onRuntimeStop() {
-        stopPodsThroughContainerRuntime(PODS.reversed(), Duration.ZERO);
+        stopPodsThroughContainerRuntime(ControlPlaneComponent.ALL.reversed(), Duration.ZERO);
     }
 
     private void startPod(String pod, Duration after) {

@@ -1,5 +1,7 @@
 package dev.runbook.etcd.operations.encryption;
 
+import static dev.runbook.etcd.cluster.facts.ControlPlaneComponent.API_SERVER;
+
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.ActionExecutionPhase;
 import dev.runbook.api.action.PathAction;
@@ -39,7 +41,6 @@ import java.util.stream.Stream;
 record EncryptingApiServer(
         ControlPlaneContext context, String path, RotatableConfiguration configuration, ApiServerStorage storage) {
     private static final String GROUP = "kube_control_plane";
-    private static final String API_SERVER = ControlPlaneComponent.API_SERVER;
 
     /** The time for which a check is retried if etcd or the API server does not respond. */
     private static final Duration CHECK_TIMEOUT = Duration.ofMinutes(1);

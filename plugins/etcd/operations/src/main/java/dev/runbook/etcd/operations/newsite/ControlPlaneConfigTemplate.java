@@ -6,8 +6,8 @@ import dev.runbook.api.model.SensitiveString;
 import dev.runbook.api.model.UrlHostFormatter;
 import dev.runbook.engine.runtime.facts.FileFacts;
 import dev.runbook.etcd.backup.bundle.HostFileTarArchive;
+import dev.runbook.etcd.cluster.facts.ControlPlaneComponent;
 import dev.runbook.etcd.cluster.facts.EncryptionConfigFile;
-import dev.runbook.etcd.cluster.facts.gather.HostFactCollector;
 import dev.runbook.etcd.cluster.kms.KmsPlugin;
 import dev.runbook.etcd.cluster.model.HostNameMatcher;
 import dev.runbook.etcd.cluster.model.KubeadmFiles;
@@ -90,7 +90,7 @@ final class ControlPlaneConfigTemplate {
         if (obstacle.isPresent()) {
             throw new MemberConfigException(obstacle.get());
         }
-        HostFactCollector.PODS.forEach(pod -> PodPrerequisiteFinder.collectPrerequisites(
+        ControlPlaneComponent.ALL.forEach(pod -> PodPrerequisiteFinder.collectPrerequisites(
                 needs, pod, getFileText(getManifestPath(pod)), Optional.empty()));
         if (findApiServerFlag("advertise-address").isEmpty()) {
             throw new MemberConfigException("cannot read the flags of the API server");
@@ -149,7 +149,7 @@ final class ControlPlaneConfigTemplate {
         for (var file : source.read(candidates)) {
             // Skip leftover copies of control plane manifests, which would start a second instance of a component.
             if (StaticPod.read(file.text())
-                    .filter(pod -> HostFactCollector.PODS.stream().noneMatch(pod::isNamed))
+                    .filter(pod -> ControlPlaneComponent.ALL.stream().noneMatch(pod::isNamed))
                     .isPresent()) {
                 additionalPods.add(file);
             }

@@ -1,5 +1,7 @@
 package dev.runbook.etcd.operations.newsite;
 
+import static dev.runbook.etcd.cluster.facts.ControlPlaneComponent.KUBELET_UNIT;
+
 import dev.runbook.api.action.HostQuery;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.facts.SystemdUnitFacts;
@@ -14,6 +16,7 @@ import dev.runbook.engine.transport.Node;
 import dev.runbook.etcd.cluster.containers.RunningContainersQuery;
 import dev.runbook.etcd.cluster.containers.StartupRequirementQuery;
 import dev.runbook.etcd.cluster.facts.CertificateFacts;
+import dev.runbook.etcd.cluster.facts.ControlPlaneComponent;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.ManifestDirectory;
 import dev.runbook.etcd.cluster.facts.MemberConfigSource;
@@ -50,7 +53,6 @@ import java.util.stream.Stream;
 
 /** Checks that a new host can run a copy of another host's control plane, and predicts the new host's facts. */
 final class NewHostFactCollector {
-    private static final String KUBELET = "kubelet.service";
     private static final Pattern KUBERNETES_VERSION = Pattern.compile("(?:^|[ :])v1\\.(\\d{1,3})\\.(\\d{1,4})");
     private static final Map<Integer, Integer> FIRST_PATCH_WITHOUT_GROUP = Map.of(33, 12, 34, 8, 35, 5, 36, 1);
     private static final HostQuery.BinaryLookupQuery KUBECTL =
@@ -144,7 +146,7 @@ final class NewHostFactCollector {
         var apiNames = new TreeSet<>(findSubjectAlternativeNamesToKeep(template, "apiserver.crt", obsoleteNames));
         apiNames.add(ControlPlaneConfigTemplate.parseHost(endpoint));
         var kubelet = template.getFileText(KubeadmFiles.KUBELET)
-                + Optional.ofNullable(facts.units().get(KUBELET))
+                + Optional.ofNullable(facts.units().get(KUBELET_UNIT))
                         .map(SystemdUnitFacts::formatProperties)
                         .orElse("");
         var newHost = new NewControlPlaneHost(
@@ -218,7 +220,7 @@ final class NewHostFactCollector {
     /** Checks the host's binaries, services and images, and returns the minor version of its kubeadm. */
     private int checkPrerequisites(ControlPlaneConfigTemplate template)
             throws MemberConfigException, NodeUnreachableException {
-        var enabled = new HostQuery.SystemdUnitPropertiesQuery(KUBELET, List.of("UnitFileState"));
+        var enabled = new HostQuery.SystemdUnitPropertiesQuery(KUBELET_UNIT, List.of("UnitFileState"));
         host.query(Stream.<HostQuery>concat(
                         Stream.of(KUBEADM, KUBELET_BINARY, enabled, new RunningContainersQuery()),
                         template.findPrerequisites().stream().map(StartupRequirementQuery::new))
@@ -241,13 +243,13 @@ final class NewHostFactCollector {
                         hint);
             }
         }
-        if (!facts.units().containsKey(KUBELET)
+        if (!facts.units().containsKey(KUBELET_UNIT)
                 || host.getResult(enabled, HostQueryResult.PropertyMap.class)
                         .filter(unit -> unit.values().containsValue("disabled"))
                         .isPresent()) {
             reportProblem(
                     "missing-prerequisite",
-                    KUBELET + " is not installed or not enabled",
+                    KUBELET_UNIT + " is not installed or not enabled",
                     "install the kubelet, then run `systemctl enable kubelet`");
         }
         if (host.getResult(new RunningContainersQuery()) instanceof HostQueryResult.NotFoundResult) {
@@ -328,7 +330,7 @@ final class NewHostFactCollector {
     private HostFacts buildExpectedFactsForNewHost(ControlPlaneConfigTemplate template, Set<String> obsoleteNames)
             throws MemberConfigException, NodeUnreachableException {
         var manifests = new ArrayList<FileFacts>();
-        for (var pod : HostFactCollector.PODS) {
+        for (var pod : ControlPlaneComponent.ALL) {
             manifests.add(new FileFacts(
                     ControlPlaneConfigTemplate.getManifestPath(pod),
                     rewriteManifestWithNewHostAddress(template, pod, obsoleteNames),
@@ -352,8 +354,9 @@ final class NewHostFactCollector {
         // configuration, so predict that the kubelet will be active.
         var units = new HashMap<>(facts.units());
         units.computeIfPresent(
-                KUBELET,
-                (_, unit) -> new SystemdUnitFacts(KUBELET, Map.of("ActiveState", "active"), unit.dropInFolderExists()));
+                KUBELET_UNIT,
+                (_, unit) ->
+                        new SystemdUnitFacts(KUBELET_UNIT, Map.of("ActiveState", "active"), unit.dropInFolderExists()));
         return new HostFacts(
                 facts.host(),
                 facts.identity(),

@@ -1,5 +1,7 @@
 package dev.runbook.etcd.operations.restore;
 
+import static dev.runbook.etcd.cluster.facts.ControlPlaneComponent.API_SERVER;
+
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.PluginQuery;
 import dev.runbook.api.action.ShellCall;
@@ -36,8 +38,6 @@ import tools.jackson.databind.JsonNode;
 /** Plans the parts of a trial API server that a drill and a restore share. */
 final class TrialPlanner {
     static final String NOTE = "a trial API server reads a temporary copy of the data, without network access";
-
-    private static final String API_SERVER = ControlPlaneComponent.API_SERVER;
 
     /** The flags that decide how the stored data is read. No flag that names another server or a log may be added. */
     private static final List<String> COPIED_FLAGS = List.of("""

@@ -12,6 +12,7 @@ import dev.runbook.engine.runtime.facts.FileFacts;
 import dev.runbook.engine.transport.Node;
 import dev.runbook.etcd.cluster.containers.RunningContainersQuery;
 import dev.runbook.etcd.cluster.facts.ApiServerFacts;
+import dev.runbook.etcd.cluster.facts.ControlPlaneComponent;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.ManifestDirectory;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
@@ -34,10 +35,7 @@ import java.util.stream.Stream;
 
 /** Gathers the facts of one host, using a few round trips and one connection to its member. */
 public final class HostFactCollector {
-    static final String KUBELET_CONFIG = "/var/lib/kubelet/config.yaml";
     private static final Pattern STATIC_POD_PATH = Pattern.compile("(?m)^staticPodPath:\\s*[\"']?([^\"'\\s#]+)");
-    public static final List<String> PODS =
-            List.of("etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler");
     private static final List<String> UNITS = List.of(
             "etcd.service",
             "kubelet.service",
@@ -97,7 +95,7 @@ public final class HostFactCollector {
     boolean mayRunControlPlane() throws NodeUnreachableException {
         var units =
                 listUnitNames().filter(unit -> !unit.equals("kubelet.service")).toList();
-        return !(host.queryUncached(new ControlPlaneDetectionQuery(KUBELET_CONFIG, KubeadmFiles.MANIFESTS, units))
+        return !(host.queryUncached(new ControlPlaneDetectionQuery(KubeadmFiles.KUBELET, KubeadmFiles.MANIFESTS, units))
                 instanceof HostQueryResult.NotFoundResult);
     }
 
@@ -194,7 +192,7 @@ public final class HostFactCollector {
         var queries = new ArrayList<HostQuery>();
         PLAIN_TOOLS.forEach(tool -> queries.add(new HostQuery.BinaryLookupQuery(tool, List.of())));
         buildEtcdBinaryQueries().forEach(queries::add);
-        queries.add(CachingHostQueryClient.buildTextQuery(KUBELET_CONFIG));
+        queries.add(CachingHostQueryClient.buildTextQuery(KubeadmFiles.KUBELET));
         queries.add(CachingHostQueryClient.buildTextQuery(ClusterRecord.PATH));
         listUnitNames().forEach(unit -> queries.addAll(buildUnitQueries(unit)));
         queries.addAll(ManifestFactCollector.buildManifestQueries(KubeadmFiles.MANIFESTS));
@@ -226,7 +224,7 @@ public final class HostFactCollector {
 
     private String findManifestDirectory() {
         var configured = host.getResult(
-                        CachingHostQueryClient.buildTextQuery(KUBELET_CONFIG), HostQueryResult.TextResult.class)
+                        CachingHostQueryClient.buildTextQuery(KubeadmFiles.KUBELET), HostQueryResult.TextResult.class)
                 .map(text -> STATIC_POD_PATH.matcher(text.text()))
                 .filter(matcher -> matcher.find())
                 .map(matcher -> matcher.group(1));
@@ -339,7 +337,7 @@ public final class HostFactCollector {
     private record ManifestFactCollector(CachingHostQueryClient host, String directory, List<Problem> problems) {
         static List<HostQuery> buildManifestQueries(String directory) {
             return Stream.concat(
-                            PODS.stream()
+                            ControlPlaneComponent.ALL.stream()
                                     .flatMap(pod ->
                                             CachingHostQueryClient.buildFileQueries(directory + "/" + pod + ".yaml")
                                                     .stream()),
@@ -354,7 +352,7 @@ public final class HostFactCollector {
                 return Optional.empty();
             }
             SequencedMap<String, FileFacts> components = new LinkedHashMap<>();
-            PODS.forEach(
+            ControlPlaneComponent.ALL.forEach(
                     pod -> host.findFile(directory + "/" + pod + ".yaml").ifPresent(file -> components.put(pod, file)));
             var names = new ArrayList<>(listed.get().names().stream()
                     .filter(name -> !name.startsWith("."))
@@ -369,7 +367,7 @@ public final class HostFactCollector {
                 names.remove(getFileName(file));
             });
             components.forEach((component, file) -> checkManifestForConflicts(component, file, others));
-            var found = PODS.stream()
+            var found = ControlPlaneComponent.ALL.stream()
                     .flatMap(pod -> Optional.ofNullable(components.get(pod)).stream())
                     .toList();
             var fileNames = new LinkedHashMap<String, String>();
@@ -380,7 +378,7 @@ public final class HostFactCollector {
         private Map<String, FileFacts> findRenamedManifests(Map<String, FileFacts> standard, List<FileFacts> others)
                 throws NodeUnreachableException {
             var renamed = new LinkedHashMap<String, FileFacts>();
-            for (var component : PODS) {
+            for (var component : ControlPlaneComponent.ALL) {
                 if (!standard.containsKey(component)) {
                     others.stream()
                             .filter(file -> !renamed.containsValue(file) && isManifestForComponent(file, component))

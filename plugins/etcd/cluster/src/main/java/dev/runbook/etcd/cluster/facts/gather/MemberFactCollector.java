@@ -18,6 +18,7 @@ import dev.runbook.etcd.cluster.facts.MemberFacts;
 import dev.runbook.etcd.cluster.facts.MemberStatusResult;
 import dev.runbook.etcd.cluster.facts.MemberUnreachableReason;
 import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
+import dev.runbook.etcd.cluster.model.KubeadmFiles;
 import dev.runbook.etcd.core.config.DownwardApiFields;
 import dev.runbook.etcd.core.config.EnvironmentFile;
 import dev.runbook.etcd.core.config.EtcdConfigFile;
@@ -294,7 +295,7 @@ record MemberFactCollector(CachingHostQueryClient host, boolean isReturning, Lis
                         + " processes: "
                         + String.join(", ", groups) + ")",
                 "run `docker ps` or `crictl ps` to find the container. If it is a static pod, correct staticPodPath in "
-                        + HostFactCollector.KUBELET_CONFIG
+                        + KubeadmFiles.KUBELET
                         + " before the kubelet restarts. Otherwise, restore etcd with the tool that manages it");
     }
 

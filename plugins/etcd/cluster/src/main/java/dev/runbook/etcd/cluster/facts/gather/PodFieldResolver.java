@@ -1,5 +1,7 @@
 package dev.runbook.etcd.cluster.facts.gather;
 
+import static dev.runbook.etcd.cluster.facts.ControlPlaneComponent.KUBELET_UNIT;
+
 import dev.runbook.api.action.HostQuery;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.facts.SystemdUnitFacts;
@@ -22,7 +24,6 @@ import java.util.regex.Pattern;
 
 /** Resolves the {@code fieldRef} variables of a static pod to the node name and address that the kubelet uses. */
 public final class PodFieldResolver {
-    private static final String KUBELET = "kubelet.service";
     /** The file in which kubeadm stores additional kubelet flags. */
     private static final String KUBEADM_FLAGS = "/var/lib/kubelet/kubeadm-flags.env";
 
@@ -35,9 +36,9 @@ public final class PodFieldResolver {
     /** Determines the Kubernetes node's name and address from the running static pods and the kubelet's flags. */
     public static DownwardApiFields resolveNodeNameAndAddress(
             CachingHostQueryClient host, Map<String, SystemdUnitFacts> units) throws NodeUnreachableException {
-        var flags = readKubeletFlags(host, Optional.ofNullable(units.get(KUBELET)));
+        var flags = readKubeletFlags(host, Optional.ofNullable(units.get(KUBELET_UNIT)));
         var name = findNodeNameInPods(host).or(() -> findLastFlagValue(NAME, flags));
-        if (name.isEmpty() && units.containsKey(KUBELET)) {
+        if (name.isEmpty() && units.containsKey(KUBELET_UNIT)) {
             // Without --hostname-override, the kubelet uses the host name.
             name = host.getResult(new HostQuery.HostIdentityQuery(), HostQueryResult.NodeIdentity.class)
                     .map(HostQueryResult.NodeIdentity::hostname);

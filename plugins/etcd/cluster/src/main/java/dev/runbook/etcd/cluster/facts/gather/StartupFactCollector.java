@@ -1,5 +1,9 @@
 package dev.runbook.etcd.cluster.facts.gather;
 
+import static dev.runbook.etcd.cluster.facts.ControlPlaneComponent.API_SERVER;
+import static dev.runbook.etcd.cluster.facts.ControlPlaneComponent.ETCD;
+import static dev.runbook.etcd.cluster.facts.ControlPlaneComponent.KUBELET_UNIT;
+
 import dev.runbook.api.action.HostQuery;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.facts.SystemdUnitFacts;
@@ -36,10 +40,6 @@ import java.util.stream.Stream;
 public final class StartupFactCollector {
     private static final Duration DEADLINE = Duration.ofSeconds(60);
     private static final int MAX_FILE_LENGTH = 256 * 1024;
-
-    private static final String KUBELET = "kubelet.service";
-    private static final String ETCD = "etcd";
-    private static final String API_SERVER = "kube-apiserver";
 
     private static final Duration ADDRESS_DEADLINE = Duration.ofSeconds(30);
 
@@ -91,7 +91,7 @@ public final class StartupFactCollector {
         var memberUnit = member.flatMap(MemberFacts::findUnit);
         var running = units.values().stream()
                 .filter(unit -> Optional.of(unit.unit()).equals(memberUnit)
-                        || (unit.unit().equals(KUBELET) ? pods : unit.isActive()))
+                        || (unit.unit().equals(KUBELET_UNIT) ? pods : unit.isActive()))
                 .sorted(Comparator.comparing(SystemdUnitFacts::unit))
                 .toList();
         var texts = readEnvironmentFiles(running);
