@@ -241,8 +241,9 @@ public final class TestSshd implements AutoCloseable {
                 List.of(knownHosts()),
                 false,
                 Duration.ofSeconds(15),
-// On a busy machine, a reply to a keep-alive request can take several seconds.
-Duration.ofSeconds(5), List.of(),
+                // On a busy machine, a reply to a keep-alive request can take several seconds.
+                Duration.ofSeconds(5),
+                List.of(),
                 Optional.empty(),
                 Optional.empty());
     }

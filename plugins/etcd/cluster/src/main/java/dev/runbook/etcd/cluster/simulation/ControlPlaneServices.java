@@ -1,8 +1,5 @@
 package dev.runbook.etcd.cluster.simulation;
 
-import static dev.runbook.etcd.cluster.facts.ControlPlaneService.API_SERVER;
-import static dev.runbook.etcd.cluster.facts.ControlPlaneService.ETCD;
-
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.engine.runtime.simulator.SimulatedFileSystem;
 import dev.runbook.engine.runtime.simulator.SimulatedNode;

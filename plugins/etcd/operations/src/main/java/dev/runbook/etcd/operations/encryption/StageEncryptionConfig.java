@@ -31,6 +31,9 @@ import java.util.TreeMap;
 /**
  * Writes a changed copy of an EncryptionConfiguration into the run's working directory.
  *
+ * <p>Like every encryption action, it names keys but never contains one. The controller reads the configuration from
+ * the hosts when an action runs, and keeps it only in memory.
+ *
  * @param key the name of the new key
  * @param peers the paths of the configurations of the other API servers, by host
  */

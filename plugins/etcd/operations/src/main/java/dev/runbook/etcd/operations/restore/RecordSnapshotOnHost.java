@@ -1,6 +1,5 @@
 package dev.runbook.etcd.operations.restore;
 
-
 import dev.runbook.api.action.ActionId;
 import dev.runbook.api.action.Execution;
 import dev.runbook.api.action.HostQuery;
