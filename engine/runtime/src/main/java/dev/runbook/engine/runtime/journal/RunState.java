@@ -18,6 +18,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import org.pcollections.TreePMap;
+import org.pcollections.TreePSet;
 
 /**
  * The state of a run, computed by replaying its events. The same logic drives a live run and recovers from a journal
@@ -89,8 +91,17 @@ public record RunState(
     }
 
     public RunState {
-        steps = StepMap.of(steps);
-        finished = StepSet.of(finished);
+        steps = toPersistent(steps);
+        finished = toPersistent(finished);
+    }
+
+    /** Returns a map that is cheap to copy, because each event copies the state, and a run can have thousands of steps. */
+    private static TreePMap<Integer, StepState> toPersistent(Map<Integer, StepState> steps) {
+        return steps instanceof TreePMap<Integer, StepState> same ? same : TreePMap.from(steps);
+    }
+
+    private static TreePSet<Integer> toPersistent(Set<Integer> steps) {
+        return steps instanceof TreePSet<Integer> same ? same : TreePSet.from(steps);
     }
 
     public static RunState initial() {
@@ -338,7 +349,9 @@ public record RunState(
     }
 
     private RunState withStepFinished(int step, boolean isFinished) {
-        var next = StepSet.of(finished).with(step, isFinished);
+        var next = isFinished
+                ? toPersistent(finished).plus(step)
+                : toPersistent(finished).minus(step);
         return new RunState(phase, steps, next, plan, cause, attempt, failures);
     }
 
@@ -347,7 +360,7 @@ public record RunState(
     }
 
     private RunState withStep(int step, StepState state) {
-        return withSteps(StepMap.of(steps).with(step, state));
+        return withSteps(toPersistent(steps).plus(step, state));
     }
 
     /** Marks all steps in the event's range as started, because any host may have started any of them. */
