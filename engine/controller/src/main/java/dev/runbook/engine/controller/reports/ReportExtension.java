@@ -47,44 +47,30 @@ public interface ReportExtension {
     }
 
     /** Returns the condenser that shortens the plugin's own steps in a plan without {@code -v}. */
-    default Optional<StepCondenser> createStepCondenser() {
-        return Optional.empty();
-    }
+    Optional<StepCondenser> createStepCondenser();
 
     /** Returns what a plan means for the plugin's services. {@code inputs} has the run's inputs, without secrets. */
-    default PlanConsequences assessPlan(Plan plan, Map<String, String> inputs) {
-        return PlanConsequences.UNKNOWN;
-    }
+    PlanConsequences assessPlan(Plan plan, Map<String, String> inputs);
 
     /** Returns a new tracker for one run. Reports show the downtime of only one service: the first with a tracker. */
-    default Optional<DowntimeTracker> createDowntimeTracker() {
-        return Optional.empty();
-    }
+    Optional<DowntimeTracker> createDowntimeTracker();
 
     /**
      * Returns the rows that a probe adds to the verification table of an HTML report.
      *
      * @param mismatches the unexpected values by name if the probe failed, otherwise an empty map
      */
-    default List<VerifiedValue> listVerifiedValues(Probe probe, Map<String, String> mismatches) {
-        return List.of();
-    }
+    List<VerifiedValue> listVerifiedValues(Probe probe, Map<String, String> mismatches);
 
     /** Returns the lines that summarize the checks of a successful run. */
-    default List<String> summarizeVerification(List<RunEvent> events) {
-        return List.of();
-    }
+    List<String> summarizeVerification(List<RunEvent> events);
 
     /** Returns the file that an action adds to the retained artifacts of a run. */
-    default Optional<SavedFile> findSavedFile(Action action) {
-        return Optional.empty();
-    }
+    Optional<SavedFile> findSavedFile(Action action);
 
     /**
      * Describes the effect of {@code runbook revert} on a committed run as an infinitive phrase, such as "to return to
      * the previous version". Returns empty if the plugin cannot revert the run.
      */
-    default Optional<String> describeRevert(FollowUpCommandSuggester run) {
-        return Optional.empty();
-    }
+    Optional<String> describeRevert(FollowUpCommandSuggester run);
 }

@@ -29,28 +29,20 @@ public interface FactProvider {
     }
 
     /** Returns tasks that read large input files into a cache. They run while the engine gathers the facts. */
-    default Map<Path, Runnable> listPrefetchTasks(RunbookLoadRequest request, ControllerFileAccess files) {
-        return Map.of();
-    }
+    Map<Path, Runnable> listPrefetchTasks(RunbookLoadRequest request, ControllerFileAccess files);
 
     /** Creates the gatherer for the given hosts. {@code groups} has the host names by inventory group. */
     FactGatherer createGatherer(NodeSet fleet, Map<String, List<String>> groups);
 
     /** Creates the gatherer for a runbook. The gatherer may leave out facts that the runbook does not need. */
-    default FactGatherer createGathererForRunbook(NodeSet fleet, RunbookLoadResult.LoadedRunbook loaded) {
-        return createGatherer(fleet, loaded.inventory().listHostsByGroup());
-    }
+    FactGatherer createGathererForRunbook(NodeSet fleet, RunbookLoadResult.LoadedRunbook loaded);
 
     /** Creates a gatherer whose facts can be compared with facts that were gathered earlier. */
-    default FactGatherer createGathererForComparison(NodeSet fleet, Facts earlier) {
-        return createGatherer(fleet, earlier.groups());
-    }
+    FactGatherer createGathererForComparison(NodeSet fleet, Facts earlier);
 
     /** Returns the facts with the answers to this plugin's requests added. Paths and units are already inspected. */
-    default Facts gatherRequested(Facts facts, List<HostFactRequest> requests, FactSources sources)
-            throws UnfulfilledRequestException {
-        return facts;
-    }
+    Facts gatherRequested(Facts facts, List<HostFactRequest> requests, FactSources sources)
+            throws UnfulfilledRequestException;
 
     /** A step's request for facts about one host. */
     record HostFactRequest(String host, FactRequest request) {}

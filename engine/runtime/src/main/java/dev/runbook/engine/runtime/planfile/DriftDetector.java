@@ -43,30 +43,20 @@ public interface DriftDetector<H extends Record> {
     HostFingerprint computeFingerprint(Facts facts, String host);
 
     /** Returns the parts of a fingerprint whose difference does not make the plan stale. */
-    default Set<String> listUnstableParts(HostFingerprint before, HostFingerprint now) {
-        return Set.of();
-    }
+    Set<String> listUnstableParts(HostFingerprint before, HostFingerprint now);
 
     /**
      * Describes a query that a host has answered only for one of two sets of facts. The description replaces the
      * differences of the host's fingerprint, because a missing answer is not a changed fact.
      */
-    default Optional<String> describeMissingAnswer(Facts planned, Facts now, String host) {
-        return Optional.empty();
-    }
+    Optional<String> describeMissingAnswer(Facts planned, Facts now, String host);
 
     /** Returns the changes that fingerprints cannot show, such as a counter that has passed a limit. */
-    default List<HostChange> checkFacts(Plan plan, Facts now) {
-        return List.of();
-    }
+    List<HostChange> checkFacts(Plan plan, Facts now);
 
     /** Queries the locked hosts for changes that the facts do not cover. Called only if the plan has plugin facts. */
-    default List<HostChange> checkHosts(Plan plan, NodeSet fleet) {
-        return List.of();
-    }
+    List<HostChange> checkHosts(Plan plan, NodeSet fleet);
 
     /** Returns the problems with files on the controller that prevent a saved plan from being applied. */
-    default List<Problem> checkLocalFiles(SavedPlan saved, ControllerFileAccess files) {
-        return List.of();
-    }
+    List<Problem> checkLocalFiles(SavedPlan saved, ControllerFileAccess files);
 }

@@ -27,56 +27,40 @@ public interface HostModel {
     State captureState();
 
     /** Replaces the parts of a file's content that may differ between two successful runs of the same plan. */
-    default String maskGeneratedValues(String content) {
-        return content;
-    }
+    String maskGeneratedValues(String content);
 
     /** Is called before each action, with the action's sequence number. */
-    default void onActionStart(long number) {}
+    void onActionStart(long number);
 
     /** Is called after each action, so that the services can react to changed files. */
-    default void onActionEnd() {}
+    void onActionEnd();
 
     /** Is called when systemd starts a unit. Returns false if the unit's process exits immediately. */
-    default boolean onUnitStart(String unit) {
-        return true;
-    }
+    boolean onUnitStart(String unit);
 
-    default void onUnitStop(String unit) {}
+    void onUnitStop(String unit);
 
     /** Is called when the host reboots, before systemd stops the remaining units. */
-    default void onShutdown() {}
+    void onShutdown();
 
     /** Updates the properties of a unit with the text of a drop-in that systemd loads. */
-    default void applyDropIn(Map<String, String> properties, String text) {}
+    void applyDropIn(Map<String, String> properties, String text);
 
     /** Describes the running service, such as "a running database", that moving or removing the path would harm. */
-    default Optional<String> findServiceUsing(String path) {
-        return Optional.empty();
-    }
+    Optional<String> findServiceUsing(String path);
 
     /** Writes a path whose content only this model can generate to the controller. Returns empty for other paths. */
-    default Optional<ActionResult> interceptFetch(TransferAction.FetchFile fetch) {
-        return Optional.empty();
-    }
+    Optional<ActionResult> interceptFetch(TransferAction.FetchFile fetch);
 
     /** Evaluates a general probe whose result depends on the services. Returns empty for other probes. */
-    default Optional<ProbeResult> interceptProbe(Probe probe) {
-        return Optional.empty();
-    }
+    Optional<ProbeResult> interceptProbe(Probe probe);
 
     /** Answers a general query whose result depends on the services. Returns empty for other queries. */
-    default Optional<HostQueryResult> interceptQuery(HostQuery query) {
-        return Optional.empty();
-    }
+    Optional<HostQueryResult> interceptQuery(HostQuery query);
 
     /** Returns the virtual duration of one of the plugin's actions, or empty for other actions. */
-    default Optional<Duration> estimateDuration(Action action) {
-        return Optional.empty();
-    }
+    Optional<Duration> estimateDuration(Action action);
 
     /** Returns the virtual time at which a probe succeeds, assuming that the awaited change is already under way. */
-    default Duration computeEarliestSuccessTime(Probe probe) {
-        return Duration.ZERO;
-    }
+    Duration computeEarliestSuccessTime(Probe probe);
 }

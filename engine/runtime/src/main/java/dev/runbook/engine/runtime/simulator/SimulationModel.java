@@ -14,32 +14,20 @@ public interface SimulationModel {
     HostModel setUpHost(SimulatedNode node);
 
     /** Returns the faults to inject after each action on a host. */
-    default List<SimulatedFault.PluginFault> listFaults(SimulatedNode node) {
-        return List.of();
-    }
+    List<SimulatedFault.PluginFault> listFaults(SimulatedNode node);
 
     /** Returns the additional faults to inject after each action of a step. */
-    default List<SimulatedFault.PluginFault> listStepFaults(PlannedStep step) {
-        return List.of();
-    }
+    List<SimulatedFault.PluginFault> listStepFaults(PlannedStep step);
 
     /** Returns the faults to inject after each action and undo action of a run that is rolled back. */
-    default List<SimulatedFault.PluginFault> listRollbackFaults(SimulatedNode node) {
-        return List.of();
-    }
+    List<SimulatedFault.PluginFault> listRollbackFaults(SimulatedNode node);
 
     /** Returns the outages that the plan neither declares nor warns about. */
-    default List<Violation> findUnplannedDowntime(Plan plan) {
-        return List.of();
-    }
+    List<Violation> findUnplannedDowntime(Plan plan);
 
     /** Returns the changes outside the hosts' own state that a rollback has neither undone nor reported. */
-    default List<Violation> findRemainingChanges(RunOutcome.RolledBackOutcome rolledBack) {
-        return List.of();
-    }
+    List<Violation> findRemainingChanges(RunOutcome.RolledBackOutcome rolledBack);
 
     /** Returns the data that a host had before the run and has lost, whatever the outcome of the run. */
-    default List<Violation> findLostData(SimulatedNode node, SimulatedNodeState before) {
-        return List.of();
-    }
+    List<Violation> findLostData(SimulatedNode node, SimulatedNodeState before);
 }

@@ -29,7 +29,5 @@ public interface SimulatorExtension {
      *
      * @throws IllegalArgumentException with a message for the user, if the declaration is invalid
      */
-    default Optional<UnaryOperator<Facts>> findDeclaredDamage(List<InventoryHost> hosts) {
-        return Optional.empty();
-    }
+    Optional<UnaryOperator<Facts>> findDeclaredDamage(List<InventoryHost> hosts);
 }
