@@ -10,19 +10,20 @@ import dev.runbook.engine.transport.ssh.SshTunnel.RemoteConnection;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Locale;
 
-/** A TCP connection opened by a relay process on the remote host. Data passes through an SSH session channel. */
-record SshTcpRelay(RemoteProcessChannel channel) implements RemoteConnection {
+/** Opens a TCP connection with a relay process on the remote host. Data passes through an SSH session channel. */
+final class SshTcpRelay {
     /** The maximum number of bytes that a login shell may print before the relay starts. */
     private static final int MAX_LOGIN_OUTPUT_BYTES = 64 << 10;
 
     private static final int MAX_ERROR_BYTES = 2000;
 
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
+
+    private SshTcpRelay() {}
 
     @FunctionalInterface
     interface CommandLauncher {
@@ -42,7 +43,7 @@ record SshTcpRelay(RemoteProcessChannel channel) implements RemoteConnection {
         }
     }
 
-    static SshTcpRelay open(CommandLauncher launcher, String host, int port) throws RelayConnectException {
+    static RemoteConnection open(CommandLauncher launcher, String host, int port) throws RelayConnectException {
         var token = NonceGenerator.generate();
         RemoteProcessChannel channel;
         try {
@@ -57,7 +58,7 @@ record SshTcpRelay(RemoteProcessChannel channel) implements RemoteConnection {
             deadline.start(CONNECT_TIMEOUT, channel::close);
             var status = readStatus(channel.output(), token);
             if (status.equals("relay")) {
-                return new SshTcpRelay(channel);
+                return new RemoteConnection(channel.output(), channel.input(), channel::close);
             }
             if (deadline.hasExpired()) {
                 throw createTimeoutError();
@@ -136,20 +137,5 @@ record SshTcpRelay(RemoteProcessChannel channel) implements RemoteConnection {
                 .replaceAll("\\s+", " ")
                 .strip();
         return text.isEmpty() ? "the relay command exited without an error message" : text;
-    }
-
-    @Override
-    public InputStream input() {
-        return channel.output();
-    }
-
-    @Override
-    public OutputStream output() {
-        return channel.input();
-    }
-
-    @Override
-    public void close() {
-        channel.close();
     }
 }

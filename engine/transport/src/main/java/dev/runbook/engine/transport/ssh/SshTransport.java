@@ -89,7 +89,8 @@ final class SshTransport implements HostTransport {
         public RemoteConnection connect() throws IOException {
             if (!forwardingProhibited) {
                 try {
-                    return new RemoteConnection.ForwardedConnection(client.newDirectConnection(host, port));
+                    var channel = client.newDirectConnection(host, port);
+                    return new RemoteConnection(channel.getInputStream(), channel.getOutputStream(), channel);
                 } catch (OpenFailException e) {
                     if (!isForwardingProhibited(e)) {
                         throw e;

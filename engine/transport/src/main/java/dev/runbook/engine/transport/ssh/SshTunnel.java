@@ -3,6 +3,7 @@ package dev.runbook.engine.transport.ssh;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.engine.transport.shell.wire.PortForwardTunnel;
 import dev.runbook.engine.transport.shell.wire.TunnelFailure;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -14,7 +15,6 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
 import net.schmizz.sshj.common.IOUtils;
-import net.schmizz.sshj.connection.channel.direct.DirectConnection;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -162,29 +162,10 @@ final class SshTunnel implements PortForwardTunnel {
     }
 
     /** The input and output streams of a TCP connection that was opened from the remote host. */
-    interface RemoteConnection extends AutoCloseable {
-        InputStream input();
-
-        OutputStream output();
-
+    record RemoteConnection(InputStream input, OutputStream output, Closeable channel) implements AutoCloseable {
         @Override
-        void close() throws IOException;
-
-        record ForwardedConnection(DirectConnection connection) implements RemoteConnection {
-            @Override
-            public InputStream input() {
-                return connection.getInputStream();
-            }
-
-            @Override
-            public OutputStream output() {
-                return connection.getOutputStream();
-            }
-
-            @Override
-            public void close() throws IOException {
-                connection.close();
-            }
+        public void close() throws IOException {
+            channel.close();
         }
     }
 }
