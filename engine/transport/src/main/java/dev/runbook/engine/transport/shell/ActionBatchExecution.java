@@ -483,8 +483,7 @@ final class ActionBatchExecution {
             return Optional.empty();
         }
         try {
-            shell.sendScript(BatchScriptRenderer.renderQuery(0, call));
-            return Optional.of(shell.awaitResult(0, Deadline.after(grace)));
+            return Optional.of(shell.query(call, Deadline.after(grace)));
         } catch (ShellDisconnectedException e) {
             // Polling the probe does not need the remote shell, so keep polling. The next action will reconnect.
             connected.set(false);

@@ -64,8 +64,8 @@ record FileRelay(
     private String transfer(RemoteShellSession reader, RemoteShellSession writer, LongFunction<LongConsumer> progress)
             throws IOException, ShellDisconnectedException {
         var deadline = Deadline.after(relay.deadline());
-        reader.sendScript(BatchScriptRenderer.renderQuery(0, List.of("rb_measure_file", relay.source())));
-        var checksum = FileChecksum.of(requireSuccess(reader.awaitResult(0, deadline), relay.sourceHost()));
+        var checksum = FileChecksum.of(
+                requireSuccess(reader.query(List.of("rb_measure_file", relay.source()), deadline), relay.sourceHost()));
         var onProgress = progress.apply(checksum.size());
         try (var content = DecodingStreams.limitSize(
                 NodeFileReader.openInShell(reader, relay.source(), target.stallLimit()),
@@ -87,8 +87,8 @@ record FileRelay(
 
     private UploadCompression findCompression(RemoteShellSession writer, Deadline deadline)
             throws IOException, ShellDisconnectedException {
-        writer.sendScript(BatchScriptRenderer.renderQuery(0, List.of("rb_inspect_partial_file", relay.path())));
-        var fields = requireSuccess(writer.awaitResult(0, deadline), target.name())
+        var fields = requireSuccess(
+                        writer.query(List.of("rb_inspect_partial_file", relay.path()), deadline), target.name())
                 .findMarker("measured")
                 .orElseThrow()
                 .text();

@@ -29,8 +29,9 @@ record FileUpload(SendFile send, RemoteShellSession shell, Duration grace, Durat
     /** Uploads the file and returns any error. Progress includes the bytes that an earlier attempt uploaded. */
     Optional<String> execute(LongConsumer onProgress) throws IOException, ShellDisconnectedException {
         var path = ScriptArguments.normalizePath(send.path());
-        shell.sendScript(BatchScriptRenderer.renderQuery(0, List.of("rb_inspect_partial_file", path)));
-        var part = shell.awaitResult(0, Deadline.after(send.deadline().plus(grace)));
+        var part = shell.query(
+                List.of("rb_inspect_partial_file", path),
+                Deadline.after(send.deadline().plus(grace)));
         if (part.status() != 0) {
             return Optional.of(part.describeFailure());
         }

@@ -8,6 +8,7 @@ import dev.runbook.engine.transport.shell.script.ScriptArguments;
 import dev.runbook.engine.transport.shell.wire.Deadline;
 import dev.runbook.engine.transport.shell.wire.RemoteShellSession;
 import dev.runbook.engine.transport.shell.wire.ShellDisconnectedException;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -48,21 +49,19 @@ final class HostToHostFileTransfer {
             // spaces.
             var offer = waitForSourceHostToServeFile(offering).split(" ", 4);
             shell.setProgressListener(size -> onProgress.accept(Long.parseLong(size)));
-            shell.sendScript(BatchScriptRenderer.renderQuery(
-                    0,
-                    List.of(
-                            "rb_download_from_peer",
-                            ScriptArguments.normalizePath(send.path()),
-                            ScriptArguments.formatSeconds(send.deadline()),
-                            UrlHostFormatter.formatHostForUrl(address) + ":" + offer[0],
-                            offer[1],
-                            offer[2],
-                            Long.toString(send.size()),
-                            offer[3])));
-            var outcome = shell.awaitResult(0, Deadline.after(send.deadline().plus(grace)));
+            var call = List.of(
+                    "rb_download_from_peer",
+                    ScriptArguments.normalizePath(send.path()),
+                    ScriptArguments.formatSeconds(send.deadline()),
+                    UrlHostFormatter.formatHostForUrl(address) + ":" + offer[0],
+                    offer[1],
+                    offer[2],
+                    Long.toString(send.size()),
+                    offer[3]);
+            var outcome = shell.query(call, Deadline.after(send.deadline().plus(grace)));
             sourceReachable = outcome.findMarker("reached").isPresent();
             return outcome.status() == 0 ? Optional.empty() : Optional.of(outcome.describeFailure());
-        } catch (NodeUnreachableException | SourceUnavailableException e) {
+        } catch (NodeUnreachableException | IOException e) {
             return Optional.of(String.valueOf(e.getMessage()));
         }
     }
@@ -76,16 +75,14 @@ final class HostToHostFileTransfer {
             LongConsumer onProgress)
             throws ShellDisconnectedException {
         shell.setProgressListener(size -> onProgress.accept(Long.parseLong(size)));
-        shell.sendScript(BatchScriptRenderer.renderQuery(
-                0,
-                List.of(
-                        "rb_download_from_store",
-                        ScriptArguments.normalizePath(send.path()),
-                        ScriptArguments.formatSeconds(send.deadline()),
-                        Long.toString(send.size()),
-                        address.url().reveal(),
-                        address.caCertificates().orElse(""))));
-        var outcome = shell.awaitResult(0, Deadline.after(send.deadline().plus(grace)));
+        var call = List.of(
+                "rb_download_from_store",
+                ScriptArguments.normalizePath(send.path()),
+                ScriptArguments.formatSeconds(send.deadline()),
+                Long.toString(send.size()),
+                address.url().reveal(),
+                address.caCertificates().orElse(""));
+        var outcome = shell.query(call, Deadline.after(send.deadline().plus(grace)));
         return outcome.status() == 0 ? Optional.empty() : Optional.of(outcome.describeFailure());
     }
 
@@ -94,7 +91,7 @@ final class HostToHostFileTransfer {
         return sourceReachable;
     }
 
-    private static String waitForSourceHostToServeFile(RemoteShellSession offering) throws SourceUnavailableException {
+    private static String waitForSourceHostToServeFile(RemoteShellSession offering) throws IOException {
         try {
             var deadline = Deadline.after(OFFER_TIMEOUT);
             for (var mark = offering.readNextMarker(deadline);
@@ -104,20 +101,14 @@ final class HostToHostFileTransfer {
                     return mark.text();
                 }
                 if (mark.hasType("failed")) {
-                    throw new SourceUnavailableException(mark.text());
+                    throw new IOException(mark.text());
                 }
             }
-            throw new SourceUnavailableException(
+            throw new IOException(
                     "cannot copy the file between hosts, because the TLS server (openssl) on the sending host did not"
                             + " start listening");
         } catch (ShellDisconnectedException e) {
-            throw new SourceUnavailableException(String.valueOf(e.getMessage()));
-        }
-    }
-
-    private static final class SourceUnavailableException extends Exception {
-        SourceUnavailableException(String reason) {
-            super(reason);
+            throw new IOException(String.valueOf(e.getMessage()));
         }
     }
 }

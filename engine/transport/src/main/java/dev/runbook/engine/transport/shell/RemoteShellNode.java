@@ -368,8 +368,7 @@ public final class RemoteShellNode implements Node {
             return false;
         }
         try {
-            current.shell().sendScript(BatchScriptRenderer.renderQuery(0, List.of("true")));
-            current.shell().awaitResult(0, Deadline.after(settings.stallLimit()));
+            current.shell().query(List.of("true"), Deadline.after(settings.stallLimit()));
             return true;
         } catch (ShellDisconnectedException e) {
             logLostConnection(e);
@@ -460,8 +459,7 @@ public final class RemoteShellNode implements Node {
         }
         return runWithShell(shell -> {
             prepare.accept(shell);
-            shell.sendScript(BatchScriptRenderer.renderQuery(0, call));
-            return shell.awaitResult(0, Deadline.after(timeout));
+            return shell.query(call, Deadline.after(timeout));
         });
     }
 
@@ -604,8 +602,7 @@ public final class RemoteShellNode implements Node {
     private ProbeResult evaluateShellProbe(Probe probe, Duration deadline) throws NodeUnreachableException {
         return repeatIfShellExits(shell -> {
             probe.findShellCall().ifPresent(shell::require);
-            shell.sendScript(BatchScriptRenderer.renderQuery(0, ProbeScriptRenderer.render(probe, secrets)));
-            var outcome = shell.awaitResult(0, Deadline.after(deadline));
+            var outcome = shell.query(ProbeScriptRenderer.render(probe, secrets), Deadline.after(deadline));
             if (outcome.status() == 0) {
                 return new ProbeResult.ProbeSuccess();
             }
@@ -639,9 +636,9 @@ public final class RemoteShellNode implements Node {
             transfer.close();
         }
         try (var side = start.launchShell(current.link().transport(), false)) {
-            side.sendScript(BatchScriptRenderer.renderQuery(
-                    0, List.of("rb_cancel", current.batch().run(), current.token())));
-            side.awaitResult(0, Deadline.after(settings.startTimeout()));
+            side.query(
+                    List.of("rb_cancel", current.batch().run(), current.token()),
+                    Deadline.after(settings.startTimeout()));
         } catch (ShellRefusedException e) {
             // No other session could roll the run back, so the connection must stay open.
             LOG.warn("{}: cannot cancel the running actions, so they continue", name, e);

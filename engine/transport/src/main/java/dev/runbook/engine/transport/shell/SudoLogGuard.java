@@ -15,7 +15,6 @@ import dev.runbook.engine.transport.HostSideReplacement;
 import dev.runbook.engine.transport.SessionLimits;
 import dev.runbook.engine.transport.SudoLogException;
 import dev.runbook.engine.transport.SudoLogPolicy;
-import dev.runbook.engine.transport.shell.script.BatchScriptRenderer;
 import dev.runbook.engine.transport.shell.wire.Deadline;
 import dev.runbook.engine.transport.shell.wire.RemoteShellSession;
 import dev.runbook.engine.transport.shell.wire.ShellDisconnectedException;
@@ -291,8 +290,7 @@ final class SudoLogGuard {
         }
         var call = new ArrayList<>(List.of("rb_list_confidential_files", Long.toString(MAX_BYTES)));
         call.addAll(paths);
-        shell.sendScript(BatchScriptRenderer.renderQuery(0, call));
-        var result = shell.awaitResult(0, Deadline.after(TIMEOUT));
+        var result = shell.query(call, Deadline.after(TIMEOUT));
         var found = List.of(result.decodeOutput().split("\0", -1));
         return result.status() == 0 ? paths.stream().filter(found::contains).toList() : paths;
     }

@@ -2,6 +2,7 @@ package dev.runbook.engine.transport.shell.wire;
 
 import dev.runbook.api.action.ShellCall;
 import dev.runbook.engine.transport.SessionLimits;
+import dev.runbook.engine.transport.shell.script.BatchScriptRenderer;
 import dev.runbook.engine.transport.shell.script.PluginScriptLoader;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -100,6 +101,12 @@ public final class RemoteShellSession implements AutoCloseable {
     /** Writes raw bytes to the shell's standard input, for example to answer the sudo password prompt. */
     public void writeToStandardInput(byte[] bytes) {
         input.enqueueWrite(out -> out.write(bytes));
+    }
+
+    /** Calls a shell function outside of any action, and waits for its result. */
+    public ScriptResult query(List<String> call, Deadline deadline) throws ShellDisconnectedException {
+        sendScript(BatchScriptRenderer.renderQuery(0, call));
+        return awaitResult(0, deadline);
     }
 
     /** Writes the last script's input data and closes the shell's standard input. No further script can be sent. */
