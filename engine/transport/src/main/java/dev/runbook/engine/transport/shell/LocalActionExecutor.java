@@ -313,10 +313,7 @@ record LocalActionExecutor(RemoteShellNode node, SharedFileRegistry shared, Dura
                         watch.elapsed());
             }
             previous = found;
-            try {
-                Thread.sleep(POLL_INTERVAL);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
+            if (!Deadline.trySleep(POLL_INTERVAL)) {
                 return failure.toFailedResult("interrupted; last status: " + found, watch.elapsed());
             }
         }

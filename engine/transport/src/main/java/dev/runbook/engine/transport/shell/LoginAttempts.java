@@ -132,14 +132,11 @@ record LoginAttempts(
     /** Returns false if the wait was cancelled. */
     static boolean sleep(Duration length, BooleanSupplier cancelled) {
         var end = Deadline.after(length);
-        try {
-            while (!end.isExpired() && !cancelled.getAsBoolean()) {
-                Thread.sleep(CANCELLATION_INTERVAL);
+        while (!end.isExpired() && !cancelled.getAsBoolean()) {
+            if (!Deadline.trySleep(CANCELLATION_INTERVAL)) {
+                return false;
             }
-            return !cancelled.getAsBoolean();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return false;
         }
+        return !cancelled.getAsBoolean();
     }
 }

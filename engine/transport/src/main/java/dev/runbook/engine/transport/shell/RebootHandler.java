@@ -7,6 +7,7 @@ import dev.runbook.engine.transport.ActionListener;
 import dev.runbook.engine.transport.BatchResult;
 import dev.runbook.engine.transport.LoginRejectedException;
 import dev.runbook.engine.transport.shell.result.ActionResultParser;
+import dev.runbook.engine.transport.shell.wire.Deadline;
 import dev.runbook.engine.transport.shell.wire.Stopwatch;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -100,20 +101,10 @@ final class RebootHandler {
                 return Optional.of(ActionResultParser.formatWaitFailure(watch.elapsed(), status));
             }
             listener.onWaiting(rebootIndex, status);
-            if ((cancelled && (down || watch.elapsed().compareTo(SHUTDOWN_GRACE) >= 0)) || !trySleep(interval)) {
+            if ((cancelled && (down || watch.elapsed().compareTo(SHUTDOWN_GRACE) >= 0))
+                    || !Deadline.trySleep(interval)) {
                 return Optional.of("cancelled; last status: " + status);
             }
-        }
-    }
-
-    /** Sleeps for the given interval. Returns false if the thread was interrupted. */
-    private static boolean trySleep(Duration interval) {
-        try {
-            Thread.sleep(interval);
-            return true;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return false;
         }
     }
 

@@ -133,16 +133,9 @@ final class RetryingConnector {
                     throw e;
                 }
             }
-            sleepBeforeRetry(delay);
-        }
-    }
-
-    private void sleepBeforeRetry(Duration delay) throws NodeUnreachableException {
-        try {
-            Thread.sleep(delay);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new NodeUnreachableException(name + ": interrupted while waiting to reconnect", "try again");
+            if (!Deadline.trySleep(delay)) {
+                throw new NodeUnreachableException(name + ": interrupted while waiting to reconnect", "try again");
+            }
         }
     }
 }

@@ -26,15 +26,6 @@ final class DroppedLoginRetry {
         // The random part keeps the dropped logins from returning together.
         var pause = Duration.ofMillis(ThreadLocalRandom.current().nextLong(pauseMillis / 2, pauseMillis));
         pauseMillis *= 2;
-        if (pause.compareTo(deadline.remainingTime()) > 0) {
-            return false;
-        }
-        try {
-            Thread.sleep(pause);
-            return true;
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            return false;
-        }
+        return pause.compareTo(deadline.remainingTime()) <= 0 && Deadline.trySleep(pause);
     }
 }

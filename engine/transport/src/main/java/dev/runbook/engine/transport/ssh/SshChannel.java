@@ -1,6 +1,7 @@
 package dev.runbook.engine.transport.ssh;
 
 import dev.runbook.engine.formats.io.BulkOutputStream;
+import dev.runbook.engine.transport.shell.wire.Deadline;
 import dev.runbook.engine.transport.shell.wire.ProcessTermination;
 import dev.runbook.engine.transport.shell.wire.RemoteProcessChannel;
 import java.io.IOException;
@@ -127,19 +128,12 @@ final class SshChannel implements RemoteProcessChannel {
                 if (windowSize > 0 && pauses > MAX_POLLS) {
                     return windowSize;
                 }
-                sleepBeforeNextPoll();
+                if (!Deadline.trySleep(PAUSE)) {
+                    throw new InterruptedIOException("interrupted");
+                }
             }
             // The channel is closed. Writing one byte raises an exception that gives the reason.
             return 1;
-        }
-
-        private static void sleepBeforeNextPoll() throws IOException {
-            try {
-                Thread.sleep(PAUSE);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new InterruptedIOException("interrupted");
-            }
         }
 
         @Override

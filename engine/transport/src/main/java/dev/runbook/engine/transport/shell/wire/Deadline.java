@@ -16,4 +16,15 @@ public record Deadline(long endNanos, Duration length) {
     public boolean isExpired() {
         return remainingTime().isZero();
     }
+
+    /** Waits for the given time. Returns false, and leaves the thread interrupted, if the wait is interrupted. */
+    public static boolean trySleep(Duration length) {
+        try {
+            Thread.sleep(length);
+            return true;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
 }
