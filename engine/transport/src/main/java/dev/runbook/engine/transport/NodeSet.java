@@ -1,5 +1,6 @@
 package dev.runbook.engine.transport;
 
+import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.SuggestedCommand.Invocation;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -127,6 +128,39 @@ public record NodeSet(SequencedMap<String, Node> nodes) implements AutoCloseable
             // Wait even after an interrupt or an exception, so that no task is still running when the caller continues.
             unfinished.arriveAndAwaitAdvance();
         }
+    }
+
+    /** Applies a function to all hosts in parallel, and returns the results that are present, in the order of the hosts. */
+    public static <H, T> SequencedMap<H, T> findInParallel(Collection<H> hosts, Function<H, Optional<T>> work) {
+        var found = new LinkedHashMap<H, T>();
+        runInParallel(hosts, work).forEach((host, result) -> result.ifPresent(value -> found.put(host, value)));
+        return found;
+    }
+
+    /** Applies a function to all hosts in parallel, and joins the lists in the order of the hosts. */
+    public static <H, T> List<T> listInParallel(Collection<H> hosts, Function<H, List<T>> work) {
+        return runInParallel(hosts, work).values().stream()
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    /** An operation that needs a connection to its host. */
+    @FunctionalInterface
+    public interface HostOperation<H> {
+        void runOn(H host) throws NodeUnreachableException;
+    }
+
+    /** Runs an operation on all hosts in parallel, and returns the failures in the order of the hosts. */
+    public static <H> SequencedMap<H, NodeUnreachableException> tryInParallel(
+            Collection<H> hosts, HostOperation<H> operation) {
+        return findInParallel(hosts, host -> {
+            try {
+                operation.runOn(host);
+                return Optional.empty();
+            } catch (NodeUnreachableException e) {
+                return Optional.of(e);
+            }
+        });
     }
 
     /** Starts a task on a separate thread and returns a supplier that waits for the result. */

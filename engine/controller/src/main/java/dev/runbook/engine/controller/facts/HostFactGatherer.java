@@ -1,7 +1,6 @@
 package dev.runbook.engine.controller.facts;
 
 import dev.runbook.api.action.CommandOptions;
-import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.action.ShellScript;
 import dev.runbook.api.model.ActionResult;
@@ -119,16 +118,12 @@ public final class HostFactGatherer {
 
     /** Connects to all hosts in parallel, and returns the same errors as a run without host facts would. */
     public static List<Problem> connect(NodeSet fleet) {
-        var failures = NodeSet.runInParallel(fleet.nodes().keySet(), host -> {
-            try {
-                fleet.node(host).connect();
-                return Optional.<Problem>empty();
-            } catch (NodeUnreachableException e) {
-                var problem = FactCollector.describeConnectionFailure(host, e);
-                return Optional.of(UnreachableHostPolicy.withUnreachableHint(problem, Set.of(host)));
-            }
-        });
-        return failures.values().stream().flatMap(Optional::stream).toList();
+        var problems = new ArrayList<Problem>();
+        var failures = NodeSet.tryInParallel(
+                fleet.nodes().keySet(), host -> fleet.node(host).connect());
+        failures.forEach((host, failure) -> problems.add(UnreachableHostPolicy.withUnreachableHint(
+                FactCollector.describeConnectionFailure(host, failure), Set.of(host))));
+        return problems;
     }
 
     /** Makes up the facts of simulated hosts. */

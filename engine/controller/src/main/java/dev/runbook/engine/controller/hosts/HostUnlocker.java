@@ -64,17 +64,10 @@ public final class HostUnlocker {
 
     public static List<String> releaseLocks(List<HeldLock> held) {
         var failed = new ArrayList<String>();
-        NodeSet.runInParallel(held, lock -> {
-                    try {
-                        // Release the lock only if its holder is unchanged, because another runbook process may have
-                        // locked the host since.
-                        lock.node().releaseLock(lock.holder());
-                        return Optional.<String>empty();
-                    } catch (NodeUnreachableException e) {
-                        return Optional.of(e.formatMessageWithHost(lock.host()) + "; " + e.advice());
-                    }
-                })
-                .forEach((_, error) -> error.ifPresent(failed::add));
+        // Release the lock only if its holder is unchanged, because another runbook process may have
+        // locked the host since.
+        NodeSet.tryInParallel(held, lock -> lock.node().releaseLock(lock.holder()))
+                .forEach((lock, e) -> failed.add(e.formatMessageWithHost(lock.host()) + "; " + e.advice()));
         return failed;
     }
 }

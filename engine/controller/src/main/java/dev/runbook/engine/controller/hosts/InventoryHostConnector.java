@@ -109,13 +109,9 @@ public record InventoryHostConnector(RunbookLoadRequest request, HostConnector c
         var candidates = hosts.stream()
                 .filter(InventoryHostConnector::canGainAccessWithSudo)
                 .toList();
-        var names = new ArrayList<String>();
-        NodeSet.runInParallel(candidates, host -> mayMissRun(fleet.node(host.name()), run))
-                .forEach((host, needsSudo) -> {
-                    if (needsSudo) {
-                        names.add(host.name());
-                    }
-                });
+        var names = NodeSet.findInParallel(
+                        candidates, host -> Optional.of(host.name()).filter(name -> mayMissRun(fleet.node(name), run)))
+                .values();
         if (names.isEmpty()) {
             return List.of();
         }

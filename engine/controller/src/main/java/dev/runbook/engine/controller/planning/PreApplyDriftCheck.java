@@ -64,9 +64,7 @@ public record PreApplyDriftCheck(Catalog catalog, PlanResult.PreparedPlan ready,
         }
 
         if (isRevert()) {
-            return NodeSet.runInParallel(plan.hosts(), this::repeatRevertCheck).values().stream()
-                    .flatMap(List::stream)
-                    .toList();
+            return NodeSet.listInParallel(plan.hosts(), this::repeatRevertCheck);
         }
         var used = (ready.saved()
                         ? checkPlanNotAlreadyApplied(ready.fleet(), plan.run().id())
@@ -186,18 +184,14 @@ public record PreApplyDriftCheck(Catalog catalog, PlanResult.PreparedPlan ready,
         var probes = fleet.isSimulated()
                 ? List.<SupplementaryPlanData.RecordedProbeResult>of()
                 : ready.call().supplementaryPlanDataOrEmpty().probes();
-        return NodeSet.runInParallel(fleet.nodes().keySet(), host -> {
-                    var own = probes.stream()
-                            .filter(probe -> probe.host().equals(host) && isSelected.test(probe))
-                            .toList();
-                    return HostFactGatherer.findChanges(own, fleet.node(host)).stream()
-                            .map(change -> buildStalePlanReason(host, change))
-                            .toList();
-                })
-                .values()
-                .stream()
-                .flatMap(List::stream)
-                .toList();
+        return NodeSet.listInParallel(fleet.nodes().keySet(), host -> {
+            var own = probes.stream()
+                    .filter(probe -> probe.host().equals(host) && isSelected.test(probe))
+                    .toList();
+            return HostFactGatherer.findChanges(own, fleet.node(host)).stream()
+                    .map(change -> buildStalePlanReason(host, change))
+                    .toList();
+        });
     }
 
     static RunOutcome.UnresolvedAction toUnresolvedAction(Problem problem, String action) {
@@ -213,11 +207,9 @@ public record PreApplyDriftCheck(Catalog catalog, PlanResult.PreparedPlan ready,
      * plan before executing its first action.
      */
     static List<Problem> checkPlanNotAlreadyApplied(NodeSet fleet, String run) {
-        return NodeSet.runInParallel(fleet.nodes().keySet(), host -> checkHostHasNoStoredPlan(fleet, host, run))
-                .values()
-                .stream()
-                .flatMap(Optional::stream)
-                .toList();
+        return List.copyOf(
+                NodeSet.findInParallel(fleet.nodes().keySet(), host -> checkHostHasNoStoredPlan(fleet, host, run))
+                        .values());
     }
 
     private static Optional<Problem> checkHostHasNoStoredPlan(NodeSet fleet, String host, String run) {

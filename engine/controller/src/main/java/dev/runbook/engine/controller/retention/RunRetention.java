@@ -1,6 +1,5 @@
 package dev.runbook.engine.controller.retention;
 
-import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.Sha256;
 import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.controller.reports.RunHistoryFormatter;
@@ -50,10 +49,6 @@ import java.util.stream.IntStream;
 public record RunRetention(Catalog catalog, RunStore store, Clock clock) {
     /** The subject of the runs that are related to all others in their series. */
     private static final String WHOLE_SERIES = "series";
-
-    private interface HostTask {
-        void run(String host) throws NodeUnreachableException;
-    }
 
     /** Removes the runs that the given run has pushed out of its series. Failures are only reported as notices. */
     public void removeExpiredRuns(RunResult result, List<RunEvent> events, NodeSet fleet, Consumer<String> notices) {
@@ -123,17 +118,10 @@ public record RunRetention(Catalog catalog, RunStore store, Clock clock) {
         }
     }
 
-    private static void runOnHosts(Set<String> hosts, Consumer<String> notices, HostTask task) {
-        NodeSet.runInParallel(hosts, host -> {
-                    try {
-                        task.run(host);
-                        return Optional.<String>empty();
-                    } catch (NodeUnreachableException e) {
-                        return Optional.of("cannot remove the files of old runs: " + e.formatMessageWithHost(host));
-                    }
-                })
-                .values()
-                .forEach(failure -> failure.ifPresent(notices));
+    private static void runOnHosts(Set<String> hosts, Consumer<String> notices, NodeSet.HostOperation<String> task) {
+        NodeSet.tryInParallel(hosts, task)
+                .forEach((host, e) ->
+                        notices.accept("cannot remove the files of old runs: " + e.formatMessageWithHost(host)));
     }
 
     /** A host keeps the journal of a run that changed only other hosts, because a revert from another machine reads it. */

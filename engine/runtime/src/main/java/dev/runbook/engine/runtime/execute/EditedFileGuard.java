@@ -142,9 +142,7 @@ record EditedFileGuard(NodeSet fleet, NodeLockRequest claim, RunEventRecorder lo
      * files cannot be checked.
      */
     List<RunOutcome.UnresolvedAction> findEditedFiles(Set<String> hosts) {
-        return NodeSet.runInParallel(hosts, this::findEditedFilesOn).values().stream()
-                .flatMap(List::stream)
-                .toList();
+        return NodeSet.listInParallel(hosts, this::findEditedFilesOn);
     }
 
     /**

@@ -32,9 +32,8 @@ public record LaterRunGuard(NodeSet fleet, String run, RunState state) {
      * @param isRollback whether this run would only undo actions, and execute no further ones
      */
     List<RunOutcome.UnresolvedAction> findConflicts(Collection<String> hosts, boolean isRollback) {
-        return NodeSet.runInParallel(hosts, host -> findConflict(host, isRollback)).values().stream()
-                .flatMap(Optional::stream)
-                .toList();
+        return List.copyOf(NodeSet.findInParallel(hosts, host -> findConflict(host, isRollback))
+                .values());
     }
 
     /**
@@ -138,9 +137,7 @@ public record LaterRunGuard(NodeSet fleet, String run, RunState state) {
 
     /** Returns a reason for each host that a later run has changed in any way. A stopped run cannot continue there. */
     List<RunOutcome.UnresolvedAction> findLaterChanges(Collection<String> hosts) {
-        return NodeSet.runInParallel(hosts, this::findLaterChange).values().stream()
-                .flatMap(Optional::stream)
-                .toList();
+        return List.copyOf(NodeSet.findInParallel(hosts, this::findLaterChange).values());
     }
 
     private Optional<RunOutcome.UnresolvedAction> findLaterChange(String host) {

@@ -3,7 +3,6 @@ package dev.runbook.engine.runtime.execute;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.engine.transport.NodeSet;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
@@ -17,17 +16,12 @@ final class ReachableHosts {
 
     /** Sends a request to all hosts in parallel. Returns the results that are present, in the order of the hosts. */
     static <T> Map<String, T> query(Collection<String> hosts, Request<T> request) {
-        var results = new LinkedHashMap<String, T>();
-        NodeSet.runInParallel(hosts, host -> send(request, host))
-                .forEach((host, result) -> result.ifPresent(value -> results.put(host, value)));
-        return results;
-    }
-
-    private static <T> Optional<T> send(Request<T> request, String host) {
-        try {
-            return request.send(host);
-        } catch (NodeUnreachableException e) {
-            return Optional.empty();
-        }
+        return NodeSet.findInParallel(hosts, host -> {
+            try {
+                return request.send(host);
+            } catch (NodeUnreachableException e) {
+                return Optional.empty();
+            }
+        });
     }
 }

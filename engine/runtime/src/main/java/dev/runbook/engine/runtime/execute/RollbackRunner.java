@@ -229,8 +229,8 @@ final class RollbackRunner {
         turn.forEach(work -> byHost.put(work.host(), work));
         var hosts = List.copyOf(byHost.keySet());
         announce(turn.getFirst().number(), turn);
-        NodeSet.runInParallel(hosts, host -> undoOnHost(Objects.requireNonNull(byHost.get(host)), postponement))
-                .forEach((host, leftover) -> leftover.ifPresent(reason -> unresolved.put(host, reason)));
+        unresolved.putAll(NodeSet.findInParallel(
+                hosts, host -> undoOnHost(Objects.requireNonNull(byHost.get(host)), postponement)));
     }
 
     /** Restarts services on one host at a time. Returns false if the operator has stopped the rollback meanwhile. */

@@ -272,20 +272,12 @@ final class RunLockManager {
                         + "`");
     }
 
-    private interface HostOperation {
-        void runOn(String host) throws NodeUnreachableException;
-    }
-
-    private List<RunOutcome.UnresolvedAction> runOnAllHosts(HostOperation operation) {
-        var failures = NodeSet.runInParallel(fleet.nodes().keySet(), host -> {
-            try {
-                operation.runOn(host);
-                return Optional.<RunOutcome.UnresolvedAction>empty();
-            } catch (NodeUnreachableException e) {
-                return Optional.of(createLockFailure(host, e.formatMessageWithoutHost(host) + "; " + e.advice()));
-            }
-        });
-        return failures.values().stream().flatMap(Optional::stream).toList();
+    private List<RunOutcome.UnresolvedAction> runOnAllHosts(NodeSet.HostOperation<String> operation) {
+        var failures = new ArrayList<RunOutcome.UnresolvedAction>();
+        NodeSet.tryInParallel(fleet.nodes().keySet(), operation)
+                .forEach((host, e) ->
+                        failures.add(createLockFailure(host, e.formatMessageWithoutHost(host) + "; " + e.advice())));
+        return failures;
     }
 
     /** Releases the host locks that a crashed process left behind after a finished run, and returns the failures. */

@@ -51,9 +51,8 @@ public record SessionCheck(NodeSet fleet) {
             return List.of();
         }
         var known = hosts.stream().filter(fleet.nodes()::containsKey).toList();
-        return NodeSet.runInParallel(known, host -> findRefusal(host, actions.apply(host))).values().stream()
-                .flatMap(Optional::stream)
-                .toList();
+        return List.copyOf(NodeSet.findInParallel(known, host -> findRefusal(host, actions.apply(host)))
+                .values());
     }
 
     private Optional<Problem> findRefusal(String host, List<Action> actions) {

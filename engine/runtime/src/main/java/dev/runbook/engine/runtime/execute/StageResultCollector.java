@@ -118,15 +118,13 @@ final class StageResultCollector {
             actions.put(planned.index(), byHost);
         }
         incomplete.keySet().removeAll(unavailableHosts);
-        var losses = NodeSet.runInParallel(
+        var losses = NodeSet.findInParallel(
                 incomplete.keySet(), host -> completeOutputs(incomplete.getOrDefault(host, List.of())));
         var unavailable = new TreeSet<>(unavailableHosts);
         var cause = failure;
         for (var loss : losses.values()) {
-            if (loss.isPresent()) {
-                unavailable.add(loss.get().host());
-                cause = cause.or(() -> loss);
-            }
+            unavailable.add(loss.host());
+            cause = cause.or(() -> Optional.of(loss));
         }
         return new StageResults(actions, cause, unavailable);
     }

@@ -297,7 +297,7 @@ final class StageRunner {
         entries.keySet().retainAll(hosts);
         var steps = planned.plan().steps();
         var name = steps.isEmpty() ? "finish the run" : steps.getFirst().name();
-        var failures = NodeSet.runInParallel(entries.keySet(), host -> {
+        var failures = NodeSet.findInParallel(entries.keySet(), host -> {
             var entry = Objects.requireNonNull(entries.get(host));
             return log.sendWithLock(() ->
                             fleet.node(host).appendRunFile(claim, RunOwnershipTransfer.PLAN, entry, reservedRecords))
@@ -305,7 +305,7 @@ final class StageRunner {
                     .map(reason -> new RunOutcome.UnresolvedAction(
                             host, name, "store the stage", OperationFailure.of(reason)));
         });
-        return failures.values().stream().flatMap(Optional::stream).toList();
+        return List.copyOf(failures.values());
     }
 
     /** Returns the text to append to the plan of each host. */

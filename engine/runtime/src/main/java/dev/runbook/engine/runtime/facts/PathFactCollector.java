@@ -47,10 +47,9 @@ public final class PathFactCollector {
      * @param requested the requests, by host
      */
     public static Facts addPathFacts(Facts facts, NodeSet fleet, Map<String, List<FactRequest.PathRequest>> requested) {
-        var byHost = NodeSet.runInParallel(
+        return facts.withPaths(NodeSet.listInParallel(
                 new TreeSet<>(requested.keySet()),
-                host -> inspectPathsOnHost(fleet.node(host), requested.getOrDefault(host, List.of())));
-        return facts.withPaths(byHost.values().stream().flatMap(List::stream).toList());
+                host -> inspectPathsOnHost(fleet.node(host), requested.getOrDefault(host, List.of()))));
     }
 
     /** Returns the inspected files and directories that have changed on the hosts since the facts were gathered. */
@@ -58,13 +57,9 @@ public final class PathFactCollector {
         var byHost = facts.paths().stream()
                 .map(InspectedPath::withContentReplacedByHash)
                 .collect(Collectors.groupingBy(InspectedPath::host));
-        return NodeSet.runInParallel(
-                        new TreeSet<>(byHost.keySet()),
-                        host -> findChangedPaths(fleet.node(host), byHost.getOrDefault(host, List.of())))
-                .values()
-                .stream()
-                .flatMap(List::stream)
-                .toList();
+        return NodeSet.listInParallel(
+                new TreeSet<>(byHost.keySet()),
+                host -> findChangedPaths(fleet.node(host), byHost.getOrDefault(host, List.of())));
     }
 
     private static List<InspectedPath> findChangedPaths(Node host, List<InspectedPath> before) {

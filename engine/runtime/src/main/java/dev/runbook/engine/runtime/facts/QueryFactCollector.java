@@ -35,10 +35,9 @@ final class QueryFactCollector {
                 .toList();
         // A step whose secret cannot be computed keeps its action, and the problem is reported for that action.
         var secrets = resolver.resolve(names, _ -> {});
-        var byHost = NodeSet.runInParallel(
+        return facts.withQueries(NodeSet.listInParallel(
                 new TreeSet<>(requested.keySet()),
-                host -> runQueries(host, fleet.node(host), requested.getOrDefault(host, List.of()), secrets));
-        return facts.withQueries(byHost.values().stream().flatMap(List::stream).toList());
+                host -> runQueries(host, fleet.node(host), requested.getOrDefault(host, List.of()), secrets)));
     }
 
     private static List<AnsweredQuery> runQueries(String host, Node node, List<PluginQuery> queries, Secrets secrets) {

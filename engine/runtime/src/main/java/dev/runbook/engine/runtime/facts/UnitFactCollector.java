@@ -56,12 +56,11 @@ public final class UnitFactCollector {
      * @param requested the unit names, by host
      */
     public static Facts addUnitFacts(Facts facts, NodeSet fleet, Map<String, List<String>> requested) {
-        var byHost = NodeSet.runInParallel(
+        return facts.withUnits(NodeSet.listInParallel(
                 new TreeSet<>(requested.keySet()),
                 host -> new UnitFactCollector(
                                 facts.listKnownUnits(host).keySet(), new CachingHostQueryClient(fleet.node(host)))
-                        .inspect(requested.getOrDefault(host, List.of())));
-        return facts.withUnits(byHost.values().stream().flatMap(List::stream).toList());
+                        .inspect(requested.getOrDefault(host, List.of()))));
     }
 
     private List<InspectedUnit> inspect(List<String> names) {
