@@ -2,7 +2,6 @@ package dev.runbook.engine.controller.planning;
 
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.action.RevertAction;
-import dev.runbook.api.model.OperationFailure;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.engine.controller.caller.RunListener;
@@ -198,8 +197,7 @@ public record PreApplyDriftCheck(Catalog catalog, PlanResult.PreparedPlan ready,
         var host =
                 problem.where() instanceof Problem.ProblemLocation.HostLocation(var name, var _) ? name : "localhost";
         var hint = problem.next().isEmpty() ? "" : "; " + problem.next();
-        return new RunOutcome.UnresolvedAction(
-                host, "pre-apply check", action, OperationFailure.of(problem.summary() + hint));
+        return new RunOutcome.UnresolvedAction(host, "pre-apply check", action, problem.summary() + hint);
     }
 
     /**
@@ -239,6 +237,6 @@ public record PreApplyDriftCheck(Catalog catalog, PlanResult.PreparedPlan ready,
                 host,
                 "pre-apply check",
                 "confirm that the plan is up to date",
-                OperationFailure.of(change + " since the plan was created; create a new plan"));
+                change + " since the plan was created; create a new plan");
     }
 }

@@ -506,7 +506,7 @@ public final class StageDriver implements StageSource, AutoCloseable {
                 host,
                 "resume",
                 "confirm that the remaining tasks are up to date",
-                OperationFailure.of(secrets().mask(reason))));
+                secrets().mask(reason)));
     }
 
     private Optional<PlanChange> findChangeSince(Reevaluation.Stop recorded, RunState state) {

@@ -5,7 +5,6 @@ import dev.runbook.api.action.Effect;
 import dev.runbook.api.action.HostQuery;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.HostQueryResult;
-import dev.runbook.api.model.OperationFailure;
 import dev.runbook.api.model.Sha256;
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.engine.runtime.execute.EditedTreeFinder.RemainingAction;
@@ -219,7 +218,7 @@ record EditedFileGuard(NodeSet fleet, NodeLockRequest claim, RunEventRecorder lo
                     host,
                     progress.remaining().getFirst().step(),
                     "check for edited files",
-                    OperationFailure.of(e.formatMessageWithoutHost(host))));
+                    e.formatMessageWithoutHost(host)));
         }
     }
 
@@ -330,7 +329,7 @@ record EditedFileGuard(NodeSet fleet, NodeLockRequest claim, RunEventRecorder lo
                 host,
                 edit.step(),
                 "overwrite " + edit.path(),
-                OperationFailure.of(edit.path()
+                edit.path()
                         + (edit.isCertain()
                                 ? " was edited while the run was paused, and the run would discard the edit."
                                 : " was changed by an action that was killed, or by somebody else afterwards, and the"
@@ -346,7 +345,7 @@ record EditedFileGuard(NodeSet fleet, NodeLockRequest claim, RunEventRecorder lo
                                         + SuggestedCommand.of("rollback", claim.run())
                                                 .inBackticks() + ", "
                                 : "")
-                        + "add the edit to the runbook and apply the runbook again"));
+                        + "add the edit to the runbook and apply the runbook again");
     }
 
     private Progress findProgress(String host) {

@@ -2,7 +2,6 @@ package dev.runbook.engine.runtime.execute;
 
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.NodeUnreachableException;
-import dev.runbook.api.model.OperationFailure;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.engine.runtime.journal.HostPlanFile.StoredPlan;
 import dev.runbook.engine.runtime.journal.MarkRevertedAction;
@@ -256,6 +255,6 @@ public record LaterRunGuard(NodeSet fleet, String run, RunState state) {
     }
 
     private static RunOutcome.UnresolvedAction describeFailure(String host, String reason) {
-        return new RunOutcome.UnresolvedAction(host, "lock", "continue the run", OperationFailure.of(reason));
+        return new RunOutcome.UnresolvedAction(host, "lock", "continue the run", reason);
     }
 }

@@ -6,7 +6,6 @@ import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.action.Probe;
 import dev.runbook.api.action.ProbeResult;
 import dev.runbook.api.model.ActionResult;
-import dev.runbook.api.model.OperationFailure;
 import dev.runbook.engine.runtime.execute.RunDecision.StepMode;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunEvent.StopCause;
@@ -450,10 +449,7 @@ final class PlanStepExecutor {
         }
         return diagnoseEarlierFailure(host, step)
                 .orElseGet(() -> new RunOutcome.UnresolvedAction(
-                        host,
-                        step.name(),
-                        "run this step",
-                        OperationFailure.of("skipped because an earlier step failed on this host")));
+                        host, step.name(), "run this step", "skipped because an earlier step failed on this host"));
     }
 
     /**
@@ -470,12 +466,12 @@ final class PlanStepExecutor {
                     if (fleet.node(host).evaluateProbe(probe.get(), DIAGNOSIS_TIMEOUT)
                                     instanceof ProbeResult.ProbeFailure(var found, var permanent, var _)
                             && permanent) {
-                        return Optional.of(new RunOutcome.UnresolvedAction(
-                                host, step.name(), action.describe(), OperationFailure.of(found)));
+                        return Optional.of(
+                                new RunOutcome.UnresolvedAction(host, step.name(), action.describe(), found));
                     }
                 } catch (NodeUnreachableException e) {
                     return Optional.of(new RunOutcome.UnresolvedAction(
-                            host, step.name(), "reach the host", OperationFailure.of(String.valueOf(e.getMessage()))));
+                            host, step.name(), "reach the host", String.valueOf(e.getMessage())));
                 }
             }
         }
@@ -487,14 +483,13 @@ final class PlanStepExecutor {
             case StopCause.ActionFailed failed ->
                 new RunOutcome.UnresolvedAction(host, step.name(), failed.action(), failed.failure());
             case StopCause.HostLost lost ->
-                new RunOutcome.UnresolvedAction(
-                        host, step.name(), "reach the host", OperationFailure.of(lost.reason()));
+                new RunOutcome.UnresolvedAction(host, step.name(), "reach the host", lost.reason());
             case StopCause.TaskFailed failed ->
-                new RunOutcome.UnresolvedAction(host, step.name(), "continue", OperationFailure.of(failed.reason()));
+                new RunOutcome.UnresolvedAction(host, step.name(), "continue", failed.reason());
             case StopCause.LoginFailed failed ->
-                new RunOutcome.UnresolvedAction(host, step.name(), "continue", OperationFailure.of(failed.describe()));
+                new RunOutcome.UnresolvedAction(host, step.name(), "continue", failed.describe());
             case StopCause.StopRequested requested ->
-                new RunOutcome.UnresolvedAction(host, step.name(), "continue", OperationFailure.of(requested.by()));
+                new RunOutcome.UnresolvedAction(host, step.name(), "continue", requested.by());
         };
     }
 

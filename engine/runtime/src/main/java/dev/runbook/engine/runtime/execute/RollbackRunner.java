@@ -219,8 +219,7 @@ final class RollbackRunner {
     }
 
     private static RunOutcome.UnresolvedAction toUnresolvedReboot(StepState step, String host, String reason) {
-        return new RunOutcome.UnresolvedAction(
-                host, step.name(), "confirm that the reboot is over", OperationFailure.of(reason));
+        return new RunOutcome.UnresolvedAction(host, step.name(), "confirm that the reboot is over", reason);
     }
 
     private void undoInParallel(
@@ -300,7 +299,7 @@ final class RollbackRunner {
                         host,
                         step.name(),
                         "undo the action \"" + impossible.action().describe() + "\"",
-                        OperationFailure.of("the action cannot be undone automatically: " + impossible.reason()))));
+                        "the action cannot be undone automatically: " + impossible.reason())));
     }
 
     private List<StepRollbackActions.UndoAction> skipServiceStarts(int step, String host, StepRollbackActions undos) {

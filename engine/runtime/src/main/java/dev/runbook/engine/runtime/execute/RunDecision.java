@@ -1,6 +1,5 @@
 package dev.runbook.engine.runtime.execute;
 
-import dev.runbook.api.model.OperationFailure;
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.engine.runtime.journal.RollbackObstacle;
 import dev.runbook.engine.runtime.journal.RunEvent;
@@ -272,9 +271,9 @@ public record RunDecision(RunState journal, Observations seen, RunIntent intent)
                 unavailable.host(),
                 unavailable.step(),
                 unavailable.action(),
-                OperationFailure.of(unavailable.failure().summary()
+                unavailable.failure().summary()
                         + ". The run needs every host to continue. To roll back the other hosts instead, run "
-                        + SuggestedCommand.of("rollback", seen.run()).inBackticks()));
+                        + SuggestedCommand.of("rollback", seen.run()).inBackticks());
     }
 
     /** A refusal ends a new run, and leaves any other run in the state in which the process has found it. */
@@ -421,8 +420,7 @@ public record RunDecision(RunState journal, Observations seen, RunIntent intent)
             return leave(new RunOutcome.InterruptedOutcome(cause), false);
         }
         // No action runs before the plan is in the journal, so the locks can be released.
-        var reason = new RunOutcome.UnresolvedAction(
-                "this machine", "journal", "write the journal", OperationFailure.of(failure.reason()));
+        var reason = new RunOutcome.UnresolvedAction("this machine", "journal", "write the journal", failure.reason());
         return leave(new RunOutcome.NotStartedOutcome(List.of(reason)), true);
     }
 

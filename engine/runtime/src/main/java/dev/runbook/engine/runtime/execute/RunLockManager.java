@@ -1,7 +1,6 @@
 package dev.runbook.engine.runtime.execute;
 
 import dev.runbook.api.action.NodeUnreachableException;
-import dev.runbook.api.model.OperationFailure;
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.engine.runtime.journal.RunPlan;
 import dev.runbook.engine.transport.NodeJournal;
@@ -208,7 +207,7 @@ final class RunLockManager {
     }
 
     private static RunOutcome.UnresolvedAction createLockFailure(String host, String reason) {
-        return new RunOutcome.UnresolvedAction(host, "lock", "acquire the host lock", OperationFailure.of(reason));
+        return new RunOutcome.UnresolvedAction(host, "lock", "acquire the host lock", reason);
     }
 
     /** Stores a metadata file for this run on every host, and returns the failures. */

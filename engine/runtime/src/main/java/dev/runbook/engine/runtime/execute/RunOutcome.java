@@ -165,11 +165,15 @@ public sealed interface RunOutcome {
 
         /** Returns the outcome of a resume that cannot plan the remaining tasks. */
         static NotStartedOutcome ofResume(String reason) {
-            return new NotStartedOutcome(List.of(new UnresolvedAction(
-                    "this machine", "resume", "plan the remaining tasks", OperationFailure.of(reason))));
+            return new NotStartedOutcome(
+                    List.of(new UnresolvedAction("this machine", "resume", "plan the remaining tasks", reason)));
         }
     }
 
     /** A failed action that still needs to be completed on a host. */
-    record UnresolvedAction(String host, String step, String action, OperationFailure failure) {}
+    record UnresolvedAction(String host, String step, String action, OperationFailure failure) {
+        public UnresolvedAction(String host, String step, String action, String reason) {
+            this(host, step, action, OperationFailure.of(reason));
+        }
+    }
 }

@@ -1,7 +1,6 @@
 package dev.runbook.engine.runtime.execute;
 
 import dev.runbook.api.action.NodeUnreachableException;
-import dev.runbook.api.model.OperationFailure;
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.engine.runtime.journal.HostPlanFile;
@@ -339,8 +338,7 @@ public final class RunOwnershipTransfer {
                             files.keySet().iterator().next(),
                             "takeover",
                             "confirm the stages of the run",
-                            OperationFailure.of(
-                                    "the previous process has stored another stage since the plan was read. That process is now locked out, so repeat this command")));
+                            "the previous process has stored another stage since the plan was read. That process is now locked out, so repeat this command"));
         }
         var failures = new ArrayList<RunOutcome.UnresolvedAction>();
         files.forEach((host, file) -> {
@@ -364,10 +362,9 @@ public final class RunOwnershipTransfer {
                 host,
                 "takeover",
                 "confirm what the other hosts have stored",
-                OperationFailure.of(
-                        reason + ". The files of the run were damaged or changed on one of the hosts. Continue the run"
-                                + " on the machine that started it. If that is impossible, find the host with the"
-                                + " changed files, disconnect it, and use --from-node with another host"));
+                reason + ". The files of the run were damaged or changed on one of the hosts. Continue the run"
+                        + " on the machine that started it. If that is impossible, find the host with the"
+                        + " changed files, disconnect it, and use --from-node with another host");
     }
 
     private static RunOutcome.UnresolvedAction describeUnknownCommitStatus(RunOutcome.UnresolvedAction unreachable) {
@@ -375,12 +372,12 @@ public final class RunOwnershipTransfer {
                 unreachable.host(),
                 "commit",
                 "determine whether the run is committed",
-                OperationFailure.of("all other hosts have the commit record, but this host is unreachable: "
+                "all other hosts have the commit record, but this host is unreachable: "
                         + unreachable.failure().summary()
                         + ". Bring the host back online to determine whether the run must be continued or"
                         + " rolled back. If the host is lost for good, "
                         + SuggestedCommand.of("unlock").withInventory().inBackticks()
-                        + " gives up the run: its changes stay, and the steps after the commit do not run"));
+                        + " gives up the run: its changes stay, and the steps after the commit do not run");
     }
 
     /** Releases the locks that a finished run may have left, and returns the hosts that may still be locked. */

@@ -1,7 +1,6 @@
 package dev.runbook.engine.runtime.execute;
 
 import dev.runbook.api.action.Effect;
-import dev.runbook.api.model.OperationFailure;
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.engine.runtime.journal.FailureReport;
 import dev.runbook.engine.runtime.journal.HostPlanFile;
@@ -126,7 +125,7 @@ final class StageRunner {
                                     command.host(),
                                     command.stepName(),
                                     command.program().describe(),
-                                    OperationFailure.of("the command has not succeeded, and is not repeated")));
+                                    "the command has not succeeded, and is not repeated"));
                 }
             }
         }
@@ -302,8 +301,7 @@ final class StageRunner {
             return log.sendWithLock(() ->
                             fleet.node(host).appendRunFile(claim, RunOwnershipTransfer.PLAN, entry, reservedRecords))
                     .map(e -> "cannot store the next stage of the plan: " + e.formatMessageWithoutHost(host))
-                    .map(reason -> new RunOutcome.UnresolvedAction(
-                            host, name, "store the stage", OperationFailure.of(reason)));
+                    .map(reason -> new RunOutcome.UnresolvedAction(host, name, "store the stage", reason));
         });
         return List.copyOf(failures.values());
     }

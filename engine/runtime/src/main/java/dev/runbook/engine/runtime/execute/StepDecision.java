@@ -1,6 +1,5 @@
 package dev.runbook.engine.runtime.execute;
 
-import dev.runbook.api.model.OperationFailure;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.engine.runtime.execute.Observations.Pass;
 import dev.runbook.engine.runtime.execute.RunCancellationSignal.CancellationMode;
@@ -184,8 +183,8 @@ record StepDecision(RunDecision run, RunState journal, Observations seen, StepMo
                 .orElse(new RunOutcome.ManualInterventionOutcome(failure, true, List.of(), Set.of()));
         var unresolved = new ArrayList<>(earlier.unresolvedActions());
         failure.reasons()
-                .forEach((host, reason) -> unresolved.add(new RunOutcome.UnresolvedAction(
-                        host, "login check", "open a new login", OperationFailure.of(reason))));
+                .forEach((host, reason) -> unresolved.add(
+                        new RunOutcome.UnresolvedAction(host, "login check", "open a new login", reason)));
         return conclude(new RunOutcome.ManualInterventionOutcome(earlier.cause(), true, unresolved, Set.of()));
     }
 

@@ -4,7 +4,6 @@ import dev.runbook.api.action.HostQuery;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.CommandText;
 import dev.runbook.api.model.HostQueryResult;
-import dev.runbook.api.model.OperationFailure;
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.engine.language.AllowedProblems;
 import dev.runbook.engine.runtime.execute.StoppedUnitFinder.Unit;
@@ -88,10 +87,10 @@ final class StoppedUnitGuard {
                         unit.host(),
                         unit.stepName(),
                         "confirm that " + unit.name() + " is still stopped",
-                        OperationFailure.of("the remaining tasks expect " + unit.name() + " to be stopped, but " + state
+                        "the remaining tasks expect " + unit.name() + " to be stopped, but " + state
                                 + ". Run `" + CommandText.formatCommandLine(List.of("systemctl", "stop", unit.name()))
                                 + "` on the host, and then resume the run. To continue regardless, use "
-                                + override.inBackticks()))));
+                                + override.inBackticks())));
         return refusals;
     }
 
