@@ -6,6 +6,7 @@ import dev.runbook.api.model.Sha256;
 import dev.runbook.api.model.SourcePath;
 import dev.runbook.api.model.SourcePosition;
 import dev.runbook.api.step.ControllerFileAccess;
+import dev.runbook.engine.language.bind.ParameterSchemaFactory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -81,25 +82,13 @@ final class WorkDigest {
             case Set<?> set -> set.stream().map(this::format).sorted().toList().toString();
             case Collection<?> list -> list.stream().map(this::format).toList().toString();
             case byte[] bytes -> HexFormat.of().formatHex(bytes);
-            case Record fields -> fields.getClass().getName() + format(listComponents(fields));
+            case Record fields ->
+                fields.getClass().getName()
+                        + format(ParameterSchemaFactory.readComponents(fields).values());
             // Such a text names an instance, such as a function.
             case Object other when other.toString().startsWith(other.getClass().getName() + "@") -> "";
             case Object other -> other.toString();
         };
-    }
-
-    private static List<Optional<Object>> listComponents(Record fields) {
-        var values = new ArrayList<Optional<Object>>();
-        try {
-            for (var component : fields.getClass().getRecordComponents()) {
-                var accessor = component.getAccessor();
-                accessor.setAccessible(true);
-                values.add(Optional.ofNullable(accessor.invoke(fields)));
-            }
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("cannot read the parameters " + fields.getClass(), e);
-        }
-        return values;
     }
 
     /** Returns the hash of a file or a directory, or an empty string if the path cannot be read. */

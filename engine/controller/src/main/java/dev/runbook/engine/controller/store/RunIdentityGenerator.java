@@ -1,12 +1,11 @@
 package dev.runbook.engine.controller.store;
 
 import dev.runbook.api.step.RunIdentity;
+import dev.runbook.engine.transport.shell.wire.NonceGenerator;
 import java.nio.file.Files;
-import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
-import java.util.HexFormat;
 
 /** Creates the identity of a new run: an ID that sorts by time, and a unique cluster token. */
 public final class RunIdentityGenerator {
@@ -18,14 +17,14 @@ public final class RunIdentityGenerator {
     private RunIdentityGenerator() {}
 
     public static RunIdentity createRunIdentity(RunStore store, Clock clock) {
-        var random = new SecureRandom();
         var now = clock.instant();
         String id;
         // The random part is short enough to type, so runs of the same second sometimes draw the same one.
         do {
-            id = TIMESTAMP_FORMAT.format(now) + "-" + generateRandomHex(random, 2);
+            id = TIMESTAMP_FORMAT.format(now) + "-" + NonceGenerator.generate().substring(0, 4);
         } while (Files.exists(store.runDirectory(id)) || Files.exists(store.runDirectory(id + SIMULATED_SUFFIX)));
-        return new RunIdentity(id, "runbook-" + id + "-" + generateRandomHex(random, 8), now, store.runDirectory(id));
+        return new RunIdentity(
+                id, "runbook-" + id + "-" + NonceGenerator.generate().substring(0, 16), now, store.runDirectory(id));
     }
 
     /** Adds a suffix to the run ID that marks the run as simulated, so it is never resumed on real hosts. */
@@ -40,11 +39,5 @@ public final class RunIdentityGenerator {
 
     public static boolean isSimulatedRunId(String run) {
         return run.endsWith(SIMULATED_SUFFIX);
-    }
-
-    private static String generateRandomHex(SecureRandom random, int bytes) {
-        var buffer = new byte[bytes];
-        random.nextBytes(buffer);
-        return HexFormat.of().formatHex(buffer);
     }
 }

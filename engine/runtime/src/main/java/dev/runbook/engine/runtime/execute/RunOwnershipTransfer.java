@@ -1,5 +1,6 @@
 package dev.runbook.engine.runtime.execute;
 
+import com.google.common.base.Suppliers;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.StepExecutionRole;
@@ -21,10 +22,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Takes over a run when the journal of the machine that started it is unavailable. The run is reconstructed from the
@@ -63,25 +62,10 @@ public final class RunOwnershipTransfer {
     /** Returns the plan file for each host. The file is empty for a host that keeps no state between processes. */
     static Function<String, NodeLockRequest.RunMetadataFile> splitPlan(
             NodeSet fleet, RunEvent.RunBegan began, RunEvent.RunPlanned planned) {
-        var files = new LazyPlanFiles(() -> HostPlanFile.split(began, planned, listStoringHosts(fleet)));
-        return host -> new NodeLockRequest.RunMetadataFile(PLAN, () -> files.getText(host));
-    }
-
-    /** Serializes a plan on first use. {@code prove} starts thousands of runs, and few of them read a stored plan. */
-    private static final class LazyPlanFiles {
-        private final Supplier<Map<String, HostPlanFile>> split;
-        private @Nullable Map<String, HostPlanFile> files;
-
-        LazyPlanFiles(Supplier<Map<String, HostPlanFile>> split) {
-            this.split = split;
-        }
-
-        synchronized String getText(String host) {
-            if (files == null) {
-                files = split.get();
-            }
-            return files.getOrDefault(host, new HostPlanFile("")).text();
-        }
+        // `prove` starts thousands of runs, and few of them read a stored plan.
+        var files = Suppliers.memoize(() -> HostPlanFile.split(began, planned, listStoringHosts(fleet)));
+        return host -> new NodeLockRequest.RunMetadataFile(
+                PLAN, () -> files.get().getOrDefault(host, new HostPlanFile("")).text());
     }
 
     /** Returns the hosts that store a part of the plan. */

@@ -8,6 +8,7 @@ import dev.runbook.engine.runtime.execute.RunExecutor;
 import dev.runbook.engine.runtime.execute.RunOutcome;
 import dev.runbook.engine.runtime.execute.RunOwnershipTransfer;
 import dev.runbook.engine.runtime.execute.UnknownOutcomeAction;
+import dev.runbook.engine.runtime.journal.JournalFile;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunState;
 import dev.runbook.engine.runtime.plan.Plan;
@@ -290,12 +291,8 @@ public final class FailureScenarioExecution {
                 : executor.rollBack(new RunEvent.StopCause.StopRequested("`prove` requested a rollback"));
     }
 
-    RunState replayState() {
-        var state = RunState.initial();
-        for (var event : records) {
-            state = state.applyEvent(event);
-        }
-        return state;
+    private RunState replayState() {
+        return JournalFile.replayEvents(records);
     }
 
     public Map<String, SimulatedNodeState> captureState() {
