@@ -36,7 +36,8 @@ record FinishedRunFinder(Catalog catalog, RunStore store, Clock clock) {
         }
         var finished = new ArrayList<PreviousRun>();
         for (var run : store.listRuns()) {
-            var events = readEventsOrEmpty(run);
+            // A run with an unreadable journal is not treated as finished. "runbook runs" reports the read error.
+            var events = store.readEventsOrEmpty(run);
             if (hasEnded(events) || (named.contains(run) && store.isAbandoned(run))) {
                 finished.add(PreviousRun.of(run, events));
             }
@@ -66,18 +67,6 @@ record FinishedRunFinder(Catalog catalog, RunStore store, Clock clock) {
             }
         }
         return remaining;
-    }
-
-    /**
-     * Returns the run's events, or none if the journal is unreadable, so that the run is not treated as finished.
-     * {@code runbook runs} reports the read error.
-     */
-    private List<RunEvent> readEventsOrEmpty(String run) {
-        try {
-            return store.readEvents(run).orElse(List.of());
-        } catch (UsageException e) {
-            return List.of();
-        }
     }
 
     private Optional<String> findReasonToRejectCleanup(String run) throws UsageException, IOException {

@@ -1,6 +1,5 @@
 package dev.runbook.engine.controller.runs;
 
-import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.controller.store.RunStore;
 import dev.runbook.engine.runtime.execute.PendingRollbackHostFinder;
 import dev.runbook.engine.runtime.execute.RunDecision;
@@ -41,17 +40,13 @@ public final class SupersededRunTracker {
     }
 
     private boolean isRollbackPendingOnlyOnUnreachableHosts(NodeLockRequest holder) {
-        try {
-            var events = store.readEventsOfLockHolder(holder);
-            var state = JournalFile.replayEvents(events);
-            return !events.isEmpty()
-                    && events.getLast() instanceof RunEvent.RunEnded
-                    && RunDecision.resumesRollback(state)
-                    && downHosts.containsAll(PendingRollbackHostFinder.findHostsWithChanges(state));
-        } catch (UsageException e) {
-            // If the journal is unreadable, the unfinished hosts cannot be determined, so keep the lock.
-            return false;
-        }
+        var events = store.readEventsOfLockHolder(holder);
+        var state = JournalFile.replayEvents(events);
+        // If the journal is unreadable, the unfinished hosts cannot be determined, so keep the lock.
+        return !events.isEmpty()
+                && events.getLast() instanceof RunEvent.RunEnded
+                && RunDecision.resumesRollback(state)
+                && downHosts.containsAll(PendingRollbackHostFinder.findHostsWithChanges(state));
     }
 
     /**

@@ -158,6 +158,15 @@ public record RunStore(Path directory) {
                                 .inBackticks() + " to list the runs on a host"));
     }
 
+    /** Returns the events of a run, or none if its journal is missing or unreadable. */
+    public List<RunEvent> readEventsOrEmpty(String run) {
+        try {
+            return readEvents(run).orElse(List.of());
+        } catch (UsageException e) {
+            return List.of();
+        }
+    }
+
     /** Returns the problem to report for a run whose journal was written by another version of runbook. */
     public static Problem createUnsupportedJournalProblem(String run, UnsupportedJournalException cause) {
         return Problem.onCommandLine(
@@ -420,32 +429,22 @@ public record RunStore(Path directory) {
      * runbook process has taken over the run since.
      */
     public boolean hasEnded(NodeLockRequest holder) {
-        try {
-            return !RunDecision.isUnfinished(JournalFile.replayEvents(readEventsOfLockHolder(holder)));
-        } catch (UsageException e) {
-            // An unreadable journal cannot confirm that the run has finished.
-            return false;
-        }
+        // An unreadable journal has no events, so it cannot confirm that the run has finished.
+        return !RunDecision.isUnfinished(JournalFile.replayEvents(readEventsOfLockHolder(holder)));
     }
 
     /** Returns whether the run that holds a host lock can be continued from a local journal. */
     public boolean hasJournalOf(NodeLockRequest holder) {
-        try {
-            return !readEventsOfLockHolder(holder).isEmpty();
-        } catch (UsageException e) {
-            // A run with an unreadable journal must be taken over from its hosts.
-            return false;
-        }
+        return !readEventsOfLockHolder(holder).isEmpty();
     }
 
     /**
-     * Returns the journal events of the run that holds a host lock. The list is empty if the run has no local journal,
-     * or if another process has since taken over the run without updating that journal.
+     * Returns the journal events of the run that holds a host lock. The list is empty if the run has no readable local
+     * journal, or if another process has since taken over the run without updating that journal.
      */
-    public List<RunEvent> readEventsOfLockHolder(NodeLockRequest holder) throws UsageException {
-        var events = holder.run().matches("[a-z0-9][a-z0-9-]{0,62}")
-                ? readEvents(holder.run()).orElse(List.of())
-                : List.<RunEvent>of();
+    public List<RunEvent> readEventsOfLockHolder(NodeLockRequest holder) {
+        var events =
+                holder.run().matches("[a-z0-9][a-z0-9-]{0,62}") ? readEventsOrEmpty(holder.run()) : List.<RunEvent>of();
         return events.stream()
                         .anyMatch(event -> event instanceof RunEvent.RunBegan began && began.epoch() >= holder.epoch())
                 ? events
