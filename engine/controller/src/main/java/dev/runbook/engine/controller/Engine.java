@@ -74,7 +74,6 @@ import java.nio.file.Files;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -277,11 +276,9 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
             NodeSet fleet,
             Secrets secrets) {
         var logins = executor.createLoginReport();
-        var sessions = new LinkedHashMap<>(fleet.nodes());
-        sessions.keySet().retainAll(logins.rescuableHosts());
-        Optional<RunResult.LockOut> lockOut = sessions.isEmpty()
-                ? Optional.empty()
-                : Optional.of(new RunResult.LockOut(new NodeSet(sessions), secrets));
+        var sessions = fleet.select(logins.rescuableHosts()::contains);
+        Optional<RunResult.LockOut> lockOut =
+                sessions.nodes().isEmpty() ? Optional.empty() : Optional.of(new RunResult.LockOut(sessions, secrets));
         List<String> superseded = outcome instanceof RunOutcome.SuccessOutcome ? takenOver : List.of();
         return new RunResult(run, outcome, executor.lockedHosts(), superseded, logins, lockOut);
     }

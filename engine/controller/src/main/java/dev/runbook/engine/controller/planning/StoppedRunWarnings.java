@@ -98,10 +98,9 @@ record StoppedRunWarnings(RunStore store, Plan plan, RunEvent.RunInvocation call
             var commands = new HashSet<String>();
             var names = new HashSet<String>();
             for (var step : state.steps().values()) {
-                var actions = step.actionsOn(host);
-                for (int index = 0; index < actions.size(); index++) {
-                    if (isCommand(actions.get(index)) && step.status(host, index) == RunState.ActionStatus.DONE) {
-                        commands.add(actions.get(index).describe());
+                for (var action : step.listActions(host, RunState.ActionStatus.DONE::equals)) {
+                    if (isCommand(action)) {
+                        commands.add(action.describe());
                         names.add(step.name());
                     }
                 }

@@ -5,7 +5,6 @@ import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.language.catalog.Catalog;
 import dev.runbook.engine.runtime.journal.JournalCodec;
 import dev.runbook.engine.runtime.plan.Plan;
-import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -31,8 +30,7 @@ public final class PluginUsage {
     public static void requireReadableActions(Plan plan, Catalog catalog) throws UsageException {
         for (var step : plan.steps()) {
             var plugin = catalog.findProvider(step.type()).filter(PluginUsage::isExternal);
-            var problem = plugin.flatMap(_ -> step.actionsByHost().values().stream()
-                    .flatMap(List::stream)
+            var problem = plugin.flatMap(_ -> step.streamActions()
                     .flatMap(action -> JournalCodec.findStorageProblem(action).stream())
                     .findFirst());
             if (problem.isPresent()) {

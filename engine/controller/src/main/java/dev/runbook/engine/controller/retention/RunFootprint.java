@@ -6,6 +6,7 @@ import dev.runbook.api.action.PluginAction;
 import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.action.SystemdUnitAction;
 import dev.runbook.engine.controller.runs.PreviousRun;
+import dev.runbook.engine.runtime.journal.RunState;
 import dev.runbook.engine.transport.RetentionRecords;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -44,11 +45,8 @@ final class RunFootprint {
     /** Adds what the journal shows for a host. */
     void addActions(PreviousRun run, String host) {
         for (var step : run.state().steps().values()) {
-            var actions = step.actionsOn(host);
-            for (int index = 0; index < actions.size(); index++) {
-                if (step.status(host, index).hasBegun()) {
-                    addAction(actions.get(index), run.runId());
-                }
+            for (var action : step.listActions(host, RunState.ActionStatus::hasBegun)) {
+                addAction(action, run.runId());
             }
         }
     }

@@ -2,7 +2,6 @@ package dev.runbook.engine.controller.retention;
 
 import dev.runbook.api.model.Sha256;
 import dev.runbook.engine.controller.caller.UsageException;
-import dev.runbook.engine.controller.reports.RunHistoryFormatter;
 import dev.runbook.engine.controller.runs.PreviousRun;
 import dev.runbook.engine.controller.runs.RecoveryStrategy;
 import dev.runbook.engine.controller.runs.RunResult;
@@ -35,7 +34,6 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /**
  * Limits the number of finished runs whose files are kept. When a run ends, it joins a series on each host and on the
@@ -82,7 +80,7 @@ public record RunRetention(Catalog catalog, RunStore store, Clock clock) {
             throws IOException, UsageException {
         var overall = new RunFootprint();
         Map<String, RunFootprint> changed =
-                hasEndedAs(run, RunEvent.ExitState.ROLLED_BACK) ? Map.of() : findChangedHosts(run);
+                run.hasEndedAs(RunEvent.ExitState.ROLLED_BACK) ? Map.of() : findChangedHosts(run);
         changed.forEach(overall::addHost);
         var records = new ConcurrentHashMap<String, RetentionRecords>();
         runOnHosts(fleet.nodes().keySet(), notices, host -> {
@@ -135,7 +133,7 @@ public record RunRetention(Catalog catalog, RunStore store, Clock clock) {
         var backup =
                 findBackupKind(run).map(kind -> kind + " " + run.startEvent().runbook());
         var outcome =
-                isUnchanged(run) ? "unchanged" : hasEndedAs(run, RunEvent.ExitState.SUCCEEDED) ? "succeeded" : "failed";
+                isUnchanged(run) ? "unchanged" : run.hasEndedAs(RunEvent.ExitState.SUCCEEDED) ? "succeeded" : "failed";
         return hash(footprint.kinds() + backup.orElse("")) + "-" + outcome;
     }
 
@@ -185,13 +183,9 @@ public record RunRetention(Catalog catalog, RunStore store, Clock clock) {
                 + new TreeSet<>(call.includedSha256().values());
     }
 
-    private static boolean hasEndedAs(PreviousRun run, RunEvent.ExitState state) {
-        return RunHistoryFormatter.findFinalRunState(run.events()).equals(Optional.of(state));
-    }
-
     /** Returns whether a finished run has saved a backup, or has left a change that a revert can take back. */
     public boolean hasWayBack(PreviousRun run) {
-        return !hasEndedAs(run, RunEvent.ExitState.ROLLED_BACK)
+        return !run.hasEndedAs(RunEvent.ExitState.ROLLED_BACK)
                 && (findBackupKind(run).isPresent() || !findChangedHosts(run).isEmpty());
     }
 
@@ -209,18 +203,15 @@ public record RunRetention(Catalog catalog, RunStore store, Clock clock) {
 
     /** Returns whether a run has succeeded without changing a host or saving anything. */
     private boolean isUnchanged(PreviousRun run) {
-        return hasEndedAs(run, RunEvent.ExitState.SUCCEEDED)
+        return run.hasEndedAs(RunEvent.ExitState.SUCCEEDED)
                 && findBackupKind(run).isEmpty()
                 && run.state().steps().values().stream().noneMatch(RunRetention::hasChangedOrTransferred);
     }
 
     private static boolean hasChangedOrTransferred(StepState step) {
-        return step.actions().keySet().stream()
-                .anyMatch(host -> IntStream.range(0, step.actionsOn(host).size())
-                        .filter(index -> step.status(host, index).hasBegun())
-                        .mapToObj(step.actionsOn(host)::get)
-                        .anyMatch(action -> action.direction().appliesToNormalRun()
-                                && (action.changesHostState() || action.isTransfer())));
+        return step.hasActionOnAnyHost((action, status) -> status.hasBegun()
+                && action.direction().appliesToNormalRun()
+                && (action.changesHostState() || action.isTransfer()));
     }
 
     private Optional<String> findBackupKind(PreviousRun run) {
@@ -275,11 +266,8 @@ public record RunRetention(Catalog catalog, RunStore store, Clock clock) {
     public boolean mayHaveExpired(Plan plan, RunEvent.RunInvocation call) throws IOException {
         var footprint = new RunFootprint();
         for (var step : plan.steps()) {
-            for (var host : step.hosts().values()) {
-                host.actions()
-                        .forEach(
-                                action -> footprint.addAction(action, plan.run().id()));
-            }
+            step.streamActions()
+                    .forEach(action -> footprint.addAction(action, plan.run().id()));
         }
         var subjects = new HashSet<>(hashAll(footprint.subjects()));
         subjects.addAll(hashAll(List.of(describeSource(call), plan.runbook())));

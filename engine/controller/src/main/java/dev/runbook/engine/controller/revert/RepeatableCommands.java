@@ -59,11 +59,8 @@ public final class RepeatableCommands {
 
     private static List<Action> listCommands(StepState step, String host) {
         var commands = new ArrayList<Action>();
-        var actions = step.actionsOn(host);
-        for (int index = 0; index < actions.size(); index++) {
-            if (actions.get(index) instanceof RunCommandAction command
-                    && command.hasEffect(Effect.HasNoUndo.class)
-                    && step.status(host, index).hasEverBegun()) {
+        for (var action : step.listActions(host, RunState.ActionStatus::hasEverBegun)) {
+            if (action instanceof RunCommandAction command && command.hasEffect(Effect.HasNoUndo.class)) {
                 // No login would be checked after a command that is declared to change nothing.
                 commands.add(command.withSideEffect(new RunCommandAction.CommandSideEffect.PermanentSideEffect()));
             }

@@ -599,7 +599,7 @@ public final class PreviousRun {
         }
     }
 
-    private boolean hasEndedAs(RunEvent.ExitState ending) {
+    public boolean hasEndedAs(RunEvent.ExitState ending) {
         return RunHistoryFormatter.findFinalRunState(events).equals(Optional.of(ending));
     }
 

@@ -16,6 +16,7 @@ import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunPlan;
 import dev.runbook.engine.runtime.journal.SupplementaryPlanData;
 import dev.runbook.engine.runtime.plan.Plan;
+import dev.runbook.engine.runtime.plan.PlannedStep;
 import dev.runbook.engine.runtime.planfile.SavedPlan;
 import dev.runbook.engine.transport.NodeSet;
 import java.nio.charset.StandardCharsets;
@@ -91,7 +92,7 @@ public record RunSecrets(RunPlan plan, SupplementaryPlanData supplement) {
      */
     public static Map<String, String> computeSecretChecksums(Plan plan, Secrets secrets) {
         var written = plan.steps().stream()
-                .flatMap(step -> step.actionsByHost().values().stream().flatMap(List::stream))
+                .flatMap(PlannedStep::streamActions)
                 .filter(action -> action.hasEffect(Effect.PathEffect.class))
                 .flatMap(Action::streamSecretNames);
         var names = Stream.concat(

@@ -233,9 +233,8 @@ public final class PlaybookHostReader implements HostReader, AutoCloseable {
 
     /** Opens the missing sessions, and gives each host the secrets of its own commands. */
     private void prepareNodes(NodeSet fleet, Map<String, List<RunCommandAction>> commands) {
-        var closed = new LinkedHashMap<>(fleet.nodes());
-        closed.values().removeIf(Node::hasOpenSession);
-        var problems = new ArrayList<>(HostFactGatherer.connect(new NodeSet(closed)));
+        var closed = fleet.select(host -> !fleet.node(host).hasOpenSession());
+        var problems = new ArrayList<>(HostFactGatherer.connect(closed));
         fleet.nodes().forEach((host, node) -> {
             var names = commands.getOrDefault(host, List.of()).stream()
                     .flatMap(RunCommandAction::streamSecretNames)

@@ -820,9 +820,8 @@ public final class StageDriver implements StageSource, AutoCloseable {
                 && StagePlanner.findRequiredProviders(engine.catalog(), steps).isEmpty()) {
             return logins.get();
         }
-        var nodes = new LinkedHashMap<>(fleet.nodes());
-        nodes.keySet().removeAll(unavailable);
-        var gathered = StagePlanner.gatherFacts(engine.catalog(), engine.clock(), new NodeSet(nodes), steps, _ -> {});
+        var available = fleet.select(host -> !unavailable.contains(host));
+        var gathered = StagePlanner.gatherFacts(engine.catalog(), engine.clock(), available, steps, _ -> {});
         if (!gathered.unreachable().isEmpty()) {
             throw new StagePlanner.RejectedStageException(gathered.unreachable());
         }

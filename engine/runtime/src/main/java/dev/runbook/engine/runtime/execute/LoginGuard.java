@@ -86,9 +86,7 @@ final class LoginGuard {
 
     /** Returns whether a step passes the earlier changes on to further hosts, or ends a session. */
     private boolean isDueBefore(RunPlan.Step step) {
-        boolean reboots = step.actions().values().stream()
-                .flatMap(List::stream)
-                .anyMatch(action -> action.hasEffect(Effect.RebootsHost.class));
+        boolean reboots = step.streamActions().anyMatch(action -> action.hasEffect(Effect.RebootsHost.class));
         return step.index() > firstUnprovenStep
                 && (reboots || step.roles().contains(StepExecutionRole.BEGINS_BATCH))
                 && !fleet.isSimulated()

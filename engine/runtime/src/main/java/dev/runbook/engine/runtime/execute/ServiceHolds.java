@@ -55,10 +55,8 @@ public final class ServiceHolds {
             return false;
         }
         for (var step : state.steps().values()) {
-            for (var host : step.actions().keySet()) {
-                if (step.hasAction(host, (action, _) -> action.hasEffect(Effect.HoldsService.class))) {
-                    return true;
-                }
+            if (step.hasActionOnAnyHost((action, _) -> action.hasEffect(Effect.HoldsService.class))) {
+                return true;
             }
         }
         return false;

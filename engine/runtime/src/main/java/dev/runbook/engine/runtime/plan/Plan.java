@@ -44,8 +44,7 @@ public record Plan(
         var all = withForecastSteps().steps();
         return all.stream().anyMatch(step -> step.roles().contains(PlanForecast.UNKNOWN))
                 || all.stream()
-                        .flatMap(step -> step.hosts().values().stream())
-                        .flatMap(host -> host.actions().stream())
+                        .flatMap(PlannedStep::streamActions)
                         .anyMatch(action -> action.changesHostState()
                                 && !action.isDeclaredUnchanged()
                                 && (action.hasEffectToUndo()

@@ -97,6 +97,11 @@ public record PlannedStep(
         return planned == null ? List.of() : planned.actions();
     }
 
+    /** Returns the actions of all hosts, including those that only a rollback executes. */
+    public Stream<Action> streamActions() {
+        return hosts.values().stream().flatMap(host -> host.actions().stream());
+    }
+
     /** Returns whether the step is a checkpoint and is not skipped by its {@code when} condition. */
     public boolean isCheckpoint() {
         return roles.contains(StepExecutionRole.CHECKPOINT) && findSkipReason().isEmpty();
@@ -116,9 +121,7 @@ public record PlannedStep(
 
     /** Returns the actions of all hosts, without those that only a rollback executes. */
     public Stream<Action> streamForwardActions() {
-        return hosts.values().stream()
-                .flatMap(host -> host.actions().stream())
-                .filter(action -> action.direction().appliesToNormalRun());
+        return streamActions().filter(action -> action.direction().appliesToNormalRun());
     }
 
     /** Returns the actions of each host, in inventory order. */
@@ -130,8 +133,7 @@ public record PlannedStep(
 
     /** Returns whether the step does nothing but upload files and change paths, without involving another host. */
     public boolean changesOnlyFiles() {
-        return hosts.values().stream()
-                .flatMap(plan -> plan.actions().stream())
+        return streamActions()
                 .allMatch(action -> action.changesOnlyPaths()
                         || action.streamEffects(Effect.ReceivesFile.class)
                                 .anyMatch(file -> file.sourceHost().isEmpty()));

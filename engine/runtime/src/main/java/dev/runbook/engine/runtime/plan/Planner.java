@@ -363,8 +363,7 @@ public final class Planner {
                         planned.roles(),
                         Set.of(StepExecutionRole.CHECKPOINT, StepExecutionRole.SERIAL, StepExecutionRole.DELEGATED))
                 && step.onFailure() != Step.FailurePolicy.CONTINUE
-                && planned.actionsByHost().values().stream()
-                        .flatMap(List::stream)
+                && planned.streamActions()
                         // A reboot ends the session, so the check of a new login must be able to precede it.
                         .noneMatch(action -> action.hasEffect(Effect.RebootsHost.class)
                                 || action.streamEffects(Effect.ReceivesFile.class)

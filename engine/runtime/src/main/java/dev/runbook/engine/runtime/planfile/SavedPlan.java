@@ -9,6 +9,7 @@ import dev.runbook.engine.language.catalog.Catalog;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.TaskRecord;
 import dev.runbook.engine.runtime.plan.Plan;
+import dev.runbook.engine.runtime.plan.PlannedStep;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -90,8 +91,7 @@ public record SavedPlan(
 
     public <A extends Action> Stream<A> findActionsOfType(Class<A> type) {
         return plan.steps().stream()
-                .flatMap(step -> step.hosts().values().stream())
-                .flatMap(host -> host.actions().stream())
+                .flatMap(PlannedStep::streamActions)
                 .filter(type::isInstance)
                 .map(type::cast);
     }

@@ -4,6 +4,7 @@ import dev.runbook.api.action.TransferAction;
 import dev.runbook.api.model.SecretMasker;
 import dev.runbook.engine.controller.reports.RunHistory;
 import dev.runbook.engine.runtime.journal.RunEvent;
+import dev.runbook.engine.runtime.journal.RunPlan;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,8 +35,7 @@ record PlanReportSections(
         var sums = new LinkedHashMap<>(call.listRunbookHashes());
         call.inventorySha256().ifPresent(sum -> sums.put(inventories, sum));
         history.plannedSteps().stream()
-                .flatMap(step -> step.actions().values().stream())
-                .flatMap(List::stream)
+                .flatMap(RunPlan.Step::streamActions)
                 .filter(TransferAction.SendFile.class::isInstance)
                 .map(TransferAction.SendFile.class::cast)
                 .forEach(file -> sums.putIfAbsent(file.source().toString(), file.sha256()));
