@@ -16,6 +16,7 @@ import dev.runbook.engine.language.inventory.SecretResolver;
 import dev.runbook.engine.runtime.facts.FactCollector;
 import dev.runbook.engine.runtime.facts.FactProvider;
 import dev.runbook.engine.runtime.plan.Planner;
+import dev.runbook.engine.runtime.plan.StageContext;
 import dev.runbook.engine.runtime.plan.StepRequirementCollector;
 import dev.runbook.engine.transport.LocalFileReader;
 import dev.runbook.engine.transport.NodeSet;
@@ -101,7 +102,8 @@ class ProveByNameTest {
                     List.of(),
                     new FactProvider.FactSources(new NodeSet(cluster.asNodes()), true, files, run.planned()),
                     new SecretResolver(loaded.inventory(), Secrets.NONE));
-            return Planner.plan(Catalog.installed(), loaded, answered, run, files, List.of());
+            return new Planner(Catalog.installed(), loaded, answered, run, files, StageContext.ofOnlyStage())
+                    .planStage(List.of(), Planner.ProgressListener.NONE);
         } catch (UsageException | FactProvider.UnfulfilledRequestException error) {
             throw new AssertionError(error);
         }

@@ -10,6 +10,7 @@ import dev.runbook.engine.language.RunbookLoader;
 import dev.runbook.engine.language.catalog.Catalog;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.plan.Planner;
+import dev.runbook.engine.runtime.plan.StageContext;
 import dev.runbook.engine.transport.LocalFileReader;
 import dev.runbook.etcd.operations.restore.RestoreSnapshot;
 import java.io.IOException;
@@ -100,8 +101,14 @@ public class ReplayTest {
                 directory.resolve(Recorder.WORK_DIRECTORY
                         .relativize(Path.of(began.call().artifacts()))
                         .toString()));
-        var planned = switch (Planner.plan(
-                Catalog.installed(), loaded, recording.facts().toFacts(), identity, new LocalFileReader(), List.of())) {
+        var planned = switch (new Planner(
+                        Catalog.installed(),
+                        loaded,
+                        recording.facts().toFacts(),
+                        identity,
+                        new LocalFileReader(),
+                        StageContext.ofOnlyStage())
+                .planStage(List.of(), Planner.ProgressListener.NONE)) {
             case Planner.PlanningResult.SuccessfulPlan(var plan) -> plan;
             case Planner.PlanningResult.RejectedPlan(var problems) -> throw new AssertionError(problems.toString());
         };

@@ -143,18 +143,6 @@ public final class Planner {
         facts.hosts().keySet().forEach(host -> states.put(host, facts.createInitialState(host)));
     }
 
-    /** Plans a run that skips unreachable hosts. {@code skippedHostWarnings} has a warning for each of them. */
-    public static PlanningResult plan(
-            Catalog catalog,
-            RunbookLoadResult.LoadedRunbook loaded,
-            Facts facts,
-            RunIdentity run,
-            ControllerFileAccess files,
-            List<Problem> skippedHostWarnings) {
-        return new Planner(catalog, loaded, facts, run, files, StageContext.ofOnlyStage())
-                .planStage(skippedHostWarnings, ProgressListener.NONE);
-    }
-
     /** Hides in a step the content of the files that are private in the result of {@link #planStage}. */
     public PlannedStep concealPrivateFiles(PlannedStep step) {
         return concealer.complete(step, states);

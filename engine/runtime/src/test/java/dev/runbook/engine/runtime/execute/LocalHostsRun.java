@@ -15,6 +15,7 @@ import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunJournal;
 import dev.runbook.engine.runtime.journal.RunState;
 import dev.runbook.engine.runtime.plan.Planner;
+import dev.runbook.engine.runtime.plan.StageContext;
 import dev.runbook.engine.transport.LocalFileReader;
 import dev.runbook.engine.transport.Node;
 import dev.runbook.engine.transport.NodeLockRequest;
@@ -78,7 +79,9 @@ public final class LocalHostsRun {
         if (!(loaded instanceof RunbookLoadResult.LoadedRunbook valid)) {
             throw new AssertionError("not loaded: " + loaded);
         }
-        var result = Planner.plan(catalog, valid, createFacts(names), RUN, new LocalFileReader(), List.of());
+        var result = new Planner(
+                        catalog, valid, createFacts(names), RUN, new LocalFileReader(), StageContext.ofOnlyStage())
+                .planStage(List.of(), Planner.ProgressListener.NONE);
         if (!(result instanceof Planner.PlanningResult.SuccessfulPlan(var accepted))) {
             throw new AssertionError("refused: " + result);
         }

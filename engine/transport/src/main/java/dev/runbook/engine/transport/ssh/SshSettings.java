@@ -86,19 +86,6 @@ public record SshSettings(
                 .isPresent();
     }
 
-    public SshSettings withAcceptNewHostKeys() {
-        return new SshSettings(
-                knownHosts,
-                true,
-                connectTimeout,
-                keepAlive,
-                defaultKeys,
-                agentSocket,
-                openSsh,
-                prompt,
-                localEnvironment);
-    }
-
     public SshSettings withPrompt(HostKeyPrompt other) {
         return new SshSettings(
                 knownHosts,
@@ -115,31 +102,5 @@ public record SshSettings(
     public SshSettings withLocalEnvironment(LocalEnvironment other) {
         return new SshSettings(
                 knownHosts, acceptNew, connectTimeout, keepAlive, defaultKeys, agentSocket, openSsh, prompt, other);
-    }
-
-    public SshSettings withAgent(Path socket) {
-        return new SshSettings(
-                knownHosts,
-                acceptNew,
-                connectTimeout,
-                keepAlive,
-                defaultKeys,
-                Optional.of(socket),
-                openSsh,
-                prompt,
-                localEnvironment);
-    }
-
-    public SshSettings withOpenSshConfig(OpenSshConfigLocation config) {
-        return new SshSettings(
-                knownHosts,
-                acceptNew,
-                connectTimeout,
-                keepAlive,
-                defaultKeys,
-                agentSocket,
-                Optional.of(config),
-                prompt,
-                localEnvironment);
     }
 }

@@ -111,8 +111,15 @@ class StalledTransferTest {
 
     private RemoteShellNode open(String host, Duration stallLimit) throws Exception {
         var tools = Files.createDirectory(directory.resolve(host));
-        var settings =
-                ShellSettings.forDirectory(tools + "/state", tools.toString()).withStallLimit(stallLimit);
+        var usual = ShellSettings.forDirectory(tools + "/state", tools.toString());
+        var settings = new ShellSettings(
+                usual.runDirectory(),
+                usual.toolDirectories(),
+                usual.startTimeout(),
+                usual.grace(),
+                usual.reconnectTimeout(),
+                stallLimit,
+                usual.lockName());
         var node = new RemoteShellNode(
                 host, "root", new PrivilegeEscalation.NoPrivilegeEscalation(), LocalTransport::new, settings, shared);
         node.acquireLock(CLAIM);

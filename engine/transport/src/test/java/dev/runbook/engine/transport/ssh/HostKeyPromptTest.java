@@ -1,5 +1,6 @@
 package dev.runbook.engine.transport.ssh;
 
+import static dev.runbook.engine.transport.ssh.ChangedSshSettings.withOpenSshConfig;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -148,8 +149,9 @@ class HostKeyPromptTest {
     }
 
     private SshConnector createConnector(boolean answer, ThrowingCallable duringQuestion) {
-        return new SshConnector(SshSettings.defaults(directory)
-                .withOpenSshConfig(new SshSettings.OpenSshConfigLocation(directory, Optional.of(config), true))
+        return new SshConnector(withOpenSshConfig(
+                        SshSettings.defaults(directory),
+                        new SshSettings.OpenSshConfigLocation(directory, Optional.of(config), true))
                 .withPrompt((_, key) -> {
                     questions.add(key.name());
                     assertThat(catchThrowable(duringQuestion)).isNull();

@@ -1,5 +1,6 @@
 package dev.runbook.engine.transport.ssh;
 
+import static dev.runbook.engine.transport.ssh.ChangedSshSettings.withOpenSshConfig;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.LocalBinaries;
@@ -44,16 +45,16 @@ class KerberosTest {
                     new HostConnectionConfig.PrivilegeEscalation.NoPrivilegeEscalation(),
                     List.of("-o", "GSSAPIAuthentication=yes", "-p", arguments[0], "-l", "root", "localhost"));
             var directory = Path.of(arguments[1]);
-            var settings = new SshSettings(
+            var settings = withOpenSshConfig(
+                    new SshSettings(
                             List.of(directory.resolve("known")),
                             false,
                             Duration.ofSeconds(5),
                             Duration.ofSeconds(1),
                             List.of(),
                             Optional.empty(),
-                            Optional.empty())
-                    .withOpenSshConfig(
-                            new SshSettings.OpenSshConfigLocation(directory, Optional.of(Path.of("/dev/null")), false));
+                            Optional.empty()),
+                    new SshSettings.OpenSshConfigLocation(directory, Optional.of(Path.of("/dev/null")), false));
             try (var transport =
                             new SshConnector(settings).connect("cp1", ssh.withSshClientType(SshClientType.OPENSSH));
                     var program = transport.start("exit 7", false)) {

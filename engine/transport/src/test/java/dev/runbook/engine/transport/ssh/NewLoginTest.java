@@ -1,5 +1,6 @@
 package dev.runbook.engine.transport.ssh;
 
+import static dev.runbook.engine.transport.ssh.ChangedSshSettings.withAgent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.api.action.NodeUnreachableException;
@@ -158,7 +159,7 @@ class NewLoginTest {
                 direct.become());
         var agent = new SecurityKeyAgent(socket);
         sshd.write(sshd.directory().resolve("authorized_keys"), agent.publicKey());
-        try (var node = connect(sshd.settings().withAgent(socket), withoutKeys.withSshClientType(client))) {
+        try (var node = connect(withAgent(sshd.settings(), socket), withoutKeys.withSshClientType(client))) {
             try (agent) {
                 assertThat(check(node)).isEqualTo(Kind.NEEDS_PERSON);
                 assertThat(attempts).hasValue(0);

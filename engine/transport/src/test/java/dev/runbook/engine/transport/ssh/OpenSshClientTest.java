@@ -1,5 +1,6 @@
 package dev.runbook.engine.transport.ssh;
 
+import static dev.runbook.engine.transport.ssh.ChangedSshSettings.withAcceptNewHostKeys;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.engine.formats.ssh.HostConnectionConfig;
@@ -62,7 +63,7 @@ class OpenSshClientTest extends SshConfigTestBase {
         assertRunsCommand(host.settings(), host.connection());
         assertRunsCommand(host.settings(), host.connectionThrough(host.connection()));
         host.write(host.knownHosts(), "");
-        assertRunsCommand(host.settings().withAcceptNewHostKeys(), host.connection());
+        assertRunsCommand(withAcceptNewHostKeys(host.settings()), host.connection());
         assertThat(host.knownHosts()).content().startsWith(host.name());
     }
 }

@@ -1,5 +1,7 @@
 package dev.runbook.engine.transport.ssh;
 
+import static dev.runbook.engine.transport.ssh.ChangedSshSettings.withAgent;
+import static dev.runbook.engine.transport.ssh.ChangedSshSettings.withOpenSshConfig;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -155,9 +157,9 @@ class OpenSshSettingsTest extends SshConfigTestBase {
 
     private SshTarget resolveTarget(String configText) throws Exception {
         Files.writeString(config, configText + "\n");
-        var settings = SshSettings.defaults(directory)
-                .withAgent(Path.of("/default"))
-                .withOpenSshConfig(new SshSettings.OpenSshConfigLocation(directory, Optional.of(config), true));
+        var settings = withOpenSshConfig(
+                withAgent(SshSettings.defaults(directory), Path.of("/default")),
+                new SshSettings.OpenSshConfigLocation(directory, Optional.of(config), true));
         var connection = new HostConnectionConfig.SshConnection(
                 "cp1",
                 22,

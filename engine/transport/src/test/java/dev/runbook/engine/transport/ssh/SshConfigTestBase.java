@@ -1,5 +1,6 @@
 package dev.runbook.engine.transport.ssh;
 
+import static dev.runbook.engine.transport.ssh.ChangedSshSettings.withOpenSshConfig;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -93,8 +94,9 @@ abstract class SshConfigTestBase {
                 new HostConnectionConfig.PrivilegeEscalation.NoPrivilegeEscalation(),
                 arguments);
         assertRunsCommand(
-                SshSettings.defaults(directory)
-                        .withOpenSshConfig(new SshSettings.OpenSshConfigLocation(directory, Optional.of(config), true)),
+                withOpenSshConfig(
+                        SshSettings.defaults(directory),
+                        new SshSettings.OpenSshConfigLocation(directory, Optional.of(config), true)),
                 ssh);
     }
 

@@ -1,5 +1,7 @@
 package dev.runbook.engine.transport.ssh;
 
+import static dev.runbook.engine.transport.ssh.ChangedSshSettings.withAcceptNewHostKeys;
+import static dev.runbook.engine.transport.ssh.ChangedSshSettings.withAgent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -134,13 +136,13 @@ class SshConnectionTest {
     @Test
     void addsUnknownHostWhenAcceptingNewKeys() throws Exception {
         sshd.write(sshd.knownHosts(), "# without a line feed");
-        assertConnects(sshd.settings().withAcceptNewHostKeys(), sshd.connection());
+        assertConnects(withAcceptNewHostKeys(sshd.settings()), sshd.connection());
         assertThat(Files.readString(sshd.knownHosts()))
                 .startsWith("# without a line feed\n" + sshd.name() + " ssh-ed25519 ")
                 .endsWith("\n");
         assertConnects(sshd.settings(), sshd.connection());
         Files.delete(sshd.knownHosts());
-        assertConnects(sshd.settings().withAcceptNewHostKeys(), sshd.connection());
+        assertConnects(withAcceptNewHostKeys(sshd.settings()), sshd.connection());
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(sshd.knownHosts())))
                 .isEqualTo("rw-------");
     }
@@ -154,7 +156,7 @@ class SshConnectionTest {
         sshd.replaceHostKey(type);
         assertThatConnectError(sshd.settings(), sshd.connection())
                 .contains(sshd.knownHosts() + ":1", before, fingerprint());
-        assertThatConnectError(sshd.settings().withAcceptNewHostKeys(), sshd.connection())
+        assertThatConnectError(withAcceptNewHostKeys(sshd.settings()), sshd.connection())
                 .contains(before);
         assertThat(sshd.knownHosts()).hasContent(known);
     }
@@ -176,7 +178,7 @@ class SshConnectionTest {
         Files.delete(sshd.knownHosts());
         Files.createDirectory(sshd.knownHosts());
 
-        assertThatConnectError(sshd.settings().withAcceptNewHostKeys(), sshd.connection())
+        assertThatConnectError(withAcceptNewHostKeys(sshd.settings()), sshd.connection())
                 .contains("cannot read or write the known_hosts file");
     }
 
@@ -317,7 +319,7 @@ class SshConnectionTest {
                     Optional.empty(),
                     List.of(),
                     direct.become());
-            assertConnects(sshd.settings().withAgent(socket), withoutKeys);
+            assertConnects(withAgent(sshd.settings(), socket), withoutKeys);
             assertThatConnectError(sshd.settings(), withoutKeys).contains("no SSH credentials are available");
         } finally {
             agent.destroy();

@@ -1,5 +1,7 @@
 package dev.runbook.engine.transport.ssh;
 
+import static dev.runbook.engine.transport.ssh.ChangedSshSettings.withAgent;
+import static dev.runbook.engine.transport.ssh.ChangedSshSettings.withOpenSshConfig;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -123,19 +125,19 @@ class SshCredentialsTest {
                     List.of(),
                     direct.become(),
                     List.of("-p", "" + sshd.port(), "-l", "root", "127.0.0.1"));
-            assertConnects(sshd.settings().withAgent(socket).withOpenSshConfig(openSshConfig), withArguments);
+            assertConnects(withOpenSshConfig(withAgent(sshd.settings(), socket), openSshConfig), withArguments);
             // Test a certificate that is stored in the SSH agent instead of a file.
-            captureConnectError(sshd.settings().withAgent(socket), direct);
+            captureConnectError(withAgent(sshd.settings(), socket), direct);
             Files.move(certificate, directory.resolve("user-cert.pub"));
             TestSshd.run("env", "SSH_AUTH_SOCK=" + socket, "ssh-add", "-q", key.toString());
-            assertConnects(sshd.settings().withAgent(socket), direct);
+            assertConnects(withAgent(sshd.settings(), socket), direct);
             // With IdentitiesOnly, an agent key is offered only if its public key file is configured.
             Files.writeString(config, "IdentitiesOnly yes\nIdentityFile " + directory.resolve("other") + "\n");
             assertThat(captureConnectError(
-                            sshd.settings().withAgent(socket).withOpenSshConfig(openSshConfig), withArguments))
+                            withOpenSshConfig(withAgent(sshd.settings(), socket), openSshConfig), withArguments))
                     .contains("no SSH credentials are available");
             Files.writeString(config, "IdentitiesOnly yes\nIdentityFile " + key + ".pub\n");
-            assertConnects(sshd.settings().withAgent(socket).withOpenSshConfig(openSshConfig), withArguments);
+            assertConnects(withOpenSshConfig(withAgent(sshd.settings(), socket), openSshConfig), withArguments);
         } finally {
             agent.destroy();
         }
@@ -167,12 +169,12 @@ class SshCredentialsTest {
         var socket = directory.resolve("agent");
         try (var agent = new SecurityKeyAgent(socket)) {
             sshd.write(sshd.directory().resolve("authorized_keys"), agent.publicKey());
-            assertConnects(sshd.settings().withAgent(socket), connectionWithoutKeys(Optional.empty()));
+            assertConnects(withAgent(sshd.settings(), socket), connectionWithoutKeys(Optional.empty()));
             // Also connect with the identity file of the FIDO security key. The file contains only a reference to the
             // key on the device, so ssh-agent must create the signature.
             sshd.write(key, agent.privateKey());
             TestSshd.run("chmod", "600", key.toString());
-            assertConnects(sshd.settings().withAgent(socket), sshd.connection(key, null));
+            assertConnects(withAgent(sshd.settings(), socket), sshd.connection(key, null));
         }
         assertThatThrownBy(() -> SshSigner.read(key, Optional.empty())).hasMessageContaining("not a private SSH key");
         assertThat(captureConnectError(sshd.settings(), sshd.connection(key, null)))
@@ -186,7 +188,7 @@ class SshCredentialsTest {
             sshd.write(directory.resolve("user.pub"), agent.publicKey());
             issueCertificate("ed25519", "root");
             agent.useCertificate(directory.resolve("user-cert.pub"));
-            assertConnects(sshd.settings().withAgent(socket), connectionWithoutKeys(Optional.empty()));
+            assertConnects(withAgent(sshd.settings(), socket), connectionWithoutKeys(Optional.empty()));
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.runbook.engine.transport.ssh;
 
+import static dev.runbook.engine.transport.ssh.ChangedSshSettings.withAgent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -112,7 +113,7 @@ class SshHintsTest {
         TestSshd.generateKey(key, "ed25519", "open sesame");
         sshd.write(directory.resolve("sshd/authorized_keys"), Files.readString(directory.resolve("locked.pub")));
         var socket = directory.resolve("agent");
-        var settings = sshd.settings().withAgent(socket);
+        var settings = withAgent(sshd.settings(), socket);
         var agent = new ProcessBuilder("ssh-agent", "-D", "-a", socket.toString()).start();
         try {
             TestWaits.waitUntil(() -> Files.exists(socket));

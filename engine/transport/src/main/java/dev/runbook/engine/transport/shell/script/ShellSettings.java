@@ -50,10 +50,6 @@ public record ShellSettings(
         return new ShellSettings(runDirectory, toolDirectories, startTimeout, grace, timeout, stallLimit, lockName);
     }
 
-    public ShellSettings withStallLimit(Duration limit) {
-        return new ShellSettings(runDirectory, toolDirectories, startTimeout, grace, reconnectTimeout, limit, lockName);
-    }
-
     public ShellSettings withLockName(String name) {
         return new ShellSettings(
                 runDirectory, toolDirectories, startTimeout, grace, reconnectTimeout, stallLimit, name);

@@ -17,6 +17,7 @@ import dev.runbook.engine.language.catalog.Catalog;
 import dev.runbook.engine.language.inventory.source.InvocationEnvironment;
 import dev.runbook.engine.runtime.plan.Plan;
 import dev.runbook.engine.runtime.plan.Planner;
+import dev.runbook.engine.runtime.plan.StageContext;
 import dev.runbook.engine.runtime.plan.UnreachableHostPolicy;
 import dev.runbook.engine.transport.LocalFileReader;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
@@ -191,7 +192,8 @@ public final class SamplePlans {
     private Planner.PlanningResult plan(
             RunbookLoadResult.LoadedRunbook loaded, Facts known, ControllerFileAccess files) {
         files.getOrCreateReader(SnapshotReader.class, () -> new EditedSnapshots(CachingSnapshotReader.of(files)));
-        return Planner.plan(CATALOG, loaded, known, RUN, files, List.of());
+        return new Planner(CATALOG, loaded, known, RUN, files, StageContext.ofOnlyStage())
+                .planStage(List.of(), Planner.ProgressListener.NONE);
     }
 
     /** Returns whether a shipped runbook can skip the given space-separated hosts. */
