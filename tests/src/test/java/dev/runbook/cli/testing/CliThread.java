@@ -68,6 +68,7 @@ final class CliThread extends RunningCommand {
     }
 
     /** Only a process has a diagnostic log, so the stack traces go to the output of the tests. */
+    @SuppressWarnings("LockOnNonEnclosingClassLiteral") // see the comment on the lock
     private static void printStackTracesOfInternalErrors() {
         var printer = new AppenderBase<ILoggingEvent>() {
             @Override
