@@ -125,12 +125,11 @@ class IncidentPagesTest {
         return run(command, expected);
     }
 
-    /** Adds the keys that an operator has in the SSH configuration. */
+    /** Adds the SSH options to a command that names a host. For the others, the saved inventory must hold them. */
     private CliResult run(String command, ExitCode expected) {
-        var host = "root@%s --private-key %s/id_ed25519"
+        var host = "root@%s --known-hosts %2$s/known_hosts --private-key %2$s/id_ed25519"
                 .formatted(cluster.node("etcd1").address(), cluster.directory());
-        var typed = command.replaceAll("\\bcp(?=\\d)", "etcd").replace("root@etcd1", host);
-        return shell.run(typed + " --known-hosts " + cluster.directory().resolve("known_hosts"), expected);
+        return shell.run(command.replaceAll("\\bcp(?=\\d)", "etcd").replace("root@etcd1", host), expected);
     }
 
     private static String read(String page) throws IOException {
