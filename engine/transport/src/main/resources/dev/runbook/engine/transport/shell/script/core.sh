@@ -1,7 +1,7 @@
 # Protocol marks, error reporting, and running commands with a timeout. File descriptor 3 is the shell's own standard
 # input. Marks are written to file descriptor 4.
 # Globals: rb_centiseconds rb_code rb_directory rb_fields rb_first_report_time rb_has_changed rb_last_report rb_leftover_number
-#   rb_leftover_pid rb_limit rb_line rb_next_report_time rb_pid rb_poll_count rb_script rb_start_time rb_uptime
+#   rb_leftover_pid rb_line rb_next_report_time rb_pid rb_poll_count rb_script rb_start_time rb_uptime
 
 # Reads a short script into rb_script without starting a process. Fails if the input ends early.
 rb_read_script_lines() { # count
@@ -167,14 +167,15 @@ rb_signal_leftover() {
 
 # Terminates the process that an earlier shell left running, if there is one.
 rb_terminate_leftover() { # run-directory
+    local deadline
     rb_find_leftover "$1" || return 0
     rb_signal_leftover
     rb_read_uptime
-    rb_limit=$((rb_uptime + 8))
+    deadline=$((rb_uptime + 8))
     while rb_find_leftover "$1"; do
         rb_report_progress "terminating a process left over from an earlier attempt"
         rb_read_uptime
-        [ "$rb_uptime" -lt "$rb_limit" ] || {
+        [ "$rb_uptime" -lt "$deadline" ] || {
             kill -KILL "-$rb_leftover_pid" 2>/dev/null || kill -KILL "$rb_leftover_pid" || :
             return 0
         }

@@ -1,6 +1,6 @@
 # Runs etcdctl and etcdutl: once for a long operation (rb_run_tool), or repeatedly until a change to the cluster has
 # succeeded (rb_begin_change).
-# Globals: rb_code rb_container rb_deadline rb_limit rb_out rb_tried
+# Globals: rb_code rb_container rb_deadline rb_out rb_tried
 
 # Unsets the ETCDCTL_* variables, which are meant for interactive users. etcdctl rejects a flag if the corresponding
 # variable is also set, and some variables change its output.
@@ -34,21 +34,20 @@ rb_can_resume_tool() {
 }
 
 rb_run_tool() { # container seconds command...
-    local container_id="$1"
-    rb_limit=$2
+    local container_id="$1" seconds="$2"
     shift 2
     if ! rb_can_resume_tool; then
         rb_clear_status
         rb_remove_container "$container_id"
     fi
     rb_reset_etcdctl_environment
-    rb_run_detached "$rb_limit" '' "$@"
+    rb_run_detached "$seconds" '' "$@"
     if [ "$rb_code" != 0 ]; then
         rb_remove_container "$container_id"
         # Remove the partial file, because a running member may use the same disk.
         rm -f -- ${rb_partial:+"$rb_partial"}
     fi
-    rb_check_exit_status "$rb_code" "$rb_limit" "$1"
+    rb_check_exit_status "$rb_code" "$seconds" "$1"
 }
 
 rb_move_aside() { # path
