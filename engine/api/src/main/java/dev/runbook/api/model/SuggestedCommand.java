@@ -120,6 +120,10 @@ public final class SuggestedCommand {
 
         /** Returns the connection arguments that a command with the given other arguments needs. */
         private List<String> selectConnectionArguments(List<String> arguments) {
+            // The user may replace these placeholders with an SFTP store, whose login does not use the inventory.
+            if (arguments.stream().anyMatch(argument -> argument.matches("(\\w+=)?(STORE|BACKUPS?)"))) {
+                return connectionArguments;
+            }
             // -i overrides the inventories of a run, and a second inventory may add hosts with other settings.
             int option = arguments.indexOf("-i");
             if (option != arguments.lastIndexOf("-i")) {

@@ -70,7 +70,12 @@ class SuggestedCommandTest {
         assertThat(SuggestedCommand.apply("rejoin").format(invocation))
                 .isEqualTo("runbook apply rejoin -i saved.yml -K");
         assertThat(SuggestedCommand.of("resume", "r1").format(invocation)).isEqualTo("runbook resume r1 -K");
-        for (var other : List.of("resume r2", "resume r1 -i other.yml", "doctor -i other.yml -i saved.yml")) {
+        for (var other : List.of(
+                "resume r2",
+                "resume r1 -i other.yml",
+                "doctor -i other.yml -i saved.yml",
+                "doctor -i saved.yml --backups STORE",
+                "apply restore -i saved.yml -e snapshot=BACKUPS")) {
             assertThat(SuggestedCommand.of(other.split(" ")).format(invocation)).endsWith(" --private-key key -K");
         }
     }
