@@ -108,7 +108,7 @@ final class DiscoverCommand extends AbstractBackupReadingCommand {
                 }
                 writeInventory(
                         terminal,
-                        login.renderInventory(hosts.membership(), hosts.listHosts()),
+                        login.renderPortableInventory(hosts.membership(), hosts.listHosts()),
                         hosts.listHosts().stream().map(DiscoveredHost::name).toList());
                 yield ExitCode.DONE;
             }

@@ -114,21 +114,31 @@ record SshLoginSettings(List<ConnectionVariable> variables, Map<String, String> 
                 .findFirst();
     }
 
-    /** Renders the inventory. Refuses names with templates, which come from a host and would be evaluated here. */
+    /** Renders an inventory for the state directory, which also names this machine's known hosts file. */
     String renderInventory(ClusterMembership membership, List<DiscoveredHost> found) throws UsageException {
+        return withKnownHostsFile().renderPortableInventory(membership, found);
+    }
+
+    private SshLoginSettings withKnownHostsFile() {
+        var file = options.findPlainKnownHostsFile();
+        if (file.isEmpty() || hasExtraArguments()) {
+            return this;
+        }
+        var all = new ArrayList<>(variables);
+        all.add(new ConnectionVariable(EXTRA_ARGUMENTS, "-oUserKnownHostsFile=" + file.get(), ""));
+        return new SshLoginSettings(List.copyOf(all), secrets, options);
+    }
+
+    /** Renders the inventory. Refuses names with templates, which come from a host and would be evaluated here. */
+    String renderPortableInventory(ClusterMembership membership, List<DiscoveredHost> found) throws UsageException {
         if (found.stream().anyMatch(host -> (host.name() + host.address().orElse("")).contains("{"))) {
             throw new UsageException(
                     "the name or address of a member contains \"{\"; check the member list, and write the inventory by hand");
         }
-        var saved = new ArrayList<>(variables);
-        options.findPlainKnownHostsFile()
-                .filter(_ -> !hasExtraArguments())
-                .ifPresent(
-                        file -> saved.add(new ConnectionVariable(EXTRA_ARGUMENTS, "-oUserKnownHostsFile=" + file, "")));
         return InventoryRenderer.render(
                 membership,
                 found,
-                saved,
+                variables,
                 LocalDate.now(options.environment().clock().withZone(ZoneOffset.UTC)));
     }
 
@@ -193,7 +203,10 @@ record SshLoginSettings(List<ConnectionVariable> variables, Map<String, String> 
             List<Problem> problems)
             throws UsageException {
         var values = new ArrayList<String>();
-        variables.forEach(variable -> values.add(variable.name() + "=" + variable.value()));
+        // The command shares these logins and attempts only if its saved inventory has the same settings.
+        for (var variable : withKnownHostsFile().variables()) {
+            values.add(variable.name() + "=" + variable.value());
+        }
         secrets.forEach((name, value) -> values.add(name + "=" + value));
         var request = RunbookTargetOptions.buildRequest(
                         options.environment(), Path.of(""), List.of(Path.of(String.join(",", addresses) + ",")), values)

@@ -129,6 +129,14 @@ class DiscoverExternalTest {
 
     @Test
     @Order(0)
+    void printsInventoryWithoutKnownHostsFileOfThisMachine() {
+        var printed = operator.run(first, "inventory", "discover").expect(ExitCode.DONE);
+
+        assertThat(printed.stdout()).contains("etcd3").doesNotContain("known_hosts");
+    }
+
+    @Test
+    @Order(0)
     void suggestsCommandsThatRepeatNoSettingOfSavedInventory(@TempDir Path directory) throws IOException {
         var runbook = Files.writeString(directory.resolve("note.yml"), """
             name: Write a note
