@@ -92,13 +92,16 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
                 || cluster.etcdHosts().isEmpty()) {
             return Optional.empty();
         }
+        // A member that has started on an empty directory can vote, but has nothing to restore.
         var survivors = cluster.etcdHosts().stream()
                 .filter(host -> intact.contains(host)
                         || (cluster.dataStateOf(host) == MemberDataState.DAMAGED
                                 && ClusterView.findRecoverableData(host).isPresent()))
+                .filter(host -> !hasNeverStoredKey(host))
                 .toList();
-        var steps =
-                prependCheckOfAbsentMembers(justify(buildRecoverySteps(survivors, intact), listPremisesOfLostQuorum()));
+        var intactSurvivors = intact.stream().filter(survivors::contains).toList();
+        var steps = prependCheckOfAbsentMembers(
+                justify(buildRecoverySteps(survivors, intactSurvivors), listPremisesOfLostQuorum()));
         return Optional.of(new Cause(
                 survivors.isEmpty() && down.isEmpty() ? CauseKind.ALL_DATA_LOST : CauseKind.QUORUM_LOST,
                 Severity.ERROR,
@@ -109,6 +112,12 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
                                 + intact.size() + (intact.size() == 1 ? " is" : " are") + " available",
                 describeMemberData(down),
                 steps));
+    }
+
+    private static boolean hasNeverStoredKey(HostFacts host) {
+        return ClusterView.findRecoverableData(host)
+                .filter(data -> data.fingerprint().hasNeverStoredKey())
+                .isPresent();
     }
 
     private List<Premise> listPremisesOfLostQuorum() {
@@ -187,6 +196,9 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
     }
 
     private String describeMemberData(HostFacts host) {
+        if (hasNeverStoredKey(host)) {
+            return "the member has never stored a key, and may have started with an empty data directory";
+        }
         return switch (cluster.dataStateOf(host)) {
             case INTACT ->
                 "the data is intact"

@@ -77,6 +77,18 @@ class DataLossAdviceTest {
     }
 
     @Test
+    void advisesBackupIfOnlySurvivorHasStartedEmpty() {
+        var cluster = eraseMajority().setHistory("cp1", 1, "", Optional.empty());
+
+        var cause = cluster.diagnose().causes().getFirst();
+
+        assertThat(cause.kind()).isEqualTo(CauseKind.ALL_DATA_LOST);
+        assertThat(cause.toString())
+                .contains("cp1: the member has never stored a key", "snapshot=FILE")
+                .doesNotContain("restore-lost-quorum");
+    }
+
+    @Test
     void doesNotPauseForHarmlessAdvice() {
         assertThat(List.of(stacked(), stacked().eraseData("cp3"), external().stopMember("etcd1")))
                 .noneMatch(SampleCluster::needsConfirmation);

@@ -98,6 +98,10 @@ public final class RecoverMemberDataStep extends ControlPlaneStep<RecoverMemberD
             }
         }
 
+        private boolean namesCopyOn(String host) {
+            return data.stream().anyMatch(location -> location.startsWith(host + ":"));
+        }
+
         private boolean isCopy(String host, String directory) {
             return data.stream().anyMatch(location -> (location + ":").startsWith(host + ":" + directory + ":"));
         }
@@ -575,7 +579,7 @@ public final class RecoverMemberDataStep extends ControlPlaneStep<RecoverMemberD
                 var data = facts.surviving().orElse(List.of()).stream()
                         .filter(each -> !parameters.copiesOnly() || parameters.isCopy(host, each.folder()))
                         .toList();
-                if (data.isEmpty()) {
+                if (data.isEmpty() && (!parameters.copiesOnly() || parameters.namesCopyOn(host))) {
                     exclusions.add(new Exclusion(
                             host,
                             MemberDiagnostics.hasUnreadableMember(facts)
@@ -624,7 +628,10 @@ public final class RecoverMemberDataStep extends ControlPlaneStep<RecoverMemberD
             var empty = found.stream()
                     .filter(each -> each.data().fingerprint().hasNeverStoredKey())
                     .toList();
-            if (empty.size() < found.size()) {
+            // A revert may return to an empty cluster, but a recovery that finds only such data needs a backup.
+            boolean acceptsEmpty =
+                    parameters.copiesOnly() || parameters.survivor().isPresent();
+            if (empty.size() < found.size() || !acceptsEmpty) {
                 found.removeAll(empty);
                 empty.forEach(each ->
                         exclusions.add(new Exclusion(each.host(), each.data().folder() + " has never stored a key")));

@@ -153,6 +153,14 @@ class SalvageTest {
     }
 
     @Test
+    void salvagesDataWithoutKeysOnlyIfItIsNamed() throws IOException {
+        var facts = factsWithoutQuorum(Map.of("etcd3", withWrite(2, 1, 0)));
+
+        assertThat(errorCodes(facts, "")).containsExactly("nothing-to-salvage");
+        assertThat(selectedHost(facts, "survivor: etcd3")).isEqualTo("etcd3");
+    }
+
+    @Test
     void warnsIfSelectedDataIsNotNewest() throws IOException {
         var facts = factsWithoutQuorum(Map.of("etcd1", BEHIND, "etcd2", AHEAD));
         assertThat(SamplePlans.requirePlan(planSalvage(facts, "")).warnings()).isEmpty();
