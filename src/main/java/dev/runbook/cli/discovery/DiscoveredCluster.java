@@ -31,8 +31,11 @@ record DiscoveredCluster(
 
     /** Compares the member list with the sources on the hosts and with the saved inventories. */
     List<MembershipConflict> findConflicts() throws UsageException {
-        return discoverer.findConflicts(
-                hosts, savedInventories().listMembers(discoverer.createAddressMatcher(hosts), login.port()));
+        var isInCluster = discoverer.createAddressMatcher(hosts);
+        var saved = new ArrayList<>(savedInventories().listMembers(isInCluster, login.port()));
+        // A host that is down cannot show that an SSH alias is its own.
+        saved.removeIf(member -> isInCluster.test(login.resolveAlias(member.address())));
+        return discoverer.findConflicts(hosts, saved);
     }
 
     /** Compares the member list with each snapshot that a plan has read. */
@@ -53,7 +56,7 @@ record DiscoveredCluster(
      * stay in the {@code --initial-cluster} of their peers.
      */
     boolean isReadableDespite(List<MembershipConflict> conflicts) {
-        return hosts.hasLeaderAmongSeveralMembers()
+        return hosts.isEstablishedCluster()
                 && conflicts.stream().allMatch(conflict -> conflict.kind() == Kind.UNCHECKED);
     }
 
@@ -135,11 +138,18 @@ record DiscoveredCluster(
             if (conflict.isConfirmedPeer() || conflict.kind() == Kind.UNCHECKED) {
                 var added = conflict.host();
                 all.removeIf(host -> host.address().equals(added.address()));
-                boolean isNameTaken = all.stream().anyMatch(host -> host.name().equals(added.name()));
-                all.add(isNameTaken ? added.withName(added.address().orElseThrow()) : added);
+                var name = added.name();
+                for (int attempt = 1; hasHostNamed(all, name); attempt++) {
+                    name = added.address().orElseThrow() + (attempt == 1 ? "" : "-" + attempt);
+                }
+                all.add(added.withName(name));
             }
         }
         return all;
+    }
+
+    private static boolean hasHostNamed(List<DiscoveredHost> hosts, String name) {
+        return hosts.stream().anyMatch(host -> host.name().equals(name));
     }
 
     private SavedInventories savedInventories() {

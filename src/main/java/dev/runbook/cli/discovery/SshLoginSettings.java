@@ -33,12 +33,12 @@ import java.time.Clock;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 
 /**
  * The SSH login settings from the command line. They apply to every discovered host and are written to the inventory.
@@ -157,7 +157,7 @@ record SshLoginSettings(List<ConnectionVariable> variables, Map<String, String> 
         return new ClusterDiscoverer<>(
                 (addresses, keys, problems) -> open(addresses, keys, password, problems),
                 new DisplayedHostReader(terminal, options.environment().clock()),
-                createSshConfigHostMatcher(),
+                this::hasSshConfig,
                 report);
     }
 
@@ -227,16 +227,28 @@ record SshLoginSettings(List<ConnectionVariable> variables, Map<String, String> 
         return nodes;
     }
 
-    private Predicate<String> createSshConfigHostMatcher() {
+    private boolean hasSshConfig(String name) {
+        return !name.isEmpty() && readSshConfigs(name).stream().anyMatch(SshConfigFile::definesHost);
+    }
+
+    /** Returns the {@code HostName} that the SSH configuration sets for an alias, or else the given name. */
+    String resolveAlias(String name) {
+        for (var config : readSshConfigs(name)) {
+            var hostName = config.settings().get("hostname");
+            if (hostName != null) {
+                return hostName.getFirst().replace("%h", name);
+            }
+        }
+        return name;
+    }
+
+    private Collection<SshConfigFile> readSshConfigs(String name) {
         var surroundings = RunbookTargetOptions.toInvocationEnvironment(options.environment());
         var configFile = findVariable("ansible_ssh_common_args")
                 .flatMap(text -> SshArguments.parse(text).configuration());
-        return name -> !name.isEmpty()
-                && SshConfigFile.readUserAndSystemConfigs(
-                                configFile.map(surroundings::resolvePath), surroundings.home(), name)
-                        .values()
-                        .stream()
-                        .anyMatch(SshConfigFile::definesHost);
+        return SshConfigFile.readUserAndSystemConfigs(
+                        configFile.map(surroundings::resolvePath), surroundings.home(), name)
+                .values();
     }
 
     private String formatDestination(String address) {

@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.assertj.core.api.InstanceOfAssertFactories;
@@ -158,6 +159,30 @@ class DiscoverExternalTest {
                 .singleElement(InstanceOfAssertFactories.STRING)
                 .containsOnlyOnce("id_ed25519")
                 .containsOnlyOnce("known_hosts");
+    }
+
+    /** The alias exists only in the home directory of the command, so no login under that name works. */
+    @Test
+    @Order(0)
+    void recognizesSshAliasOfMemberInSavedInventoryWithoutLogin(@TempDir Path home) throws IOException {
+        var saved = Files.createDirectories(operator.state().resolve("inventories"));
+        Files.writeString(
+                saved.resolve("earlier.yml"),
+                "etcd: {hosts: {etcd1: {ansible_host: " + first.address()
+                        + "}, etcd3: {ansible_host: rack-b.invalid}}}");
+        var runner = new CliRunner(operator.state());
+        var environment = Map.of("JAVA_TOOL_OPTIONS", "-Duser.home=" + home);
+        var arguments = operator.buildArguments(first, "inventory", "discover");
+        assertThat(runner.runProcess(home, environment, arguments)
+                        .expect(ExitCode.PREFLIGHT)
+                        .stderr())
+                .contains("rack-b.invalid", "cannot be checked");
+
+        Files.writeString(
+                Files.createDirectory(home.resolve(".ssh")).resolve("config"),
+                "Host rack-b.invalid\n  HostName " + third.address() + "\n");
+
+        runner.runProcess(home, environment, arguments).expect(ExitCode.DONE);
     }
 
     @Test

@@ -4,6 +4,7 @@ import dev.runbook.api.model.Problem;
 import dev.runbook.etcd.cluster.facts.ApiServerFacts;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
+import dev.runbook.etcd.cluster.facts.MemberLineage;
 import dev.runbook.etcd.cluster.facts.MemberStatusResult;
 import dev.runbook.etcd.cluster.facts.PeerUrls;
 import java.util.ArrayList;
@@ -97,15 +98,29 @@ public final class MemberHostMatcher {
                 });
     }
 
-    /** Returns whether several voting members have elected a leader, which rules out one member that started anew. */
-    public boolean hasLeaderAmongSeveralMembers() {
+    /**
+     * Returns whether the cluster has a leader, and is not one member that has started anew. Several voting members
+     * rule that out, and so does the data of a recorded restore.
+     */
+    public boolean isEstablishedCluster() {
         long voters = membership.members().stream()
                 .filter(member -> !member.learner())
                 .count();
-        return voters > 1
-                && queriedHosts.values().stream()
-                        .flatMap(host -> host.findMemberStatusIfLeaderKnown().stream())
-                        .anyMatch(status -> membership.clusterId().equals(Optional.of(status.clusterId())));
+        for (var host : queriedHosts.values()) {
+            var status = host.findMemberStatusIfLeaderKnown()
+                    .filter(found -> membership.clusterId().equals(Optional.of(found.clusterId())));
+            if (status.isPresent() && (voters > 1 || hasRestoredData(host, status.get()))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean hasRestoredData(HostFacts host, MemberStatusResult.ReachableMemberStatus status) {
+        return host.lineage().orElse(MemberLineage.NONE).records().stream()
+                .filter(record -> record.cluster().equals(status.clusterId()))
+                .flatMap(record -> record.restore().stream())
+                .anyMatch(restore -> status.revision() >= restore.first());
     }
 
     Optional<String> seedAddress() {

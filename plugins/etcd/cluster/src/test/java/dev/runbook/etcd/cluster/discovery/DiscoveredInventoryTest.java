@@ -8,8 +8,10 @@ import dev.runbook.etcd.cluster.discovery.MembershipReader.MembershipResult.Memb
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.FactEdits;
 import dev.runbook.etcd.cluster.facts.HostFacts;
+import dev.runbook.etcd.cluster.facts.MemberLineage;
 import dev.runbook.etcd.cluster.facts.MemberStatusResult;
 import dev.runbook.etcd.cluster.facts.SampleFacts;
+import dev.runbook.etcd.cluster.lineage.ClusterRecord;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.LocalDate;
@@ -161,20 +163,39 @@ class DiscoveredInventoryTest {
     }
 
     @Test
-    void confirmsOnlyListOfSeveralMembersWithLeader() {
+    void confirmsOnlyClusterWithLeaderAndSeveralMembersOrRestoredData() {
         var list = roster(STACKED);
         var several = new MemberHostMatcher(list, _ -> false);
         var alone = new MemberHostMatcher(
                 new ClusterMembership(
                         list.source(), list.clusterId(), list.members().subList(0, 1), List.of(), List.of()),
                 _ -> false);
-        assertThat(several.hasLeaderAmongSeveralMembers()).isFalse();
+        assertThat(several.isEstablishedCluster()).isFalse();
 
         several.addSeedHost("cp1", host(1));
         alone.addSeedHost("cp1", host(1));
 
-        assertThat(several.hasLeaderAmongSeveralMembers()).isTrue();
-        assertThat(alone.hasLeaderAmongSeveralMembers()).isFalse();
+        assertThat(several.isEstablishedCluster()).isTrue();
+        assertThat(alone.isEstablishedCluster()).isFalse();
+
+        long revision = host(1).memberStatus().orElseThrow().revision();
+        alone.addSeedHost("cp1", withRestoreAt(host(1), revision));
+        assertThat(alone.isEstablishedCluster()).isTrue();
+
+        // The record outlives the data.
+        alone.addSeedHost("cp1", withRestoreAt(host(1), revision + 1));
+        assertThat(alone.isEstablishedCluster()).isFalse();
+    }
+
+    private static HostFacts withRestoreAt(HostFacts host, long revision) {
+        var record = new ClusterRecord(
+                "r1",
+                host.memberStatus().orElseThrow().clusterId(),
+                List.of(),
+                List.of(),
+                List.of(),
+                Optional.of(new ClusterRecord.RestoredRevisions(revision, revision)));
+        return host.withLineage(new MemberLineage(List.of(record), Optional.empty(), false));
     }
 
     @Test
