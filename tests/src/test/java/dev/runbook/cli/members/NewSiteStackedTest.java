@@ -47,7 +47,9 @@ class NewSiteStackedTest {
                             "endpoint=new.api.example:6443")
                     .expect(ExitCode.DONE);
             assertThat(hosts.getFirst()
-                            .exec("grep server: /etc/kubernetes/admin.conf")
+                            .exec(
+                                    "kubectl --kubeconfig /etc/kubernetes/admin.conf --server https://new.api.example:6443"
+                                            + " -n kube-public get configmap cluster-info -o yaml")
                             .requireSuccess("read the endpoint"))
                     .contains("https://new.api.example:6443");
             for (int size = 2; size <= 3; size++) {
