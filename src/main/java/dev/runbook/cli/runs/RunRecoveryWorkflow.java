@@ -220,6 +220,9 @@ record RunRecoveryWorkflow(
                         + " starts the old member and API server as soon as their manifests are back. They are not part of"
                         + " the new cluster, so keep clients away from each host until it rejoins."));
         var obstacle = RunDecision.findReasonToStop(run.state());
+        if (obstacle.isEmpty() && !assumeYes) {
+            printStepsToUndo(run.state());
+        }
         return confirmAndExecute(
                 run,
                 RecoveryRequest.Purpose.ROLLBACK,
@@ -241,6 +244,15 @@ record RunRecoveryWorkflow(
                                 .orElse("Roll back run " + run.runId() + " on " + hosts + "?"),
                 (fleet, view) -> engine.rollBack(run, fleet, decisions, view),
                 (view, result) -> view.printRollbackResult(result, isSuperseded(run), ifRolledBack));
+    }
+
+    private void printStepsToUndo(RunState state) {
+        var steps = PendingRollbackHostFinder.findHostsByStep(state);
+        if (!steps.isEmpty()) {
+            terminal.println("The rollback undoes these steps, as far as the hosts have executed them:");
+            steps.forEach((step, hosts) ->
+                    terminal.println("  " + state.describeStep(step) + " on " + String.join(", ", hosts)));
+        }
     }
 
     private boolean isSuperseded(PreviousRun run) throws IOException {

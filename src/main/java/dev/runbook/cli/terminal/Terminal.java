@@ -241,6 +241,7 @@ public final class Terminal {
     public boolean confirm(String question) {
         var console = environment.console();
         if (console.isEmpty()) {
+            printLine(err, ControlCharacterEscaper.escapeLine(question, style));
             printLine(err, "runbook: cannot ask for confirmation without a terminal; pass --yes to confirm in advance");
             return false;
         }

@@ -172,6 +172,20 @@ class EditedFileTest {
     }
 
     @Test
+    void rollbackListsItsStepsBeforeItAsks() throws IOException {
+        var run = apply(WRITE + CHECK + "    on_failure: stop\n")
+                .expect(ExitCode.INTERRUPTED)
+                .runId();
+
+        var result = runner("first").run("rollback", run).expect(ExitCode.BAD_INPUT);
+
+        assertThat(result.stdout()).containsPattern("undoes these steps.*\n  step 1 .* on a\n$");
+        assertThat(result.stderr())
+                .containsSubsequence("Roll back run " + run + " on a?", "cannot ask for confirmation");
+        assertThat(file).hasContent("planned");
+    }
+
+    @Test
     void rollbackNamesLocationOfEditThatItMovesAway() throws IOException {
         var run = apply(WRITE + CHECK + "    on_failure: stop\n")
                 .expect(ExitCode.INTERRUPTED)

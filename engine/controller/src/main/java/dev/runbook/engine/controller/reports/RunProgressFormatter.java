@@ -1,5 +1,6 @@
 package dev.runbook.engine.controller.reports;
 
+import dev.runbook.api.action.Action;
 import dev.runbook.api.action.Effect;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.step.StepExecutionRole;
@@ -233,7 +234,7 @@ public final class RunProgressFormatter {
             case RunEvent.StepResumed resumed -> renderStepResumed(resumed);
             case RunEvent.InDoubtResolved resolved ->
                 List.of(formatStepHeading(resolved.step()) + resolved.host() + ": " + describeActionStatus(resolved)
-                        + ", according to " + resolved.by());
+                        + ", according to " + resolved.by() + nameAction(resolved));
             // The message of a task that has yet to end, such as a pause, cannot wait for the result of that task.
             case RunEvent.ActionEnded ended
             when tasks.isPlaybook() ->
@@ -408,6 +409,14 @@ public final class RunProgressFormatter {
         resumed.actions()
                 .forEach((host, actions) -> hosts.put(host, new HostProgress(0, actions.size(), Duration.ZERO)));
         return List.of(formatTitle(resumed.step()) + style.dim("  (resumed)"));
+    }
+
+    private String nameAction(RunEvent.InDoubtResolved resolved) {
+        var step = plannedSteps.get(resolved.step());
+        var actions = step == null ? List.<Action>of() : step.actionsOn(resolved.host());
+        return resolved.index() < actions.size()
+                ? ": " + actions.get(resolved.index()).describe()
+                : "";
     }
 
     private static String describeActionStatus(RunEvent.InDoubtResolved resolved) {

@@ -3,6 +3,8 @@ package dev.runbook.engine.runtime.execute;
 import dev.runbook.api.action.Action;
 import dev.runbook.engine.runtime.journal.RunPlan;
 import dev.runbook.engine.runtime.journal.RunState;
+import java.util.LinkedHashMap;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -23,6 +25,17 @@ public final class PendingRollbackHostFinder {
                         || !UndoPostponement.STARTS_AND_WAITS
                                 .selectImmediate(actions.undos())
                                 .isEmpty());
+    }
+
+    /** Returns the hosts that have something to undo, by the index of the step, in the order of the rollback. */
+    public static SequencedMap<Integer, Set<String>> findHostsByStep(RunState state) {
+        var steps = new LinkedHashMap<Integer, Set<String>>();
+        for (var work : RollbackOrder.listWork(state)) {
+            if (work.actions().hasAnythingToUndo()) {
+                steps.computeIfAbsent(work.number(), _ -> new TreeSet<>()).add(work.host());
+            }
+        }
+        return steps;
     }
 
     private static Set<String> findHosts(RunState state, Predicate<StepRollbackActions> isPending) {
