@@ -161,16 +161,19 @@ public final class PlanCommand extends AbstractPlanningCommand {
             ReportCollector reporting, RunStore store, PrerequisiteRunbook source, Path target)
             throws UsageException, IOException {
         var name = source.input().name();
+        var create = "run "
+                + SuggestedCommand.apply(source.request().runbook().toString())
+                        .withInputs("to=FILE")
+                        .inBackticks();
+        var repeat = ", then repeat this command with -e " + name + "=FILE";
+        var condition = source.input().fromIf();
+        var separately = condition
+                .map(input -> create + " with the same " + name + " and " + input + repeat + " and without " + input)
+                .orElse(create + repeat);
         if (file != null) {
-            var create = SuggestedCommand.apply(source.request().runbook().toString())
-                    .withInputs("to=FILE")
-                    .inBackticks();
-            var repeat = ", then repeat this command with -e " + name + "=FILE";
-            throw new UsageException(source.input()
-                    .fromIf()
-                    .map(input -> "cannot save a plan with the input \"" + input + "\"; run " + create
-                            + " with the same " + name + " and " + input + repeat + " and without " + input)
-                    .orElse("cannot save a plan without the input \"" + name + "\"; run " + create + repeat));
+            throw new UsageException("cannot save a plan "
+                    + condition.map(input -> "with the input \"" + input).orElse("without the input \"" + name)
+                    + "\"; " + separately);
         }
         var run = RunIdentityGenerator.createRunIdentity(store, environment.clock());
         var code = planRunbook(reporting, store, run, source.createLoadRequestWithOutputPath(target));
@@ -178,7 +181,8 @@ public final class PlanCommand extends AbstractPlanningCommand {
             var text =
                     "This is the plan for " + source.request().runbook() + ", which creates the file for the input \""
                             + name + "\". `apply` runs this plan first, then plans " + options.runbook()
-                            + " with the result, and asks for confirmation.";
+                            + " with the result, and asks for confirmation. --yes confirms both plans. To read the second"
+                            + " plan without a terminal, " + separately + ".";
             reporting.terminal().println(text);
         }
         return code;

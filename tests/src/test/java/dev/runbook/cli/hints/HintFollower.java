@@ -20,7 +20,7 @@ final class HintFollower {
 
     /** Matches the advice to repeat the last command with another option. */
     private static final Pattern OPTION = Pattern.compile(
-            "(?:pass|with|add) `?(--unreachable [\\w,]+|-e allow=[\\w,-]+|-e 'allow=[^']+'|--trust-plan \\w+|--from-node etcd\\d|--force)");
+            "(?:pass|with|add) `?(--unreachable [\\w,]+|-e allow=[\\w,-]+|--trust-plan \\w+|--from-node etcd\\d|--force)");
 
     /** The only work that the output may leave to a person, because nothing else is broken: to bring the lost hosts back. */
     private static final Pattern NEEDS_REPAIR = Pattern.compile("fix the listed problems|When the host is back");

@@ -130,6 +130,10 @@ final class EtcdPlanAssessment {
         if (hasType("add-member") || hasType("remove-member")) {
             lines.add("Only writes that the affected member has not shared with the cluster.");
         }
+        if (hasType("stop-obsolete")) {
+            lines.add(
+                    "The writes that only the obsolete members have. They leave the cluster when those members join.");
+        }
         if (hasType("retire-encryption-keys")) {
             lines.add("None in etcd. Earlier backups can be read only with the old key.");
         }

@@ -217,7 +217,9 @@ public final class BackupFinder {
         }
         if (skipped.isEmpty()) {
             throw new BackupException(
-                    store.url() + " contains no backups", "check the store URL, including its last directory");
+                    store.url() + " contains no backups",
+                    "check the store URL, including its last directory. A snapshot file is not"
+                            + " a store, and `runbook snapshot status FILE` shows its revision");
         }
         if (futureDated.size() == listed.size()) {
             throw createFutureTimestampError(store, now);

@@ -448,8 +448,8 @@ public final class SnapshotStep extends ControlPlaneStep<SnapshotStep.Parameters
                         + ", but no member can provide a snapshot, so the current cluster data would not be saved on"
                         + " the controller: "
                         + MemberDiagnostics.describeUnreachableReasons(context),
-                "make at least one member reachable, or accept this problem with -e 'allow=[\"" + NO_SAFETY_SNAPSHOT
-                        + "\"]' (or allow: on this step)");
+                "make at least one member reachable, or accept this problem with -e allow=" + NO_SAFETY_SNAPSHOT
+                        + " (or allow: on this step)");
         return parameters.allow().contains(NO_SAFETY_SNAPSHOT)
                 ? skipSnapshot(
                         "NO SNAPSHOT IS SAVED: etcd is running, but no member is responding",

@@ -454,7 +454,7 @@ public final class PreflightStep extends ControlPlaneStep<PreflightStep.Paramete
                 common.isEmpty()
                         ? "check that the snapshot belongs to this cluster (`runbook snapshot ls FILE --kind Node`"
                                 + " lists its nodes); if it does, accept this problem with -e"
-                                + " 'allow=[\"snapshot-member-mismatch\"]' (or allow: on this step)"
+                                + " allow=snapshot-member-mismatch (or allow: on this step)"
                         : "the restored cluster will consist of the members in the inventory");
         return Optional.of(common.isEmpty() ? problem : problem.asWarning());
     }
@@ -583,7 +583,7 @@ public final class PreflightStep extends ControlPlaneStep<PreflightStep.Paramete
                     "authentication is enabled in the snapshot, so only a user with the root role can query"
                             + " the restored members for KV hash, alarms and the member list",
                     "if the client certificate CN on every host is a user with the root role, accept this"
-                            + " problem with -e 'allow=[\"snapshot-has-auth\"]' (or allow: on this step);"
+                            + " problem with -e allow=snapshot-has-auth (or allow: on this step);"
                             + " otherwise grant the role (`etcdctl --user root user grant-role CN root`) and save a new"
                             + " snapshot"));
         }

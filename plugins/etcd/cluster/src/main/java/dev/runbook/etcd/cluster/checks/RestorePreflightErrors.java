@@ -25,7 +25,7 @@ public final class RestorePreflightErrors {
                 "the snapshot contains alarms, which will also be active in the restored cluster and block"
                         + " writes: "
                         + String.join(", ", snapshot.alarms()),
-                "use a different snapshot, or accept the alarms with `-e 'allow=[\"snapshot-has-alarms\"]'`"
+                "use a different snapshot, or accept the alarms with `-e allow=snapshot-has-alarms`"
                         + " (or `allow` on this step) and run "
                         + EtcdctlHints.formatCommand(context.cluster(), "alarm disarm") + " after the run. For NOSPACE,"
                         + " first compact and defragment, or increase --quota-backend-bytes"));

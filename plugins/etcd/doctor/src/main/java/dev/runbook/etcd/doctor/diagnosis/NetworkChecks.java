@@ -82,8 +82,9 @@ record NetworkChecks(ClusterView cluster, ShellCommandBuilder commands) {
                 && cluster.etcdHostNames().contains(host)
                 && cluster.membersWithoutReachableHost().isEmpty()) {
             var summary = "the host is unreachable, and is no longer a member of the cluster";
-            var step =
-                    NextStep.createManualStep("Remove the host from the inventory, or start it and run doctor again.");
+            var step = NextStep.createManualStep(
+                    "If the host is gone for good, remove it from the inventory. Otherwise, keep"
+                            + " clients away from it, because its old data can form a second cluster. Run doctor again when the host is back.");
             return Cause.onHosts(CauseKind.INVENTORY_MISMATCH, hosts, summary, evidence, step)
                     .asWarning();
         }

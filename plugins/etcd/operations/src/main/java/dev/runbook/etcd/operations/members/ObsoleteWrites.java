@@ -61,7 +61,8 @@ public sealed interface ObsoleteWrites {
                             .withInventory()
                     + "  # copies an object to the current cluster");
         }
-        commands.add(SuggestedCommand.of("snapshot", "get", file, "KEY") + "  # prints any other value, in Base64");
+        commands.add(SuggestedCommand.of("snapshot", "get", file, "KEY")
+                + "  # prints any other value in Base64, to decode for etcdctl put");
         return commands;
     }
 
