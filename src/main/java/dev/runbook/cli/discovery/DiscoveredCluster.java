@@ -35,7 +35,18 @@ record DiscoveredCluster(
         var saved = new ArrayList<>(savedInventories().listMembers(isInCluster, login.port()));
         // A host that is down cannot show that an SSH alias is its own.
         saved.removeIf(member -> isInCluster.test(login.resolveAlias(member.address())));
-        return discoverer.findConflicts(hosts, saved);
+        var conflicts = new ArrayList<>(discoverer.findConflicts(hosts, saved));
+        var addresses = conflicts.stream()
+                .map(conflict -> conflict.host().address().orElseThrow())
+                .toList();
+        conflicts.removeIf(conflict -> conflict.kind() == Kind.UNCHECKED && isAliasOfOther(conflict.host(), addresses));
+        return conflicts;
+    }
+
+    private boolean isAliasOfOther(DiscoveredHost host, List<String> addresses) {
+        var address = host.address().orElseThrow();
+        var target = login.resolveAlias(address);
+        return !target.equals(address) && login.resolveAlias(target).equals(target) && addresses.contains(target);
     }
 
     /** Compares the member list with each snapshot that a plan has read. */

@@ -59,7 +59,12 @@ public record HistoryPrinter(
         terminal.println("");
         if (selected.isEmpty()) {
             terminal.println(
-                    "No matching change was found. Leases, Events and derived records are shown only with --all.");
+                    history.lastRevision() == 0
+                            ? "No history can be read. To find out why, run "
+                                    + SuggestedCommand.of("doctor")
+                                            .withInventory()
+                                            .inBackticks() + "."
+                            : "No matching change was found. Leases, Events and derived records are shown only with --all.");
             return;
         }
         var rows = new ArrayList<>(List.of(List.of("", "TIME", "REVISIONS", "CHANGE")));

@@ -92,9 +92,12 @@ final class EtcdPlanAssessment {
     /** Returns whether the plan restores a cluster that has no leader, but whose data remains on some host. */
     private boolean restoresWithSurvivor() {
         var cluster = ClusterFacts.from(plan.facts());
+        var unread = listMembersWithoutReadableData();
         return hasType("restore")
                 && !cluster.hasMemberWithLeader()
-                && !listMembersWithoutReadableData().containsAll(cluster.hostsInGroup("etcd"));
+                && cluster.hostsInGroup("etcd").stream()
+                        .anyMatch(host ->
+                                !unread.contains(host) && !cluster.of(host).hasNeverStoredKey());
     }
 
     private Optional<String> describeUnreadData() {
@@ -150,6 +153,10 @@ final class EtcdPlanAssessment {
         }
         if (!lines.isEmpty() && (hasType("add-member") || hasType("remove-member"))) {
             lines.add("The other members keep running.");
+        }
+        if (hasType("stop-obsolete")) {
+            return List.of(
+                    "None for the current cluster. Only the obsolete members, and the components that use them, stop.");
         }
         lines.addAll(describeAnnouncedDowntime());
         lines.addAll(describeExistingOutage());

@@ -439,7 +439,7 @@ public final class SnapshotStep extends ControlPlaneStep<SnapshotStep.Parameters
         if (!parameters.ifPossible()) {
             return failWithNoReachableMember(context, running);
         }
-        if (running.isEmpty()) {
+        if (running.stream().allMatch(host -> context.cluster().of(host).hasNeverStoredKey())) {
             return skipSnapshot("no member is reachable, so no snapshot is saved", List.of());
         }
         var problem = Problem.onCommandLine(

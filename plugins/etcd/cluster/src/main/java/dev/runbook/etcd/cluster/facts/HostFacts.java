@@ -107,6 +107,18 @@ public record HostFacts(
         return withFindings(problems, start, Optional.of(found), lineage);
     }
 
+    /** Returns whether the member's own data directory was read, and is known to have never stored a key. */
+    public boolean hasNeverStoredKey() {
+        for (var found : surviving.orElse(List.of())) {
+            if (found instanceof MemberDataOnDisk.RecoverableData data
+                    && member().filter(own -> own.data().path().equals(data.folder()))
+                            .isPresent()) {
+                return data.fingerprint().hasNeverStoredKey();
+            }
+        }
+        return false;
+    }
+
     public HostFacts withLineage(MemberLineage other) {
         return withFindings(problems, start, surviving, Optional.of(other));
     }

@@ -441,7 +441,10 @@ public final class Diagnoser {
         return switch (status) {
             case HEALTHY -> "Healthy: no problem was found. " + counts;
             case AT_RISK -> "At risk: the cluster works, but needs attention. " + counts;
-            case DEGRADED -> "Degraded: etcd has quorum, but a part of the cluster is broken. " + counts;
+            case DEGRADED ->
+                cluster.answer().listServing().size() > 1
+                        ? "Degraded: etcd has split, and each cluster accepts its own writes. " + counts
+                        : "Degraded: etcd has quorum, but a part of the cluster is broken. " + counts;
             case OUTAGE -> "Outage: " + describeOutage() + ". " + counts;
             case UNKNOWN -> "Unknown: no etcd member could be queried.";
         };

@@ -97,7 +97,7 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
                 .filter(host -> intact.contains(host)
                         || (cluster.dataStateOf(host) == MemberDataState.DAMAGED
                                 && ClusterView.findRecoverableData(host).isPresent()))
-                .filter(host -> !hasNeverStoredKey(host))
+                .filter(host -> !host.hasNeverStoredKey())
                 .toList();
         var intactSurvivors = intact.stream().filter(survivors::contains).toList();
         var steps = prependCheckOfAbsentMembers(
@@ -112,12 +112,6 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
                                 + intact.size() + (intact.size() == 1 ? " is" : " are") + " available",
                 describeMemberData(down),
                 steps));
-    }
-
-    private static boolean hasNeverStoredKey(HostFacts host) {
-        return ClusterView.findRecoverableData(host)
-                .filter(data -> data.fingerprint().hasNeverStoredKey())
-                .isPresent();
     }
 
     private List<Premise> listPremisesOfLostQuorum() {
@@ -196,7 +190,7 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
     }
 
     private String describeMemberData(HostFacts host) {
-        if (hasNeverStoredKey(host)) {
+        if (host.hasNeverStoredKey()) {
             return "the member has never stored a key, and may have started with an empty data directory";
         }
         return switch (cluster.dataStateOf(host)) {

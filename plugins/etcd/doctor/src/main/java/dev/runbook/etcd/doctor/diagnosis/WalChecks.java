@@ -13,7 +13,9 @@ import java.util.stream.Stream;
 /** Checks whether the write-ahead logs allow a restore to a point in time. */
 record WalChecks(ClusterView cluster) {
     private Stream<WalReach> streamLogs() {
-        return cluster.etcdHosts().stream().flatMap(host -> cluster.evidenceOf(host).wal().stream());
+        return cluster.etcdHosts().stream()
+                .filter(host -> !host.hasNeverStoredKey())
+                .flatMap(host -> cluster.evidenceOf(host).wal().stream());
     }
 
     /** Returns the log that reaches back furthest. A member that joined later has an unpurged but short log. */

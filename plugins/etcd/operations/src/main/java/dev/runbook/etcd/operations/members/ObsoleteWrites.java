@@ -61,8 +61,8 @@ public sealed interface ObsoleteWrites {
                             .withInventory()
                     + "  # copies an object to the current cluster");
         }
-        commands.add(SuggestedCommand.of("snapshot", "get", file, "KEY")
-                + "  # prints any other value in Base64, to decode for etcdctl put");
+        commands.add(
+                SuggestedCommand.of("snapshot", "get", file, "KEY") + "  # prints the value of a plain key, in Base64");
         return commands;
     }
 
