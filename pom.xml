@@ -63,28 +63,28 @@
     <!-- The profile "coverage" sets this property to the options of its agent. -->
     <argLine/>
 
-    <jackson.version>3.2.4</jackson.version>
-    <sshj.version>0.41.2</sshj.version>
+    <jackson.version>3.3.1</jackson.version>
+    <sshj.version>0.50.0</sshj.version>
     <jetcd.version>0.8.7</jetcd.version>
-    <protobuf.version>4.35.1</protobuf.version>
-    <guava.version>33.6.0-jre</guava.version>
-    <snakeyaml.version>2.6</snakeyaml.version>
-    <commons-io.version>2.20.0</commons-io.version>
+    <protobuf.version>4.37.1</protobuf.version>
+    <guava.version>33.8.0-jre</guava.version>
+    <snakeyaml.version>2.7</snakeyaml.version>
+    <commons-io.version>2.22.0</commons-io.version>
     <commons-text.version>1.15.0</commons-text.version>
     <commons-exec.version>1.6.0</commons-exec.version>
     <httpcore.version>5.5.1</httpcore.version>
     <pcollections.version>5.0.0</pcollections.version>
     <picocli.version>4.7.7</picocli.version>
     <java-diff-utils.version>4.18</java-diff-utils.version>
-    <jmustache.version>1.16</jmustache.version>
+    <jmustache.version>1.17</jmustache.version>
     <jmespath.version>0.6.0</jmespath.version>
     <jspecify.version>1.0.1</jspecify.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.6.8</logback.version>
+    <logback.version>1.6.10</logback.version>
     <netty.version>4.2.22.Final</netty.version>
-    <aws.version>2.59.7</aws.version>
+    <aws.version>2.61.10</aws.version>
     <jagged.version>1.0.0</jagged.version>
-    <aircompressor.version>3.16</aircompressor.version>
+    <aircompressor.version>3.18</aircompressor.version>
     <commons-codec.version>1.23.0</commons-codec.version>
     <commons-compress.version>1.28.0</commons-compress.version>
     <junit.version>6.1.3</junit.version>
@@ -92,15 +92,15 @@
     <jqwik.version>1.9.3</jqwik.version>
     <assertj.version>3.27.7</assertj.version>
     <json-schema-validator.version>3.0.9</json-schema-validator.version>
-    <archunit.version>1.5.0</archunit.version>
-    <japicmp.version>0.27.0</japicmp.version>
+    <archunit.version>1.5.1</archunit.version>
+    <japicmp.version>1.1.0</japicmp.version>
     <testcontainers.version>2.0.5</testcontainers.version>
-    <kubernetes-client.version>27.0.0</kubernetes-client.version>
+    <kubernetes-client.version>27.0.1</kubernetes-client.version>
     <fabric8.version>8.0.0</fabric8.version>
-    <bouncycastle.version>1.84</bouncycastle.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
-    <errorprone.version>2.50.0</errorprone.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
   </properties>
 
   <dependencyManagement>
@@ -562,23 +562,23 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-site-plugin</artifactId>
-          <version>3.21.0</version>
+          <version>3.22.0</version>
         </plugin>
         <plugin>
           <!-- To format the code, run ./mvnw spotless:apply. -->
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <version>3.11.0</version>
+          <version>3.12.0</version>
           <configuration>
             <java>
               <palantirJavaFormat>
@@ -593,7 +593,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.7.0</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <id>build-environment</id>
@@ -607,8 +607,8 @@
                   <message>The build requires JDK 25 or newer. Set JAVA_HOME to its directory.</message>
                 </requireJavaVersion>
                 <requireMavenVersion>
-                  <version>[3.9,)</version>
-                  <message>The build requires Maven 3.9 or newer. Use ./mvnw.</message>
+                  <version>[3.10,)</version>
+                  <message>The build requires Maven 3.10 or newer. Use ./mvnw.</message>
                 </requireMavenVersion>
                 <banDuplicatePomDependencyVersions/>
               </rules>
@@ -632,7 +632,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.7.0</version>
         <configuration>
           <argLine>@{argLine} ${test.pages} ${test.jvm} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+EnableDynamicAgentLoading</argLine>
           <trimStackTrace>true</trimStackTrace>

@@ -14,6 +14,7 @@
   <description>Backup stores, the catalog, retention and schedules.</description>
 
   <properties>
+    <!-- Maven Central has no runnable jar of 4.4.0. -->
     <s3proxy.version>4.1.0</s3proxy.version>
     <!-- The tests hash and encrypt hundreds of MB. The product's options optimize cryptography early. -->
     <test.jvm>@../../../src/dist/java.options</test.jvm>
