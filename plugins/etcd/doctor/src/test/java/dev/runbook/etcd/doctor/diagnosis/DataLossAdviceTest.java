@@ -85,7 +85,12 @@ class DataLossAdviceTest {
         assertThat(cause.kind()).isEqualTo(CauseKind.ALL_DATA_LOST);
         assertThat(cause.toString())
                 .contains("cp1: the member has never stored a key", "snapshot=FILE")
-                .doesNotContain("restore-lost-quorum");
+                .doesNotContain("restore-lost-quorum", "until=latest");
+    }
+
+    @Test
+    void namesSplitInVerdict() {
+        assertThat(stacked().runAlone("cp3", "c2", 300).diagnose().verdict()).contains("etcd has split");
     }
 
     @Test

@@ -8,6 +8,7 @@ import dev.runbook.engine.runtime.plan.Planner;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.FactEdits;
 import dev.runbook.etcd.cluster.facts.MemberDataOnDisk;
+import dev.runbook.etcd.cluster.facts.MemberUnreachableReason;
 import dev.runbook.etcd.cluster.facts.SampleFacts;
 import dev.runbook.etcd.cluster.model.MemberDataFiles;
 import dev.runbook.etcd.cluster.testing.SamplePlans;
@@ -158,6 +159,22 @@ class SalvageTest {
 
         assertThat(errorCodes(facts, "")).containsExactly("nothing-to-salvage");
         assertThat(selectedHost(facts, "survivor: etcd3")).isEqualTo("etcd3");
+    }
+
+    @Test
+    void restoresWithoutSafetySnapshotOnlyIfHangingMemberHasNoKeys() throws IOException {
+        var hung = FactEdits.withUnreachableMember("timeout", MemberUnreachableReason.TIMED_OUT)
+                .apply(SampleFacts.external().of("etcd3"));
+        var plans = new SamplePlans(
+                directory,
+                factsWithoutQuorum(Map.of()).withHost(hung.withMemberDataOnDisk(List.of(withWrite(2, 1, 0)))));
+        SamplePlans.requirePlan(plans.planBundled("restore.yml", plans.snapshotInput()));
+
+        var withKeys = new SamplePlans(
+                directory,
+                factsWithoutQuorum(Map.of()).withHost(hung.withMemberDataOnDisk(List.of(withWrite(2, 2, 0)))));
+        assertThat(withKeys.planBundled("restore.yml", withKeys.snapshotInput()).toString())
+                .contains("no-safety-snapshot");
     }
 
     @Test
