@@ -50,6 +50,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -524,6 +525,6 @@ public final class ApplyWorkflow {
         if (!reopened.isEmpty()) {
             terminal.println("A new login to " + String.join(", ", reopened) + " works again.");
         }
-        return reopened;
+        return Collections.unmodifiableSet(reopened);
     }
 }

@@ -279,6 +279,6 @@ final class RestoreImpactPreview {
         } catch (InvalidSnapshotException | NodeUnreachableException | CorruptPageException bad) {
             lines.add("The effect of a restore on current objects is unknown: " + bad.getMessage());
         }
-        return lines;
+        return List.copyOf(lines);
     }
 }

@@ -65,6 +65,6 @@ record BackupDetailsPrinter(Terminal terminal, BackupStoreConnector stores) {
                 rows.add(List.of(
                         "  files", files.files().size() + " from " + files.host() + " (" + files.profile() + ")"));
         }
-        return rows;
+        return List.copyOf(rows);
     }
 }

@@ -153,7 +153,7 @@ class ModuleReferenceTest extends LocalShellsTestBase {
         var values = new ArrayList<Object>();
         option.path("choices").forEach(values::add);
         if (!values.isEmpty()) {
-            return values;
+            return List.copyOf(values);
         }
         if (name.endsWith("_from")) {
             return List.of("main");

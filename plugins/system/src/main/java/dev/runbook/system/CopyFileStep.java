@@ -227,7 +227,7 @@ public final class CopyFileStep extends AbstractStepType<CopyFileStep.Parameters
                     requests.addAll(FilePlanner.listFactRequests(List.of(destination.createDirectory(path, true))));
                 }
             }
-            return requests;
+            return List.copyOf(requests);
         } catch (IOException e) {
             // Planning lists the directory again, and reports the error.
             return List.of();

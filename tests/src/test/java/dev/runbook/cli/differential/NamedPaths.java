@@ -49,7 +49,7 @@ final class NamedPaths {
                     .toList()
                     .forEach(link -> destinations.addAll(resolve(link, files)));
         }
-        return destinations;
+        return List.copyOf(destinations);
     }
 
     /** Returns the paths at or below which a step may read files that it copies. */

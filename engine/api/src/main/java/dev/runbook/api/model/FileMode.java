@@ -58,7 +58,7 @@ public final class FileMode {
                                     + removePermissions(
                                             operation.group(), named.isEmpty() ? umask >> getShift(name) : 0))));
         }
-        return clauses;
+        return List.copyOf(clauses);
     }
 
     /** Returns the octal mode that a path with the given octal mode gets. */

@@ -111,7 +111,7 @@ public final class TaskSyntax {
                 return List.of();
             }
         }
-        return keys;
+        return List.copyOf(keys);
     }
 
     /** Reports the forms of a step that runbooks once had in place of Ansible's. */

@@ -166,7 +166,7 @@ record YamlMappingReader(
                         rule.get().text(), reason.get().text(), rule.get().position()));
             }
         }
-        return suppressions;
+        return List.copyOf(suppressions);
     }
 
     private Optional<Scalar> readSuppressionField(String key, String description) {

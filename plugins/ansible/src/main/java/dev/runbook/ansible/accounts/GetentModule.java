@@ -7,6 +7,7 @@ import dev.runbook.api.module.ModuleContext;
 import dev.runbook.api.module.ModuleReference;
 import dev.runbook.engine.jinja.JinjaValue;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -71,7 +72,7 @@ public final class GetentModule extends AbstractModule<GetentModule.Arguments> {
         }
         var database = new LinkedHashMap<String, Object>();
         entries.forEach((name, found) -> database.put(name, found.size() == 1 ? found.getFirst() : found));
-        return database;
+        return Collections.unmodifiableMap(database);
     }
 
     @Override

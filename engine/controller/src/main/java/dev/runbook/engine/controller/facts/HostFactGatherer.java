@@ -206,7 +206,7 @@ public final class HostFactGatherer {
         for (int index = 0; index < checks.size(); index++) {
             findChange(checks.get(index), results.get(index)).ifPresent(changes::add);
         }
-        return changes;
+        return List.copyOf(changes);
     }
 
     private static Optional<String> findChange(SupplementaryPlanData.RecordedProbeResult check, ActionResult result) {

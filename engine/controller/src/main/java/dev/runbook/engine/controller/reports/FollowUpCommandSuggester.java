@@ -117,7 +117,7 @@ public record FollowUpCommandSuggester(String run, List<RunEvent> events) {
             commands.add(
                     new FollowUp("", SuggestedCommand.of("revert", run), "to take back the steps that have an undo"));
         }
-        return commands;
+        return List.copyOf(commands);
     }
 
     private FollowUp suggestResume(RunOutcome outcome, RunState state) {

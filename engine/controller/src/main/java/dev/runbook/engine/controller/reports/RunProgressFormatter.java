@@ -109,7 +109,7 @@ public final class RunProgressFormatter {
         if (tasks.isPlaybook()) {
             all.addAll(renderTasks(endedTasks));
             all.addAll(selectLinesOfPlaybook(event, lines));
-            return all;
+            return List.copyOf(all);
         }
         all.addAll(lines);
         lines = all;
@@ -507,7 +507,7 @@ public final class RunProgressFormatter {
         var lines = new ArrayList<>(withheldSuccesses);
         withheldSuccesses.clear();
         lines.add(line.get());
-        return lines;
+        return List.copyOf(lines);
     }
 
     private Optional<String> renderHostResult(RunEvent.ActionEnded ended) {

@@ -159,7 +159,7 @@ public record RunRecap(
         var lines = new ArrayList<>(List.of("Recap:"));
         counts.forEach((host, count) -> lines.add("  " + host + " ".repeat(width - host.length()) + " : "
                 + count.format() + (rolledBack.contains(host) ? "  (rolled back)" : "")));
-        return lines;
+        return List.copyOf(lines);
     }
 
     private String formatHostGroups() {

@@ -92,7 +92,7 @@ final class RunFootprint {
         if (!action.hasEffect(Effect.WritesIntoDirectory.class)) {
             action.streamAffectedPaths().forEach(names::add);
         }
-        return names;
+        return List.copyOf(names);
     }
 
     private static boolean restartsOrReloads(Action action) {

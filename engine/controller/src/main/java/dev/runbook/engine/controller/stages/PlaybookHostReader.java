@@ -270,7 +270,7 @@ public final class PlaybookHostReader implements HostReader, AutoCloseable {
                 .filter(gathered.hosts()::containsKey)
                 .sorted(Planner.orderBatches(catalog.extensions(PlanRule.class), gathered))
                 .toList());
-        return ordered;
+        return List.copyOf(ordered);
     }
 
     @Override

@@ -104,7 +104,7 @@ final class HostSelector {
                 selected.add(getState(host));
             }
         }
-        return selected;
+        return List.copyOf(selected);
     }
 
     /** The steps of a runbook run on the implicit localhost whatever the limit is, but a play does not. */

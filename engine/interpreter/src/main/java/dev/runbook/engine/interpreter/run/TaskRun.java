@@ -194,7 +194,7 @@ final class TaskRun {
                 }
             });
         }
-        return previews;
+        return List.copyOf(previews);
     }
 
     /** Returns whether only its registered result lets an item influence the evaluation of the later items. */

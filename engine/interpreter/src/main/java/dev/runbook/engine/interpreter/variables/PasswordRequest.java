@@ -57,7 +57,7 @@ record PasswordRequest(String file, int length, String alphabet) {
         if (text.contains(",,")) {
             sets.add(",");
         }
-        return sets;
+        return List.copyOf(sets);
     }
 
     /** Returns a constant of Python's module {@code string}, or else the characters themselves. Ansible omits quotes. */

@@ -82,7 +82,7 @@ final class SequenceLookup {
         for (long index = 0; index < length; index++) {
             items.add(PythonFormat.formatWithPercent(format, start + index * stride));
         }
-        return items;
+        return List.copyOf(items);
     }
 
     private static long takeNumber(ModuleArguments settings, String name, long fallback) {

@@ -99,7 +99,7 @@ public record TaskLoop(TaskScope scope) {
             }
             iterations.add(locals);
         }
-        return iterations;
+        return List.copyOf(iterations);
     }
 
     public Duration getPause() {

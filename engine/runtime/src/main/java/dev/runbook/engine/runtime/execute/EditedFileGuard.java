@@ -87,7 +87,7 @@ record EditedFileGuard(NodeSet fleet, NodeLockRequest claim, RunEventRecorder lo
                 }
             }
         }
-        return changes;
+        return List.copyOf(changes);
     }
 
     private void recordVersions(Set<String> hosts, Function<String, List<String>> listPaths) {
@@ -282,7 +282,7 @@ record EditedFileGuard(NodeSet fleet, NodeLockRequest claim, RunEventRecorder lo
                 edits.add(progress.toEdit(path, step, changes.lastAction()));
             }
         }
-        return edits;
+        return List.copyOf(edits);
     }
 
     /** Returns the paths that {@link #rememberEdits} has stored, and that still have the same content. */

@@ -288,7 +288,7 @@ final class NodeJournalReconciler {
                 completed.add(undo.index());
             }
         }
-        return completed;
+        return List.copyOf(completed);
     }
 
     static boolean hasCompleted(List<NodeJournalEntry> actionRecords) {

@@ -241,7 +241,7 @@ public final class RevertScheduler {
                 actions.add(new SystemdUnitAction.StartUnit(other));
             }
         }
-        return actions;
+        return List.copyOf(actions);
     }
 
     /**

@@ -334,7 +334,7 @@ public final class RunOwnershipTransfer {
                         host, "this host has executed a stage that is missing or different on one of the hosts"));
             }
         });
-        return failures;
+        return List.copyOf(failures);
     }
 
     private static Map<String, HostPlanFile> readPlanFiles(NodeSet fleet, String run) {

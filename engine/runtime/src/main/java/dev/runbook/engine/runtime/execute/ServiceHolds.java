@@ -15,6 +15,7 @@ import dev.runbook.engine.transport.NodeSet;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -102,7 +103,7 @@ public final class ServiceHolds {
             failures.putAll(ReachableHosts.query(
                     holds.keySet(), host -> restoreOnHost(host, holds.getOrDefault(host, List.of()), claim, log)));
         }
-        return failures;
+        return Collections.unmodifiableMap(failures);
     }
 
     private Optional<RunEvent.StopCause.ActionFailed> restoreOnHost(

@@ -71,7 +71,7 @@ public final class StaleCheckFinder {
                 stale.addFirst(step);
             }
         }
-        return stale;
+        return List.copyOf(stale);
     }
 
     /**

@@ -221,7 +221,7 @@ public final class PathFactCollector {
     private static List<HostQuery> buildDetailQueries(CachingHostQueryClient node, String path, boolean readsFile) {
         var queries = new ArrayList<HostQuery>();
         if (!(node.getResult(new HostQuery.FileStatQuery(path)) instanceof HostQueryResult.PathInfo info)) {
-            return queries;
+            return List.copyOf(queries);
         }
         if (info.kind() == FileType.LINK) {
             return List.of(new HostQuery.LinkTargetQuery(path));
@@ -233,7 +233,7 @@ public final class PathFactCollector {
                 queries.add(new HostQuery.TextFileQuery(path, InspectedPath.MAX_TEXT_BYTES));
             }
         }
-        return queries;
+        return List.copyOf(queries);
     }
 
     private static Optional<PathState> findPathState(CachingHostQueryClient node, String path) {

@@ -83,7 +83,7 @@ public final class UnitFactCollector {
             // The run reports the lost connection when it locks the host.
             return List.of();
         }
-        return inspected;
+        return List.copyOf(inspected);
     }
 
     /** Returns the given units and the accepted units that the dependencies lead to, directly or indirectly. */

@@ -232,7 +232,7 @@ public record PlannedStep(
                     serial,
                     task));
         }
-        return steps;
+        return List.copyOf(steps);
     }
 
     private boolean hasTriggers() {

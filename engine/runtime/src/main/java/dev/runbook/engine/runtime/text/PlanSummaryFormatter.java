@@ -321,7 +321,7 @@ public record PlanSummaryFormatter(OutputStyle style, List<StepCondenser> conden
         if (!entry.isSkipped()) {
             renderEntry(entry, hosts, plan).forEach(line -> lines.add("      " + line));
         }
-        return lines;
+        return List.copyOf(lines);
     }
 
     private static String formatLocation(PlannedStep step) {

@@ -492,19 +492,21 @@ class RunDecisionTest {
         for (int index = 0; index < letters.length(); index++) {
             char letter = letters.charAt(index);
             var actions = new LinkedHashMap<String, List<Action>>();
-            if (letter == 'u' || letter == 'x') {
-                var command = new MinimalSteps.CommandParameters(List.of("do"), List.of("undo"), letter == 'x');
-                HOSTS.forEach(host -> actions.put(host, List.of(command.toAction())));
-            } else if (letter == 'v') {
-                actions.put(
-                        "a",
-                        List.of(new RunCommandAction(
-                                List.of("true"),
-                                Optional.empty(),
-                                Duration.ofMinutes(1),
-                                new CommandSideEffect.NoSideEffect())));
-            } else if (letter == 'k') {
-                HOSTS.forEach(host -> actions.put(host, List.of()));
+            switch (letter) {
+                case 'u', 'x' -> {
+                    var command = new MinimalSteps.CommandParameters(List.of("do"), List.of("undo"), letter == 'x');
+                    HOSTS.forEach(host -> actions.put(host, List.of(command.toAction())));
+                }
+                case 'v' ->
+                    actions.put(
+                            "a",
+                            List.of(new RunCommandAction(
+                                    List.of("true"),
+                                    Optional.empty(),
+                                    Duration.ofMinutes(1),
+                                    new CommandSideEffect.NoSideEffect())));
+                case 'k' -> HOSTS.forEach(host -> actions.put(host, List.of()));
+                default -> {}
             }
             var roles = letter == 'k' ? Set.of(StepExecutionRole.CHECKPOINT) : Set.<StepExecutionRole>of();
             var question = Optional.of(new ConfirmationPrompt("Go on?", Duration.ofMinutes(1)))

@@ -23,6 +23,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -118,7 +119,7 @@ final class SudoLogGuard {
                     .filter(confidential::contains)
                     .forEach(path -> refusals.put(query, refuseFile(limits, path)));
         }
-        return refusals;
+        return Collections.unmodifiableMap(refusals);
     }
 
     /**

@@ -140,6 +140,6 @@ final class KnownHostsVerifier implements HostKeyVerifier {
             // Ignore the read error here, because verify() then reads the same known_hosts files and reports it.
             return List.of();
         }
-        return types;
+        return List.copyOf(types);
     }
 }

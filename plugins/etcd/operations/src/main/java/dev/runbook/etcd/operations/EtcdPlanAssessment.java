@@ -186,7 +186,7 @@ final class EtcdPlanAssessment {
         if (hasType("restart-static-pods")) {
             lines.add("If a restarted pod holds the API's address, as kube-vip does, all clients are interrupted.");
         }
-        return lines;
+        return List.copyOf(lines);
     }
 
     /** Describes an outage that has begun before the run, and that lasts until the run has repaired its cause. */
@@ -256,7 +256,7 @@ final class EtcdPlanAssessment {
             for (var capability : EtcdPlugin.CAPABILITIES) {
                 lines.addAll(capability.describeWayBack(recorded));
             }
-            return lines;
+            return List.copyOf(lines);
         }
         boolean keepsData = hasRole(ControlPlaneRoles.SAVES_SNAPSHOT)
                 || !ReplacedDataFinder.findReplacedData(recorded).isEmpty();

@@ -158,7 +158,7 @@ public final class EtcdRunSummary {
         } catch (UsageException e) {
             throw new IllegalStateException("a committed run has no start record", e);
         }
-        return lines;
+        return List.copyOf(lines);
     }
 
     private static Optional<Path> findSavedSnapshot(RunPlan.Step step, Action action) {

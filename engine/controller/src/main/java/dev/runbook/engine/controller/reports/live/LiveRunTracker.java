@@ -337,7 +337,7 @@ public final class LiveRunTracker implements RunObserver, LiveProgress {
                     "  and " + CountFormatter.format(hiddenHosts, "more host"), TerminalStatusLine.RowStyle.QUIET));
         }
         footer.ifPresent(lines::add);
-        return lines;
+        return List.copyOf(lines);
     }
 
     private TerminalStatusLine buildHostStatusLine(

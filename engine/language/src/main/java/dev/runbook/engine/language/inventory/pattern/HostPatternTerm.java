@@ -8,6 +8,7 @@ import dev.runbook.engine.formats.text.CountFormatter;
 import dev.runbook.engine.formats.text.SpellingSuggester;
 import dev.runbook.engine.language.catalog.Catalog;
 import dev.runbook.engine.language.inventory.Inventory;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -49,7 +50,7 @@ public record HostPatternTerm(SetOperator operator, TermMatcher matcher, TermLoc
                 }
                 var from = first < 0 ? hosts.size() + first : Math.min(first, hosts.size());
                 var to = first == last ? from + 1 : (int) Math.min(hosts.size(), last + 1L);
-                return new LinkedHashSet<>(hosts.subList(from, Math.max(from, to)));
+                return Collections.unmodifiableSet(new LinkedHashSet<>(hosts.subList(from, Math.max(from, to))));
             }
         }
     }

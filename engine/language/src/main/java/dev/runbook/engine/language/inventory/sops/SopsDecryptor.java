@@ -12,6 +12,7 @@ import dev.runbook.engine.formats.yaml.YamlValue.ScalarKind;
 import dev.runbook.engine.formats.yaml.YamlValue.Sequence;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -182,7 +183,7 @@ public final class SopsDecryptor {
             }
             case SopsProcess.Failed(var reason) -> reportFailure(position, reason, check + " to see the cause");
         }
-        return plain;
+        return Collections.unmodifiableMap(plain);
     }
 
     /**

@@ -13,6 +13,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -77,7 +78,7 @@ public final class QueryResultParser {
                 }
             }
         }
-        return results;
+        return Collections.unmodifiableMap(results);
     }
 
     static HostQueryResult parseOutput(HostQuery query, byte[] bytes) {

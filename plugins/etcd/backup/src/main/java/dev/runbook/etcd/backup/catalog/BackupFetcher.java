@@ -104,6 +104,7 @@ public final class BackupFetcher {
     }
 
     /** Opens the snapshot in memory, so that no plaintext is written to disk. */
+    @SuppressWarnings("MustBeClosedChecker") // the result owns the arena
     public SnapshotFile fetchSnapshotIntoMemory(Backup backup) throws IOException, InvalidSnapshotException {
         var manifest = fetchManifest(backup, BackupStoreObject.SNAPSHOT);
         if (manifest.stored().plainSize() > readPhysicalMemorySize()) {

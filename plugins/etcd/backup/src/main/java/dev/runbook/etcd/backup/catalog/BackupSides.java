@@ -200,7 +200,7 @@ public final class BackupSides {
                 others.add(entry.backup.name());
             }
         }
-        return others;
+        return Collections.unmodifiableSet(others);
     }
 
     private static String describe(Entry entry) {

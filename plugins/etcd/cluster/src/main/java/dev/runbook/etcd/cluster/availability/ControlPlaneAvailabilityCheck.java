@@ -88,7 +88,7 @@ public record ControlPlaneAvailabilityCheck(
                     .or(() -> findAvailabilityLoss(name, API_SERVER, policy))
                     .ifPresent(problems::add);
         }
-        return problems;
+        return List.copyOf(problems);
     }
 
     /** Returns whether the step leaves etcd without quorum, or the cluster without an API server. */

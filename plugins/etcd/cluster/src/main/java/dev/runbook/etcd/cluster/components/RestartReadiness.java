@@ -97,7 +97,7 @@ public record RestartReadiness(ControlPlaneContext context) {
                 service.environmentFiles().forEach(file -> files.add(file.path()));
             }
         });
-        return files;
+        return List.copyOf(files);
     }
 
     /** Returns the host at the other end of a connection if its member has a faulty file, which explains a failure. */

@@ -36,6 +36,7 @@ public final class BboltFile implements AutoCloseable {
     }
 
     /** Memory-maps a bbolt file and validates its meta pages and size. */
+    @SuppressWarnings("MustBeClosedChecker") // the result owns the arena
     public static BboltFile open(Path path) throws InvalidSnapshotException {
         Arena arena = Arena.ofShared();
         try {

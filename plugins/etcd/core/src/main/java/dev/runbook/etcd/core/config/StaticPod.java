@@ -111,7 +111,7 @@ public record StaticPod(String id, Map<String, String> executables) {
         if (!hostPaths.isEmpty()) {
             lines.add("mounts " + String.join(", ", hostPaths));
         }
-        return lines;
+        return List.copyOf(lines);
     }
 
     /** Describes a container without its flags, because a control plane component has dozens of them. */

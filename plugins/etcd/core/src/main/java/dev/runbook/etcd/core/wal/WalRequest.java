@@ -97,7 +97,7 @@ public sealed interface WalRequest {
         var operations = new ArrayList<WalRequest>();
         transaction.success().forEach(each -> operations.addAll(each.listOperations()));
         transaction.failure().forEach(each -> operations.addAll(each.listOperations()));
-        return operations;
+        return List.copyOf(operations);
     }
 
     /** Returns the puts that the request may perform. */

@@ -125,24 +125,29 @@ public final class WriteAheadLog {
         if (type != WalFrame.ENTRY && data.getBytes(4).byteSize() > 0) {
             throw new CorruptPageException(0, 0, "an entry has the type of another record");
         }
-        if (type == WalFrame.METADATA) {
-            memberId = data.getLong(1);
-            clusterId = data.getLong(2);
-        } else if (type == WalFrame.STATE) {
-            committedIndex =
-                    Math.max(committedIndex, data.getLong(3) <= lastSpan().lastIndex() ? data.getLong(3) : 0);
-        } else if (type == WalFrame.ENTRY) {
-            addEntry(data.getLong(3), location);
-            lastTerm = data.getLong(2);
-        } else if (type == WalFrame.SNAPSHOT) {
-            long index = data.getLong(1);
-            var span = lastSpan();
-            // A member's own snapshots refer to entries in its log. Any other snapshot came from the leader.
-            if (index > span.lastIndex() || (index >= span.firstIndex && span.getTerm(index) != data.getLong(2))) {
-                startSpan(index + 1);
-                committedIndex = index;
+        switch (type) {
+            case WalFrame.METADATA -> {
+                memberId = data.getLong(1);
+                clusterId = data.getLong(2);
+            }
+            case WalFrame.STATE ->
+                committedIndex =
+                        Math.max(committedIndex, data.getLong(3) <= lastSpan().lastIndex() ? data.getLong(3) : 0);
+            case WalFrame.ENTRY -> {
+                addEntry(data.getLong(3), location);
                 lastTerm = data.getLong(2);
             }
+            case WalFrame.SNAPSHOT -> {
+                long index = data.getLong(1);
+                var span = lastSpan();
+                // A member's own snapshots refer to entries in its log. Any other snapshot came from the leader.
+                if (index > span.lastIndex() || (index >= span.firstIndex && span.getTerm(index) != data.getLong(2))) {
+                    startSpan(index + 1);
+                    committedIndex = index;
+                    lastTerm = data.getLong(2);
+                }
+            }
+            default -> {} // a checksum
         }
     }
 

@@ -109,6 +109,7 @@ class SnapshotFuzzTest {
      * Opens a fuzzed snapshot, usually from memory, because writing the snapshot to a file takes longer than parsing
      * it.
      */
+    @SuppressWarnings("MustBeClosedChecker") // the result owns the arena
     private SnapshotFile open(byte[] bytes, long seed) throws IOException, InvalidSnapshotException {
         if (seed % 256 == 0) {
             return SnapshotFile.open(Files.write(directory.resolve("damaged.db"), bytes));

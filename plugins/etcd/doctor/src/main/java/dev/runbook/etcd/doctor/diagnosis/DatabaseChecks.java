@@ -48,7 +48,7 @@ record DatabaseChecks(ClusterView cluster, ShellCommandBuilder commands) {
                     .asWarning());
         }
         findFullestMember().flatMap(this::checkSize).map(this::addCompactionGap).ifPresent(causes::add);
-        return causes;
+        return List.copyOf(causes);
     }
 
     /** Returns whether a second observation contradicts an alarm. etcd never clears an alarm by itself. */

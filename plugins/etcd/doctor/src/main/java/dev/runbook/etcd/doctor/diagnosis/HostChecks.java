@@ -55,7 +55,7 @@ record HostChecks(ClusterView cluster, ShellCommandBuilder commands, HostFacts h
                 .filter(problem ->
                         problem.code().equals(SudoLogException.CODE) && problem.severity() == Severity.WARNING)
                 .forEach(problem -> causes.add(describeSudoLog(problem)));
-        return causes;
+        return List.copyOf(causes);
     }
 
     private Cause describeSudoLog(Problem problem) {

@@ -224,7 +224,7 @@ public final class UndeleteExecutor {
             unready.retainAll(new HashSet<>(findUnreadyObjects(unready)));
             return unready.isEmpty();
         });
-        return unready;
+        return List.copyOf(unready);
     }
 
     private List<ObjectWriter> findUnreadyObjects(List<ObjectWriter> candidates) throws InterruptedException {

@@ -63,7 +63,7 @@ public sealed interface ObsoleteWrites {
         }
         commands.add(
                 SuggestedCommand.of("snapshot", "get", file, "KEY") + "  # prints the value of a plain key, in Base64");
-        return commands;
+        return List.copyOf(commands);
     }
 
     /** How the obsolete state of a key differs from its current state. */

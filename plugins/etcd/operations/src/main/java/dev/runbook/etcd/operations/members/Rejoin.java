@@ -279,7 +279,7 @@ public record Rejoin(
             }
         }
         lines.addAll(warnAboutClients(facts));
-        return lines;
+        return List.copyOf(lines);
     }
 
     static List<String> describe(ClusterSide side, ObsoleteWrites writes) {

@@ -393,7 +393,7 @@ final class RejoinSequence {
         if (remaining.isEmpty()) {
             lines.add("next: " + rejoin.suggestCommand(members).inBackticks());
         }
-        return lines;
+        return List.copyOf(lines);
     }
 
     private void reportUnfinished(String reason) {

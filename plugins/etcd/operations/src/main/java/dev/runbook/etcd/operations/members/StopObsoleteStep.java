@@ -36,6 +36,7 @@ import dev.runbook.etcd.cluster.planning.LiveEtcdCluster;
 import dev.runbook.etcd.cluster.planning.SuggestedCommands;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -95,7 +96,7 @@ public final class StopObsoleteStep extends ControlPlaneStep<StopObsoleteStep.Pa
         if (!parameters.field("wait_for").hasValue(Duration.ZERO)) {
             parameters.field("joining").items().forEach(host -> host.text().ifPresent(hosts::add));
         }
-        return hosts;
+        return Collections.unmodifiableSet(hosts);
     }
 
     @Override
@@ -234,7 +235,7 @@ public final class StopObsoleteStep extends ControlPlaneStep<StopObsoleteStep.Pa
                                 + SuggestedCommand.of("doctor").withInventory().inBackticks()
                                 + " shows the steps. To stop the obsolete cluster anyway, pass -e allow=" + NOT_SERVING
                                 + describeChoiceOfObsoleteSide(answer))));
-        return problems;
+        return List.copyOf(problems);
     }
 
     private static String describeChoiceOfObsoleteSide(CurrentCluster answer) {

@@ -135,7 +135,7 @@ public record NewWritesFinder(ServiceHolds.Inspection inspection, NodeSet fleet)
                     paths.addAll(text.strip().lines().toList());
                 }
             }
-            return paths;
+            return List.copyOf(paths);
         } catch (NodeUnreachableException e) {
             // The run reports the host, and its rollback retains used data in any case.
             return List.of();

@@ -105,7 +105,7 @@ public final class ReplayStep extends ControlPlaneStep<ReplayStep.Parameters> {
         if (snapshot.isPresent() && !BackupResolver.of(files.remote()).isStore(snapshot.get())) {
             problems.addAll(SnapshotFileChecks.checkSnapshot(snapshots, snapshot.get()));
         }
-        return problems;
+        return List.copyOf(problems);
     }
 
     private static Problem createInvalidTargetProblem(Parameters parameters) {

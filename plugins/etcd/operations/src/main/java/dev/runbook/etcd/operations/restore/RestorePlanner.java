@@ -385,7 +385,7 @@ final class RestorePlanner {
         if (2 * missing.size() > before) {
             warnings.add(ExcludedMemberGuard.describeMajority(names, missing.size(), before));
         }
-        return warnings;
+        return List.copyOf(warnings);
     }
 
     private static String describeFaultTolerance(int failures) {

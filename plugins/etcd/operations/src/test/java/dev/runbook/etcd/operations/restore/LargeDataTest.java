@@ -185,14 +185,13 @@ class LargeDataTest {
     }
 
     private static String classifyStartTimeoutAction(Action action) {
-        if (action instanceof PathAction file && file.goal().toString().contains("TimeoutStartSec=infinity")) {
-            return "lift";
-        } else if (action instanceof MoveHoldFile move && move.from().endsWith("runbook-hold.conf")) {
-            return "limit";
-        } else if (action instanceof WaitForProbeAction wait && wait.probe() instanceof Probe.SystemdUnitActiveProbe) {
-            return "active";
-        }
-        return action instanceof SystemdUnitAction.StopUnit ? "stop" : "";
+        return switch (action) {
+            case PathAction file when file.goal().toString().contains("TimeoutStartSec=infinity") -> "lift";
+            case MoveHoldFile move when move.from().endsWith("runbook-hold.conf") -> "limit";
+            case WaitForProbeAction wait when wait.probe() instanceof Probe.SystemdUnitActiveProbe -> "active";
+            case SystemdUnitAction.StopUnit _ -> "stop";
+            default -> "";
+        };
     }
 
     private static Stream<String> retainedPaths(Action action) {

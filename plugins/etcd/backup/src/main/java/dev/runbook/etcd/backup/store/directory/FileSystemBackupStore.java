@@ -78,7 +78,7 @@ public final class FileSystemBackupStore implements BackupStore {
                     Integer.MAX_VALUE,
                     createListingVisitor(prefix, objects));
             objects.sort(Comparator.comparing(StoredObject::name));
-            return objects;
+            return List.copyOf(objects);
         } catch (IOException e) {
             throw translateError("cannot list " + root, e);
         }

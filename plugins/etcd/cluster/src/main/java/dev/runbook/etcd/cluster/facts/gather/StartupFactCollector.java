@@ -215,7 +215,7 @@ public final class StartupFactCollector {
                             ? reason
                             : Optional.empty()));
         }
-        return checked;
+        return List.copyOf(checked);
     }
 
     private List<StartupPrerequisite> checkPrerequisites() throws NodeUnreachableException {
