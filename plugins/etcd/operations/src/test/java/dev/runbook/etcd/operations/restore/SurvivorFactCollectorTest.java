@@ -168,6 +168,38 @@ class SurvivorFactCollectorTest {
     }
 
     @Test
+    void doesNotTakeDatabaseWithDamagedLastPageForEmpty() throws Exception {
+        try (var etcd = LocalEtcd.start(
+                        directory,
+                        "lost",
+                        LocalEtcd.newPeerUrl(),
+                        "t",
+                        "--heartbeat-interval=10",
+                        "--election-timeout=50",
+                        "--backend-batch-limit=1")
+                .awaitReady()) {
+            for (int index = 0; index < 10; index++) {
+                etcd.etcdctl("put", "filler", "x".repeat(600));
+            }
+            etcd.etcdctl("put", "last-key", "x");
+        }
+        var file = directory.resolve("lost/member/snap/db");
+        var bytes = Files.readAllBytes(file);
+        int pageSize = 4096;
+        for (int start = 0; start < bytes.length; start += pageSize) {
+            if (new String(bytes, start, pageSize, StandardCharsets.ISO_8859_1).contains("last-key")) {
+                Arrays.fill(bytes, start, start + pageSize, (byte) 0);
+            }
+        }
+        Files.write(file, bytes);
+
+        var damaged = collectUsableData();
+
+        assertThat(damaged.revision()).isEmpty();
+        assertThat(damaged.fingerprint().hasNeverStoredKey()).isFalse();
+    }
+
+    @Test
     void noticesWritesSincePlanning() throws Exception {
         try (var etcd = LocalEtcd.start(directory, "lost", LocalEtcd.newPeerUrl(), "t")) {
             LocalBinaries.run(

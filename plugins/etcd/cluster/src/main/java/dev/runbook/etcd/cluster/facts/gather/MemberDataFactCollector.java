@@ -13,6 +13,7 @@ import dev.runbook.etcd.core.bbolt.CorruptPageException;
 import dev.runbook.etcd.core.bbolt.RemoteBboltFile;
 import dev.runbook.etcd.core.copies.DataFingerprint;
 import dev.runbook.etcd.core.copies.DatabaseSampler;
+import dev.runbook.etcd.core.copies.SampledWrite;
 import dev.runbook.etcd.core.wal.WalTailReader;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -73,16 +74,22 @@ public final class MemberDataFactCollector {
         }
         var tail = readWalTail(segments);
         var log = tail.getLogEnd();
-        var revision = readRevision(database);
+        var revision = Optional.<Long>empty();
+        var sample = Optional.<List<SampledWrite>>empty();
+        try {
+            revision = readRevision(database);
+            sample = DatabaseSampler.sampleWrites(database, revision.orElse(1L));
+        } catch (CorruptPageException e) {
+            // The data may be the only data that is left. Its content is unknown, and must not look like an empty one.
+        }
         long known = revision.orElse(1L);
-        var content = DatabaseSampler.sampleWrites(database, known)
-                .map(writes -> new DataFingerprint(
-                        Long.toHexString(log.clusterId()),
-                        known,
-                        known + Math.max(0, tail.getLastWriteIndex() - applied),
-                        Optional.of(new DataFingerprint.LogPosition(log.term(), log.index())),
-                        Optional.empty(),
-                        Optional.of(writes)));
+        var content = sample.map(writes -> new DataFingerprint(
+                Long.toHexString(log.clusterId()),
+                known,
+                known + Math.max(0, tail.getLastWriteIndex() - applied),
+                Optional.of(new DataFingerprint.LogPosition(log.term(), log.index())),
+                Optional.empty(),
+                Optional.of(writes)));
         var snapshots = listMatchingNames(memberDirectory + "/snap", SNAPSHOT);
         var size = new HostQuery.FileStatQuery(path);
         var logSize = new HostQuery.DirectorySizeQuery(walDirectory);
@@ -113,16 +120,11 @@ public final class MemberDataFactCollector {
     /** Reads the revision as etcd does at startup. A compaction may have removed the key with the last revision. */
     private static Optional<Long> readRevision(RemoteBboltFile<NodeUnreachableException> database)
             throws NodeUnreachableException {
-        try {
-            return Stream.of(database.readLastKey("key"), database.readValue("meta", "finishedCompactRev"))
-                    .flatMap(Optional::stream)
-                    .filter(bytes -> bytes.length > Long.BYTES)
-                    .map(bytes -> ByteBuffer.wrap(bytes).getLong())
-                    .max(Long::compare);
-        } catch (CorruptPageException e) {
-            // The data may still be the only data that is left, so it is reported with an unknown revision.
-            return Optional.empty();
-        }
+        return Stream.of(database.readLastKey("key"), database.readValue("meta", "finishedCompactRev"))
+                .flatMap(Optional::stream)
+                .filter(bytes -> bytes.length > Long.BYTES)
+                .map(bytes -> ByteBuffer.wrap(bytes).getLong())
+                .max(Long::compare);
     }
 
     private RemoteBboltFile<NodeUnreachableException> openDatabase(String path)
