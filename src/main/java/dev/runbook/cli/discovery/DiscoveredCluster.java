@@ -32,21 +32,17 @@ record DiscoveredCluster(
     /** Compares the member list with the sources on the hosts and with the saved inventories. */
     List<MembershipConflict> findConflicts() throws UsageException {
         var isInCluster = discoverer.createAddressMatcher(hosts);
-        var saved = new ArrayList<>(savedInventories().listMembers(isInCluster, login.port()));
-        // A host that is down cannot show that an SSH alias is its own.
-        saved.removeIf(member -> isInCluster.test(login.resolveAlias(member.address())));
-        var conflicts = new ArrayList<>(discoverer.findConflicts(hosts, saved));
+        var conflicts = new ArrayList<>(
+                discoverer.findConflicts(hosts, savedInventories().listMembers(isInCluster, login.port())));
         var addresses = conflicts.stream()
                 .map(conflict -> conflict.host().address().orElseThrow())
                 .toList();
-        conflicts.removeIf(conflict -> conflict.kind() == Kind.UNCHECKED && isAliasOfOther(conflict.host(), addresses));
+        // A host that is down cannot show that an SSH alias is its own.
+        conflicts.removeIf(conflict -> conflict.kind() == Kind.UNCHECKED
+                && login.resolveAlias(conflict.host().address().orElseThrow())
+                        .filter(isInCluster.or(addresses::contains))
+                        .isPresent());
         return conflicts;
-    }
-
-    private boolean isAliasOfOther(DiscoveredHost host, List<String> addresses) {
-        var address = host.address().orElseThrow();
-        var target = login.resolveAlias(address);
-        return !target.equals(address) && login.resolveAlias(target).equals(target) && addresses.contains(target);
     }
 
     /** Compares the member list with each snapshot that a plan has read. */

@@ -231,15 +231,28 @@ record SshLoginSettings(List<ConnectionVariable> variables, Map<String, String> 
         return !name.isEmpty() && readSshConfigs(name).stream().anyMatch(SshConfigFile::definesHost);
     }
 
-    /** Returns the {@code HostName} that the SSH configuration sets for an alias, or else the given name. */
-    String resolveAlias(String name) {
-        for (var config : readSshConfigs(name)) {
-            var hostName = config.settings().get("hostname");
-            if (hostName != null) {
-                return hostName.getFirst().replace("%h", name);
+    /**
+     * Returns the {@code HostName} of an alias in the SSH configuration. Returns empty unless that name reaches the
+     * same machine, because several machines can share an address with different ports.
+     */
+    Optional<String> resolveAlias(String name) {
+        return findSshSetting(name, "hostname")
+                .map(target -> target.replace("%h", name))
+                .filter(target -> !target.equals(name)
+                        && findSshSetting(target, "hostname").orElse(target).equals(target)
+                        && findSshSetting(target, "port")
+                                .orElse("22")
+                                .equals(findSshSetting(name, "port").orElse("22")));
+    }
+
+    private Optional<String> findSshSetting(String host, String setting) {
+        for (var config : readSshConfigs(host)) {
+            var values = config.settings().get(setting);
+            if (values != null) {
+                return Optional.of(values.getFirst());
             }
         }
-        return name;
+        return Optional.empty();
     }
 
     private Collection<SshConfigFile> readSshConfigs(String name) {

@@ -161,7 +161,7 @@ class DiscoverExternalTest {
                 .containsOnlyOnce("known_hosts");
     }
 
-    /** The alias exists only in the home directory of the command, so no login under that name works. */
+    /** No login through the alias works, as if the host were down. */
     @Test
     @Order(0)
     void recognizesSshAliasOfMemberInSavedInventoryWithoutLogin(@TempDir Path home) throws IOException {
@@ -173,15 +173,16 @@ class DiscoverExternalTest {
         var runner = new CliRunner(operator.state());
         var environment = Map.of("JAVA_TOOL_OPTIONS", "-Duser.home=" + home);
         var arguments = operator.buildArguments(first, "inventory", "discover");
+        var config = Files.createDirectory(home.resolve(".ssh")).resolve("config");
+        var alias = "Host rack-b.invalid\n  ProxyCommand false\n  HostName " + third.address() + "\n";
+
+        Files.writeString(config, alias + "  Port 2203\n");
         assertThat(runner.runProcess(home, environment, arguments)
                         .expect(ExitCode.PREFLIGHT)
                         .stderr())
                 .contains("rack-b.invalid", "cannot be checked");
 
-        Files.writeString(
-                Files.createDirectory(home.resolve(".ssh")).resolve("config"),
-                "Host rack-b.invalid\n  HostName " + third.address() + "\n");
-
+        Files.writeString(config, alias);
         runner.runProcess(home, environment, arguments).expect(ExitCode.DONE);
     }
 
