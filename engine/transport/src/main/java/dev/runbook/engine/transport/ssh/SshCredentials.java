@@ -177,6 +177,7 @@ final class SshCredentials {
 
         private final byte[] offered;
         private final SshAuthSigner signer;
+        private volatile boolean hasSigned;
 
         PublicKeyAuthentication(byte[] offered, SshAuthSigner signer) {
             super("publickey");
@@ -218,7 +219,14 @@ final class SshCredentials {
             isSignatureMissing = true;
             request.putString(signer.sign(data, selectSignatureAlgorithm()));
             isSignatureMissing = false;
+            hasSigned = true;
             params.getTransport().write(request);
+        }
+
+        /** Like sshj's implementation, accepts no success before the server has received a signature. */
+        @Override
+        public boolean isSuccessAcceptable() {
+            return hasSigned;
         }
 
         private boolean isCertificate() throws UserAuthException {
