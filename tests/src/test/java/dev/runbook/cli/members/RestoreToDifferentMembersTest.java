@@ -34,8 +34,8 @@ class RestoreToDifferentMembersTest {
         // A snapshot whose members are not in the inventory may belong to another cluster, so the operator must allow
         // it explicitly.
         var unknown = run("restore.yml", writeInventory(3, 30), snapshot).expect(ExitCode.PREFLIGHT);
-        var allow = "allow=[\"snapshot-member-mismatch\"]";
-        assertThat(unknown.stderr()).contains("-e '" + allow + "'");
+        var allow = "allow=snapshot-member-mismatch";
+        assertThat(unknown.stderr()).contains("-e " + allow + " ");
         assertThat(run("restore.yml", writeInventory(3, 30), snapshot, allow).stdout())
                 .contains("3 members agree");
     }
