@@ -80,7 +80,7 @@ public final class MemberDataFactCollector {
             revision = readRevision(database);
             sample = DatabaseSampler.sampleWrites(database, revision.orElse(1L));
         } catch (CorruptPageException e) {
-            // The data may be the only data that is left. Its content is unknown, and must not look like an empty one.
+            // This may be the last copy. Report its content as unknown, so that it does not count as empty.
         }
         long known = revision.orElse(1L);
         var content = sample.map(writes -> new DataFingerprint(
