@@ -14,7 +14,6 @@ import dev.runbook.api.model.PathAttributes;
 import dev.runbook.api.model.SecretText;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Objects;
@@ -73,6 +72,14 @@ public abstract class NodeContract {
     /** The byte counts from each transfer progress report. */
     protected final List<Long> transferredBytes = new CopyOnWriteArrayList<>();
 
+    /** The actions whose progress was reported while they did not run. An assertion in another thread fails no test. */
+    private final List<String> misplacedReports = new CopyOnWriteArrayList<>();
+
+    @AfterEach
+    void checkProgressReports() {
+        assertThat(misplacedReports).isEmpty();
+    }
+
     /** An action shares its record with its repetitions and with the result of {@link #compensationFor}. */
     private final IdentityHashMap<Action, String> records = new IdentityHashMap<>();
 
@@ -89,7 +96,7 @@ public abstract class NodeContract {
                 Stream.of(actions).map(this::nameRecord).toList(),
                 List.of(actions));
         number += actions.length;
-        var reported = new ArrayList<ActionResult>();
+        var reported = new CopyOnWriteArrayList<ActionResult>();
         var result = node.execute(batch, new ActionListener() {
             @Override
             public void onFinished(int index, ActionResult ended) {
@@ -99,14 +106,20 @@ public abstract class NodeContract {
 
             @Override
             public void onWaiting(int index, String found) {
-                assertThat(index).isEqualTo(reported.size());
+                checkIsCurrent(index);
                 waitMessages.add(found);
             }
 
             @Override
             public void onTransferProgress(int index, long bytes, OptionalLong total) {
-                assertThat(index).isEqualTo(reported.size());
+                checkIsCurrent(index);
                 transferredBytes.add(bytes);
+            }
+
+            private void checkIsCurrent(int index) {
+                if (index != reported.size()) {
+                    misplacedReports.add(actions[index].describe());
+                }
             }
         });
         assertThat(result.results()).isEqualTo(reported);

@@ -360,7 +360,14 @@ final class ActionBatchExecution {
 
     private LongConsumer createTransferProgressListener(long total) {
         var index = results.size();
-        return bytes -> listener.onTransferProgress(index, bytes, OptionalLong.of(total));
+        return bytes -> {
+            // The thread of an upload may still write after the host has reported a failure.
+            synchronized (results) {
+                if (results.size() == index) {
+                    listener.onTransferProgress(index, bytes, OptionalLong.of(total));
+                }
+            }
+        };
     }
 
     /** Runs a plugin's task as one action of the batch, which must already be open. */
@@ -567,7 +574,9 @@ final class ActionBatchExecution {
                 batch.run(),
                 result.getClass().getSimpleName(),
                 result.took().toMillis());
-        results.add(result);
+        synchronized (results) {
+            results.add(result);
+        }
         listener.onFinished(results.size() - 1, result);
         watch = Stopwatch.createStarted();
     }
