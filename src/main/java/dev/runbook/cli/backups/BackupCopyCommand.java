@@ -74,6 +74,10 @@ final class BackupCopyCommand extends AbstractBackupReadingCommand {
             if (clusters.stream()
                     .allMatch(cluster -> cluster.findNewestCompleteBackup().isEmpty())) {
                 hidden.mention(Optional.empty(), terminal::printNote);
+                // A scheduled copy must not go on succeeding with a mistyped or unmounted source.
+                throw new BackupException(
+                        source.url() + " contains no complete backup, so nothing was copied",
+                        "check the store URL, including its last directory, with `runbook backups list STORE`");
             }
             for (var cluster : clusters) {
                 for (var backup : cluster.backups()) {

@@ -55,6 +55,7 @@ final class ListCommand extends AbstractBackupReadingCommand {
             clusters.addAll(hidden.find("", _ -> true, terminal::printNote));
             if (clusters.isEmpty()) {
                 terminal.printNote("no backups found in " + store.url());
+                terminal.printNote("hint: " + BackupFinder.EMPTY_STORE_HINT);
             }
             List<List<String>> rows = new ArrayList<>();
             for (var cluster : clusters) {

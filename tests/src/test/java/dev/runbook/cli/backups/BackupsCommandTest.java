@@ -68,6 +68,26 @@ class BackupsCommandTest {
     }
 
     @Test
+    void failsToCopyFromStoreWithoutBackups() {
+        var target = directory.resolve("second").toString();
+
+        assertThat(run("copy", prod + "-mistyped", target, "--all-missing")
+                        .expect(ExitCode.BAD_INPUT)
+                        .stderr())
+                .contains("contains no complete backup, so nothing was copied");
+    }
+
+    @Test
+    void doesNotTakeFileForEmptyStore() throws IOException {
+        var file = Files.createFile(directory.resolve("backup.db")).toString();
+
+        for (var command : List.of("list", "status", "verify")) {
+            assertThat(run(command, file).expect(ExitCode.BAD_INPUT).stderr())
+                    .contains("is a file, not a backup store", "runbook snapshot status FILE");
+        }
+    }
+
+    @Test
     void writesMetricsToDirectoryThatCannotBeRead() throws Exception {
         var drop = Files.createDirectory(directory.resolve("drop"));
         Files.setAttribute(drop, "unix:mode", 0333);

@@ -26,6 +26,10 @@ import java.util.function.Consumer;
  * necessary.
  */
 public final class BackupFinder {
+    /** The next step if a store has no backups. */
+    public static final String EMPTY_STORE_HINT = "check the store URL, including its last directory. Plain snapshot"
+            + " files are not listed, and `runbook snapshot status FILE` shows the revision of such a file";
+
     private static final String LIST_HINT = "run `runbook backups list STORE` to list the backups in the store";
 
     private BackupFinder() {}
@@ -216,10 +220,7 @@ public final class BackupFinder {
             skipped.add("skipped the newer backup " + backup.name().baseName() + ": " + skipReason.get());
         }
         if (skipped.isEmpty()) {
-            throw new BackupException(
-                    store.url() + " contains no backups",
-                    "check the store URL, including its last directory. A snapshot file is not"
-                            + " a store, and `runbook snapshot status FILE` shows its revision");
+            throw new BackupException(store.url() + " contains no backups", EMPTY_STORE_HINT);
         }
         if (futureDated.size() == listed.size()) {
             throw createFutureTimestampError(store, now);

@@ -306,7 +306,7 @@ public final class CachingSnapshotReader implements SnapshotReader {
             return new CacheEntry.InvalidSnapshot(Problem.onCommandLine(
                     "bad-snapshot",
                     String.valueOf(e.getMessage()),
-                    "specify a file created by `etcdctl snapshot save FILE`"));
+                    "specify a file created by `etcdctl snapshot save FILE`, or a backup's URL or absolute path"));
         }
     }
 

@@ -66,6 +66,12 @@ public final class FileSystemBackupStore implements BackupStore {
 
     private List<StoredObject> listFiles(String prefix) throws BackupStoreException {
         checkParentExists();
+        if (Files.isRegularFile(root)) {
+            throw BackupStoreException.forInvalidArgument(
+                    root + " is a file, not a backup store",
+                    "specify the directory of a store. For a snapshot file, `runbook snapshot status FILE` shows the"
+                            + " revision");
+        }
         var directory = root.resolve(prefix.substring(0, prefix.lastIndexOf('/') + 1));
         if (Files.isRegularFile(directory)) {
             return List.of();
