@@ -92,12 +92,12 @@ final class EtcdPlanAssessment {
     /** Returns whether the plan restores a cluster that has no leader, but whose data remains on some host. */
     private boolean restoresWithSurvivor() {
         var cluster = ClusterFacts.from(plan.facts());
-        var unread = listMembersWithoutReadableData();
         return hasType("restore")
                 && !cluster.hasMemberWithLeader()
-                && cluster.hostsInGroup("etcd").stream()
-                        .anyMatch(host ->
-                                !unread.contains(host) && !cluster.of(host).hasNeverStoredKey());
+                && cluster.hosts().values().stream()
+                        .filter(host -> !host.hasNeverStoredKey())
+                        .flatMap(host -> host.surviving().orElse(List.of()).stream())
+                        .anyMatch(MemberDataOnDisk.RecoverableData.class::isInstance);
     }
 
     private Optional<String> describeUnreadData() {
@@ -114,7 +114,8 @@ final class EtcdPlanAssessment {
         var hosts = new TreeSet<>(cluster.hostsInGroup("etcd"));
         for (var host : cluster.hosts().values()) {
             boolean isReadable = host.surviving().orElse(List.of()).stream()
-                    .anyMatch(MemberDataOnDisk.RecoverableData.class::isInstance);
+                    .anyMatch(found ->
+                            found instanceof MemberDataOnDisk.RecoverableData data && !data.hasUnknownRevision());
             if (isReadable || host.findMemberStatusIfLeaderKnown().isPresent()) {
                 hosts.remove(host.host());
             }

@@ -223,7 +223,7 @@ public final class SnapshotStep extends ControlPlaneStep<SnapshotStep.Parameters
     private static Optional<StepPlan> skipSnapshotOfLargeDatabase(ControlPlaneContext context, long limitMegabytes) {
         long size = context.cluster().largestDatabaseBytes();
         var copies = context.streamTargetHostFacts()
-                .filter(host -> host.findMemberStatusIfLeaderKnown().isPresent())
+                .filter(host -> host.findMemberStatusIfLeaderKnown().isPresent() && !host.isRunningWithoutDatabase())
                 .map(HostFacts::host)
                 .toList();
         if (size / 1_000_000 <= limitMegabytes

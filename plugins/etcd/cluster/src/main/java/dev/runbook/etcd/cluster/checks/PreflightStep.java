@@ -17,6 +17,7 @@ import dev.runbook.etcd.cluster.components.RestartReadiness;
 import dev.runbook.etcd.cluster.components.SystemdUnitManager;
 import dev.runbook.etcd.cluster.datadir.DataConflict;
 import dev.runbook.etcd.cluster.datadir.DefragTempFileCheck;
+import dev.runbook.etcd.cluster.datadir.RecoverySource;
 import dev.runbook.etcd.cluster.discovery.UnreachableMemberCheck;
 import dev.runbook.etcd.cluster.facts.ApiServerFacts;
 import dev.runbook.etcd.cluster.facts.ClusterFactRequest;
@@ -405,6 +406,7 @@ public final class PreflightStep extends ControlPlaneStep<PreflightStep.Paramete
         var problems = new ArrayList<Problem>();
         RestorePreflightErrors.checkSnapshotAlarms(context, snapshot).ifPresent(problems::add);
         problems.addAll(checkEtcdClusterState(context, snapshot));
+        RecoverySource.checkDeletedDatabases(context.cluster(), snapshot).ifPresent(problems::add);
         var configured = new TreeSet<String>();
         context.cluster().members().forEach(member -> configured.addAll(PeerUrls.normalize(member.peerUrls())));
         var inSnapshot = new TreeSet<>(PeerUrls.normalize(snapshot.peerUrls()));

@@ -20,6 +20,8 @@ import java.util.stream.Stream;
 
 /** Data from which a cluster can be recovered. Plans and {@code runbook doctor} compare all sources in the same way. */
 public sealed interface RecoverySource {
+    String DELETED_DATABASE_CODE = "database-deleted";
+
     DataFingerprint fingerprint();
 
     default long revision() {
@@ -52,6 +54,11 @@ public sealed interface RecoverySource {
         @Override
         public DataFingerprint fingerprint() {
             return data.fingerprint();
+        }
+
+        @Override
+        public String describeRevision() {
+            return data.hasUnknownRevision() ? "an unknown revision" : RecoverySource.super.describeRevision();
         }
 
         /** Returns the value of the input {@code survivor} that selects this directory. */
@@ -160,6 +167,39 @@ public sealed interface RecoverySource {
                 directories,
                 cluster,
                 "to recover that data instead, run restore-lost-quorum without `snapshot`, and with ");
+    }
+
+    /** Returns whether the member on some host has files that may reach a revision. A stale member's files do not. */
+    static boolean hasMemberFilesAt(List<HostFacts> hosts, long revision) {
+        return hosts.stream()
+                .filter(host -> !host.isRunningWithoutDatabase())
+                .flatMap(host -> ofMember(host).stream())
+                .anyMatch(data -> data.highestRevision() >= revision);
+    }
+
+    /** Returns an error if stopping the members would destroy writes that neither the snapshot nor any file has. */
+    static Optional<Problem> checkDeletedDatabases(ClusterFacts cluster, SnapshotFacts snapshot) {
+        var hosts = List.copyOf(cluster.hosts().values());
+        for (var host : hosts) {
+            if (!host.isRunningWithoutDatabase()) {
+                continue;
+            }
+            long revision = host.memberStatus().orElseThrow().revision();
+            if (revision > Math.max(1, snapshot.revision()) && !hasMemberFilesAt(hosts, revision)) {
+                return Optional.of(Problem.onCommandLine(
+                        DELETED_DATABASE_CODE,
+                        "the member on " + host.host() + " runs at revision " + revision + ", but its database is"
+                                + " missing from "
+                                + host.member().orElseThrow().data().path()
+                                + ". The restore would destroy the only copy of the writes after revision "
+                                + snapshot.revision(),
+                        "do not stop that member. "
+                                + SuggestedCommand.of("doctor").withInventory().inBackticks()
+                                + " shows how to save its data. To discard those writes, pass -e allow="
+                                + DELETED_DATABASE_CODE));
+            }
+        }
+        return Optional.empty();
     }
 
     /** Returns the data on a host that a run has replaced before it was abandoned. */

@@ -109,14 +109,16 @@ public record HostFacts(
 
     /** Returns whether the member's own data directory was read, and is known to have never stored a key. */
     public boolean hasNeverStoredKey() {
-        for (var found : surviving.orElse(List.of())) {
-            if (found instanceof MemberDataOnDisk.RecoverableData data
-                    && member().filter(own -> own.data().path().equals(data.folder()))
-                            .isPresent()) {
-                return data.fingerprint().hasNeverStoredKey();
-            }
-        }
-        return false;
+        return findOwnData()
+                .filter(data -> data.fingerprint().hasNeverStoredKey())
+                .isPresent();
+    }
+
+    /** Returns whether the member responds although its database file is gone. etcd goes on using a deleted file. */
+    public boolean isRunningWithoutDatabase() {
+        return identity.uid() == 0
+                && memberStatus().isPresent()
+                && member.orElseThrow().data().databaseBytes() == 0;
     }
 
     public HostFacts withLineage(MemberLineage other) {

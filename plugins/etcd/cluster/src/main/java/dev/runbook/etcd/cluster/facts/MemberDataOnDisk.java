@@ -44,9 +44,15 @@ public sealed interface MemberDataOnDisk {
             Optional<DataFingerprint> content,
             Optional<DataFingerprint> cluster)
             implements MemberDataOnDisk {
+        /** Returns whether a damaged page hides the last keys. An empty database has no revision either, but has content. */
+        public boolean hasUnknownRevision() {
+            return revision.isEmpty() && content.isEmpty();
+        }
+
         /** Returns the content, or else what the position of the log says. Each entry adds at most one revision. */
         public DataFingerprint fingerprint() {
-            long known = revision.orElse(1L);
+            // The keys get pages of their own only after some have been stored, and the first write has revision 2.
+            long known = revision.orElse(2L);
             return content.orElseGet(() -> new DataFingerprint(
                     clusterId,
                     known,

@@ -441,6 +441,10 @@ final class ClusterView {
                 && member.walDir().orElse(member.data()).walBytes() > 0;
     }
 
+    static boolean hasLostOnlyDatabase(HostFacts host) {
+        return host.isRunningWithoutDatabase() && hasDataFiles(host.member().orElseThrow());
+    }
+
     MemberDataState dataStateOf(HostFacts host) {
         if (host.member().isEmpty()
                 || host.identity().uid() != 0
@@ -470,7 +474,15 @@ final class ClusterView {
     }
 
     static boolean hasUnreadableData(HostFacts host) {
-        return findDataOnDisk(host, MemberDataOnDisk.UnrecoverableData.class).isPresent();
+        return describeUnreadableData(host).isPresent();
+    }
+
+    private static Optional<String> describeUnreadableData(HostFacts host) {
+        return findDataOnDisk(host, MemberDataOnDisk.UnrecoverableData.class)
+                .map(MemberDataOnDisk.UnrecoverableData::reason)
+                .or(() -> findRecoverableData(host)
+                        .filter(MemberDataOnDisk.RecoverableData::hasUnknownRevision)
+                        .map(_ -> "a page of the database is damaged, so its revision is unknown"));
     }
 
     /** Returns the member's current data, if that data is outside the configured directory. */
@@ -527,8 +539,7 @@ final class ClusterView {
                 .filter(reason -> reason == ComponentExitReason.DAMAGED_DATA && !disagreesWithSeparatedPeer(host))
                 .flatMap(_ -> etcdLogOf(host).findFatalMessage())
                 .map(message -> "etcd log: " + message)
-                .or(() -> findDataOnDisk(host, MemberDataOnDisk.UnrecoverableData.class)
-                        .map(MemberDataOnDisk.UnrecoverableData::reason));
+                .or(() -> describeUnreadableData(host));
     }
 
     List<HostFacts> etcdHostsWithData(MemberDataState state) {

@@ -29,8 +29,14 @@ record PremiseBuilder(ClusterView cluster) {
         }
         boolean hasExited =
                 !ComponentState.of(host, ControlPlaneComponent.ETCD).hasProcess() && !ClusterView.hasTimedOut(host);
+        boolean hasLostOnlyDatabase = ClusterView.hasLostOnlyDatabase(host);
         return Premise.of(host.host() + " has no usable data on disk")
                 .supportIf(cluster.dataStateOf(host) == MemberDataState.MISSING, FILES, "no write-ahead log was found")
+                .supportIf(hasLostOnlyDatabase, FILES, "no database was found")
+                .supportIf(
+                        hasLostOnlyDatabase && cluster.storageOf(host).holdsExistingLog(),
+                        PROCESS,
+                        "etcd still has its log open")
                 .supportIf(ClusterView.hasUnreadableData(host), FILES, "the files cannot be parsed")
                 .supportIf(hasExited, PROCESS, "etcd is not running")
                 .supportIf(cluster.storageOf(host).holdsDeletedLog(), PROCESS, "etcd holds deleted files open")

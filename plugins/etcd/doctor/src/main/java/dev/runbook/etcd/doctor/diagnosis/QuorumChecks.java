@@ -193,6 +193,9 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
         if (host.hasNeverStoredKey()) {
             return "the member has never stored a key, and may have started with an empty data directory";
         }
+        if (ClusterView.hasLostOnlyDatabase(host)) {
+            return host.member().orElseThrow().data().path() + " contains no database";
+        }
         return switch (cluster.dataStateOf(host)) {
             case INTACT ->
                 "the data is intact"
@@ -314,11 +317,18 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
     }
 
     private NextStep buildRestoreFromBackupStep(LatestBackup backup, Optional<RecoverySource> survivor) {
-        var description = survivor.map(own -> backup.toSource().isNewerThan(own)
-                        ? "Restore the latest backup, which has a higher revision than the surviving data."
-                        : "Restore the latest backup if the salvaged snapshot has a revision below " + backup.revision()
-                                + ".")
-                .orElse("Restore the latest backup.");
+        String description;
+        if (survivor.isEmpty()) {
+            description = "Restore the latest backup.";
+        } else if (survivor.get() instanceof RecoverySource.Directory own
+                && own.data().hasUnknownRevision()) {
+            description = "Restore the latest backup. The damaged data on " + own.host() + " may be newer.";
+        } else if (backup.toSource().isNewerThan(survivor.get())) {
+            description = "Restore the latest backup, which has a higher revision than the surviving data.";
+        } else {
+            description = "Restore the latest backup if the salvaged snapshot has a revision below " + backup.revision()
+                    + ".";
+        }
         return buildRestoreStep(description, backup, RESTORE_DOWNTIME);
     }
 
@@ -351,19 +361,24 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
     /** Reports a cluster whose data survives only in deleted files that the running members still hold open. */
     private Optional<Cause> checkDeletedFiles() {
         var deleted = cluster.respondingHosts().stream()
-                .filter(host -> cluster.dataStateOf(host) == MemberDataState.MISSING)
+                .filter(host ->
+                        cluster.dataStateOf(host) == MemberDataState.MISSING || ClusterView.hasLostOnlyDatabase(host))
                 .toList();
-        boolean othersHaveData = cluster.hasQuorum()
-                ? cluster.countVoters() - deleted.size() >= cluster.quorumSize()
-                : !cluster.etcdHostsWithData(MemberDataState.INTACT).isEmpty();
-        if (deleted.isEmpty() || othersHaveData) {
+        if (deleted.isEmpty()) {
             return Optional.empty();
         }
         var source = Collections.max(
                 deleted,
                 Comparator.comparingLong(
                         host -> host.memberStatus().orElseThrow().revision()));
-        var file = "rescued-r" + source.memberStatus().orElseThrow().revision() + ".db";
+        long revision = source.memberStatus().orElseThrow().revision();
+        boolean othersHaveData = cluster.hasQuorum()
+                ? cluster.countVoters() - deleted.size() >= cluster.quorumSize()
+                : RecoverySource.hasMemberFilesAt(cluster.etcdHostsWithData(MemberDataState.INTACT), revision);
+        if (othersHaveData) {
+            return Optional.empty();
+        }
+        var file = "rescued-r" + revision + ".db";
         var down = listEtcdHostsThatMayBeDown();
         // Stop the members first. Otherwise, the snapshot that the restore takes as a precaution would never finish.
         var verifyAndStop = new ArrayList<>(List.of("runbook snapshot status --skip-hash-check " + file));

@@ -89,6 +89,41 @@ class DataLossAdviceTest {
     }
 
     @Test
+    void rescuesDeletedFilesUnlessIntactMemberIsAsRecent() {
+        var cluster = stacked()
+                .deleteFilesOfRunningMember("cp1")
+                .eraseData("cp2")
+                .stopMember("cp3")
+                .loseLeader();
+        assertThat(cluster.diagnose().causes()).extracting(Cause::kind).doesNotContain(CauseKind.DATA_FILES_DELETED);
+
+        cluster.setHistory("cp3", 1, "abc", Optional.empty());
+
+        assertThat(cluster.diagnose().causes().getFirst().kind()).isEqualTo(CauseKind.DATA_FILES_DELETED);
+    }
+
+    @Test
+    void rescuesDatabaseThatWasDeletedWithoutItsLog() {
+        var cluster = eraseMajority()
+                .editFacts("cp1", FactEdits.editData(data -> FactEdits.copy(data, Map.of("databaseBytes", 0L))))
+                .setStorage("cp1", "openLogs", List.of("/var/lib/etcd/member/wal/0.wal"));
+
+        var cause = cluster.diagnose().causes().getFirst();
+
+        assertThat(cause.kind()).isEqualTo(CauseKind.DATA_FILES_DELETED);
+        assertThat(cause.steps().getFirst().commands().getFirst()).contains("/proc/$pid/fd");
+    }
+
+    @Test
+    void doesNotCallBackupNewerThanDatabaseWithDamagedLastPage() {
+        var cluster = eraseMajority().stopMember("cp1").damageLastPage("cp1").addBackup(400);
+
+        assertThat(cluster.diagnose().causes().getFirst().toString())
+                .contains("cp1: a page of the database is damaged", "The damaged data on cp1 may be newer")
+                .doesNotContain("higher revision", "the data is intact");
+    }
+
+    @Test
     void namesSplitInVerdict() {
         assertThat(stacked().runAlone("cp3", "c2", 300).diagnose().verdict()).contains("etcd has split");
     }

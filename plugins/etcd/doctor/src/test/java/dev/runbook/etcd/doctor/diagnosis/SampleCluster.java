@@ -308,6 +308,13 @@ final class SampleCluster {
                 host, found -> found.withMemberDataOnDisk(List.of(copy(data, Map.of("committed", committed)))));
     }
 
+    /** Makes the page with the last keys of a stopped member unreadable. */
+    SampleCluster damageLastPage(String host) {
+        var data = ClusterView.findRecoverableData(facts.of(host)).orElseThrow();
+        return editFacts(
+                host, found -> found.withMemberDataOnDisk(List.of(copy(data, Map.of("revision", Optional.empty())))));
+    }
+
     private static DataFingerprint toFingerprint(long term, String history) {
         var writes = IntStream.range(0, history.length())
                 .filter(index -> history.charAt(index) != '.')

@@ -15,6 +15,7 @@ import dev.runbook.etcd.cluster.testing.SamplePlans;
 import dev.runbook.etcd.cluster.wal.VerifyLogUnchangedAction;
 import dev.runbook.etcd.core.copies.DataFingerprint;
 import dev.runbook.etcd.core.copies.SampledWrite;
+import dev.runbook.etcd.operations.EtcdReportExtension;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -175,6 +176,40 @@ class SalvageTest {
                 factsWithoutQuorum(Map.of()).withHost(hung.withMemberDataOnDisk(List.of(withWrite(2, 2, 0)))));
         assertThat(withKeys.planBundled("restore.yml", withKeys.snapshotInput()).toString())
                 .contains("no-safety-snapshot");
+    }
+
+    @Test
+    void rejectsRestoreThatWouldStopOnlyMemberWithLatestWrites() throws IOException {
+        var running = FactEdits.editLiveStatus(status -> FactEdits.copy(
+                        status, Map.of("clusterId", "c1", "revision", 900_000L, "leaderId", Optional.empty())))
+                .andThen(FactEdits.editData(FactEdits::asMissing))
+                .apply(SampleFacts.external().of("etcd3"));
+        var stale = new SamplePlans(
+                directory, factsWithoutQuorum(Map.of("etcd1", BEHIND)).withHost(running));
+
+        assertThat(stale.planBundled("restore-lost-quorum.yml", stale.snapshotInput()))
+                .isInstanceOfSatisfying(
+                        Planner.PlanningResult.RejectedPlan.class,
+                        rejected -> assertThat(rejected.toString()).contains("-e allow=database-deleted"));
+        SamplePlans.requirePlan(
+                stale.planBundled("restore-lost-quorum.yml", stale.snapshotInput(), "allow=database-deleted"));
+
+        var current = FactEdits.copy(BEHIND, Map.of("revision", Optional.of(900_000L)));
+        planRestore(factsWithoutQuorum(Map.of("etcd1", current)).withHost(running));
+    }
+
+    @Test
+    void doesNotTakeDataOfUnknownRevisionForEmptyOrOld() throws IOException {
+        var damaged = FactEdits.copy(BEHIND, Map.of("revision", Optional.empty()));
+        var other = FactEdits.copy(BEHIND, Map.of("clusterId", "c2"));
+
+        assertThat(factsWithoutQuorum(Map.of("etcd1", damaged, "etcd2", other))
+                        .findCurrent()
+                        .isUnknown())
+                .isTrue();
+        var restore = planRestore(factsWithoutQuorum(Map.of("etcd1", damaged)));
+        assertThat(new EtcdReportExtension().assessPlan(restore, Map.of()).toString())
+                .contains("The data on etcd1, etcd2, etcd3 cannot be read, and may have newer writes.");
     }
 
     @Test

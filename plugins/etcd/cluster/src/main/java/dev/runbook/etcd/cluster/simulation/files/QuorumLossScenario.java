@@ -126,7 +126,8 @@ public final class QuorumLossScenario {
                 member.data().databaseBytes(),
                 member.data().walBytes(),
                 false,
-                Optional.empty(),
+                // The snapshot of a simulated salvage has this revision too.
+                Optional.of(1L),
                 Optional.empty(),
                 Optional.empty());
     }

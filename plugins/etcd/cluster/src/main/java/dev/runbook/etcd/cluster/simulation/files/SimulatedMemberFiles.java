@@ -5,6 +5,7 @@ import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.engine.runtime.simulator.SimulatedQueryExecutor;
 import dev.runbook.etcd.cluster.facts.MemberDataOnDisk;
 import dev.runbook.etcd.core.store.Crc32c;
+import dev.runbook.etcd.core.store.KeyRevision;
 import dev.runbook.etcd.core.wal.WalFrame;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
@@ -38,6 +39,10 @@ public record SimulatedMemberFiles(MemberDataOnDisk.RecoverableData data) {
         meta.put(
                 "consistent_index".getBytes(StandardCharsets.UTF_8),
                 ByteBuffer.allocate(Long.BYTES).putLong(data.applied()).array());
+        data.revision()
+                .ifPresent(revision -> meta.put(
+                        "finishedCompactRev".getBytes(StandardCharsets.UTF_8),
+                        new KeyRevision(revision, 0, false).toBytes()));
         return BboltFileBuilder.build(Map.of("meta", meta));
     }
 
