@@ -14,7 +14,7 @@ hosts: kube_control_plane
 
 inputs_from: parts/prepare.yml
 inputs:
-  backup: {type: path, from: parts/replay-elsewhere.yml, from_if: until, description: 'Backup that includes host files, such as s3://bucket/prod/latest'}
+  backup: {type: path, from: parts/replay-elsewhere.yml, from_if: until, description: 'Backup to restore, such as s3://bucket/prod/latest. That backup or an earlier one must include host files'}
   until: {type: string, default: '', description: 'Also restore the writes that `backups ship` has stored, up to a revision, a time with an offset, or `latest`'}
   endpoint: {type: string, default: "", description: 'API endpoint for clients, as HOST:PORT. Defaults to the old endpoint, or to the first new host if the old endpoint was one of the old hosts'}
 

@@ -76,11 +76,7 @@ class KubeadmLifeTest implements CompletionCheck.Subject {
     void restoresLostSiteOnOneNewHost() throws IOException {
         var oldSite = sites.oldSite();
         oldLedger = WriteLedger.startOnApiServers(oldSite.nodes());
-        long kept = oldLedger.awaitWrite();
         sites.backUp();
-        long firstLost = oldLedger.awaitWrite();
-        oldLedger.assertMatches(oldSite, oldSite.nodes());
-        var acknowledged = oldLedger.readAcknowledged();
 
         var host = hosts.getFirst();
         var one = List.of(host);
@@ -89,14 +85,23 @@ class KubeadmLifeTest implements CompletionCheck.Subject {
         assertThat(attempt("restore-elsewhere", one, backup)
                         .expect(ExitCode.PREFLIGHT)
                         .stderr())
-                .contains("[old-site-reachable]", "kubeadm is not installed");
+                .contains("[old-site-reachable]", "kubeadm is not installed")
+                .doesNotContain("earlier-host-files");
         host.exec("mv /root/kubeadm /usr/bin").requireSuccess("install kubeadm");
+
+        // The newest backup has no host files, like one that a CronJob has taken.
+        long kept = oldLedger.awaitWrite();
+        sites.backUpOnlySnapshot();
+        long firstLost = oldLedger.awaitWrite();
+        oldLedger.assertMatches(oldSite, oldSite.nodes());
+        var acknowledged = oldLedger.readAcknowledged();
         sites.destroyOldSite();
 
         var report = attempt("restore-elsewhere", one, backup).expect(ExitCode.DONE);
 
         restoredWrites = oldLedger.readStored(sites.newSite(), host);
         assertThat(restoredWrites).containsAll(acknowledged.headSet(kept, true)).allMatch(number -> number < firstLost);
+        assertThat(report.toString()).contains("earlier-host-files");
         SiteMigrationFixture.assertListsRemainingTasks(report);
         sites.assertRestored(one);
         assertThat(attempt("restore-elsewhere", one, backup)

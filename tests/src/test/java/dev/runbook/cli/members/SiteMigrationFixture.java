@@ -76,6 +76,18 @@ public final class SiteMigrationFixture implements AutoCloseable {
                 .expect(ExitCode.DONE);
     }
 
+    /** Adds a backup without host files to the store. */
+    public void backUpOnlySnapshot() {
+        var arguments = new ArrayList<>(List.of("backups", "create", storeUrl(), "--encrypt-to", recipient));
+        arguments.addAll(List.of("--sign-with", signer.privateKey().toString()));
+        arguments.addAll(
+                List.of("--endpoints", "https://" + oldSite.nodes().getFirst().address() + ":2379"));
+        arguments.addAll(List.of("--cacert", oldSite.directory() + "/etcd-ca.crt"));
+        arguments.addAll(List.of("--cert", oldSite.directory() + "/etcd-client.crt"));
+        arguments.addAll(List.of("--key", oldSite.directory() + "/etcd-client.key"));
+        run(arguments).expect(ExitCode.DONE);
+    }
+
     /** Starts to ship the log of the original cluster, from another controller than the one that restores. */
     CliProcess startShipper() {
         var arguments = new ArrayList<>(List.of("backups", "ship", storeUrl(), "--encrypt-to", recipient));

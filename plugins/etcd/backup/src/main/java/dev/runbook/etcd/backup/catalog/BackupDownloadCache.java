@@ -205,7 +205,7 @@ public final class BackupDownloadCache implements RemoteFileResolver, BackupReso
 
     @Override
     public synchronized List<StoredSnapshot> listSnapshots(Path local) throws IOException {
-        var url = describeOrigin(local.toAbsolutePath());
+        var url = BackupLocation.parse(describeOrigin(local.toAbsolutePath())).store();
         try (var store = access.openStore(url)) {
             var snapshots = new ArrayList<StoredSnapshot>();
             for (var backup : BackupFinder.listRestorableBackups(
@@ -287,6 +287,23 @@ public final class BackupDownloadCache implements RemoteFileResolver, BackupReso
             hostArchives.put(local, archives);
         }
         return archives;
+    }
+
+    @Override
+    public synchronized Optional<Path> findEarlierHostFiles(Path local) throws IOException {
+        var base = replays.getOrDefault(local, local);
+        var backup = backups.get(base);
+        // An untrusted part must fail its signature check, and not be replaced.
+        if (backup == null
+                || backup.hostFileParts().stream()
+                        .anyMatch(part -> part.findProblem().isEmpty() || part.isUntrusted())) {
+            return Optional.empty();
+        }
+        return listSnapshots(base).stream()
+                .filter(other -> other.hasHostFiles()
+                        && !other.taken().isAfter(backup.name().taken()))
+                .findFirst()
+                .map(StoredSnapshot::local);
     }
 
     private SortedMap<String, byte[]> fetchHostArchives(Path local) throws IOException {

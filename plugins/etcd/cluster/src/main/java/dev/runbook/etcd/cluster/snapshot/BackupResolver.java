@@ -60,6 +60,15 @@ public interface BackupResolver {
     }
 
     /**
+     * Returns the newest earlier backup that has host files, if a downloaded backup contains only a snapshot.
+     *
+     * @return the path that stands for that backup, or empty if the given file has host files or is not from a store
+     */
+    default Optional<Path> findEarlierHostFiles(Path local) throws IOException {
+        return Optional.empty();
+    }
+
+    /**
      * Returns the names of the backups in a store that contain a snapshot, oldest first.
      *
      * @throws IOException if the store cannot be read

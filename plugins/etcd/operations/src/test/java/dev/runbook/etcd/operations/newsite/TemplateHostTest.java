@@ -8,9 +8,13 @@ import dev.runbook.engine.runtime.facts.FileFacts;
 import dev.runbook.engine.transport.TarArchives;
 import dev.runbook.etcd.backup.bundle.HostFileTarArchive;
 import dev.runbook.etcd.cluster.model.KubeadmFiles;
+import dev.runbook.etcd.core.client.PemCertificates;
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Tests how the files of an existing control-plane host are adapted for a new host. */
@@ -77,6 +81,29 @@ class TemplateHostTest {
         assertThat(templateHostAt("10.0.0.1").describeMultipleAddresses()).isEmpty();
         assertThat(templateHostAt("192.0.2.1").describeMultipleAddresses())
                 .contains("API server and etcd member at [192.0.2.1, 10.0.0.1]");
+    }
+
+    @Test
+    void rejectsEarlierHostFilesOnlyIfClusterHasAnotherCa() throws Exception {
+        var published = readCertificate("authority.pem");
+        var ca = PemCertificates.parse(new String(published, StandardCharsets.UTF_8))
+                .first();
+
+        var same = NewControlPlaneFactCollector.checkEarlierHostFiles("nightly", ca, Optional.of(published));
+        var unknown = NewControlPlaneFactCollector.checkEarlierHostFiles("nightly", ca, Optional.empty());
+        var changed = NewControlPlaneFactCollector.checkEarlierHostFiles(
+                "nightly", ca, Optional.of(readCertificate("certificate.pem")));
+
+        assertThat(same.isError()).isFalse();
+        assertThat(unknown.isError()).isFalse();
+        assertThat(changed.isError()).isTrue();
+        assertThat(changed.summary()).contains("the CA has changed since nightly");
+    }
+
+    private static byte[] readCertificate(String name) throws IOException {
+        try (var stream = TemplateHostTest.class.getResourceAsStream("/dev/runbook/etcd/cluster/simulation/" + name)) {
+            return Objects.requireNonNull(stream).readAllBytes();
+        }
     }
 
     @Test
