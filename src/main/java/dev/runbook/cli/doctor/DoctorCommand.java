@@ -99,6 +99,9 @@ public final class DoctorCommand extends AbstractBackupReadingCommand implements
     private final EarlySamples earlySamples;
     private @Nullable DoctorRounds rounds;
 
+    /** Why the store in {@code --backups} cannot be used. It is reported after the diagnosis. */
+    private @Nullable IOException storeFailure;
+
     public DoctorCommand(CommandEnvironment environment) {
         super(environment);
         earlySamples = new EarlySamples(environment.clock());
@@ -153,6 +156,9 @@ public final class DoctorCommand extends AbstractBackupReadingCommand implements
 
         try (var session = opened.get()) {
             var last = prepared.run(session, round -> printDiagnosis(terminal, round));
+            if (storeFailure != null) {
+                throw storeFailure;
+            }
             if (last.observations().latest().hosts().isEmpty()) {
                 return ExitCode.PREFLIGHT;
             }
@@ -165,14 +171,19 @@ public final class DoctorCommand extends AbstractBackupReadingCommand implements
         return DoctorSessionFactory.open(terminal, inventories, connections, !watch, () -> readOtherRecords(terminal));
     }
 
-    private List<LatestBackup> findLatestBackups(Terminal terminal) throws IOException, UsageException {
+    private List<LatestBackup> findLatestBackups(Terminal terminal) throws IOException {
         if (backups == null) {
             return List.of();
         }
         try {
             return LatestBackup.find(parseLocation(backups), stores, keys.toArguments(), terminal::printNote);
-        } catch (UnknownLatestException e) {
-            // The operator needs the diagnosis to choose a side.
+        } catch (IOException e) {
+            storeFailure = e instanceof UnknownLatestException ? null : e;
+            // A watch would never reach its end, where the failure is reported.
+            if (watch && storeFailure != null) {
+                throw e;
+            }
+            // The store may have failed with the cluster. If `latest` is unknown, the diagnosis helps to choose a side.
             terminal.printNote("warning: no backup is compared with the cluster, because " + e.getMessage());
             return List.of();
         }
@@ -229,7 +240,8 @@ public final class DoctorCommand extends AbstractBackupReadingCommand implements
                             round.history().start(),
                             environment.clock().instant()));
         }
-        if (metrics != null) {
+        // Metrics without the backups would resolve the alert that the cluster lacks their writes.
+        if (metrics != null && storeFailure == null) {
             writeMetrics(terminal, metrics, evidence, diagnosis);
         }
     }

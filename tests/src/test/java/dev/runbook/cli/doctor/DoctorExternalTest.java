@@ -11,12 +11,14 @@ import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.SampleStore;
 import dev.runbook.fleet.DebianSuite;
 import dev.runbook.fleet.LoginAccount;
+import dev.runbook.fleet.Poller;
 import dev.runbook.fleet.TestClusterNode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -37,6 +39,15 @@ class DoctorExternalTest {
 
     private static final String ETCDCTL = "etcdctl --endpoints=https://127.0.0.1:2379 --cacert=/etc/etcd/pki/ca.crt"
             + " --cert=/etc/etcd/pki/peer.crt --key=/etc/etcd/pki/peer.key";
+
+    private static final String SURVIVE_DELETION = """
+        mkdir -p /etc/systemd/system/etcd.service.d
+        # Without the periodic purge, etcd does not exit while a busy machine runs the diagnosis.
+        printf '%s\\n' ETCD_MAX_SNAPSHOTS=0 ETCD_MAX_WALS=0 >>/etc/default/etcd
+        printf '[Service]\\nUser=root\\n' >/etc/systemd/system/etcd.service.d/root.conf
+        systemctl daemon-reload
+        systemctl restart etcd
+        """;
 
     /** The test cluster that can be reused, if the previous test left it in its original state. */
     private static Optional<ControlPlane> reusable = Optional.empty();
@@ -110,6 +121,11 @@ class DoctorExternalTest {
     void reportsStoppedMemberInDiagnosisAndInPreflightFailure() throws IOException {
         run(etcd2, "systemctl stop etcd");
         var report = operator.expectCause("etcd2: etcd is stopped");
+        assertThat(operator.runDoctor("--backups", "/unmounted/prod")
+                        .expect(ExitCode.BAD_INPUT)
+                        .toString())
+                .as("the output with a store that cannot be read")
+                .contains("etcd2: etcd is stopped", "/unmounted of store /unmounted/prod does not exist");
         var refused = operator.program()
                 .run(cluster.applyArguments(Path.of("maintain"), LoginAccount.OPS, "keep=10"))
                 .expect(ExitCode.PREFLIGHT);
@@ -117,6 +133,32 @@ class DoctorExternalTest {
                 .endsWith(report.text().substring(report.text().indexOf("Cause 1: ")));
         operator.followFirstStep(report);
         expectDataAndReuseCluster();
+    }
+
+    @ParameterizedTest
+    @Tag("thorough")
+    @ValueSource(strings = {"member", "member/snap/db"})
+    void rescuesDeletedFilesOfRunningMemberNextToStaleMember(String deleted) throws IOException {
+        run(etcd1, SURVIVE_DELETION);
+        run(etcd3, "systemctl stop etcd");
+        cluster.fleet().putKey("later", "kept");
+        run(etcd2, ERASE_DATA);
+        Poller.pollUntil(
+                "etcd1 to lose its leader",
+                Duration.ofMinutes(1),
+                () -> etcd1.exec(ETCDCTL + " endpoint status -w json").stdout().contains("\"leader\"")
+                        ? "it has a leader"
+                        : "");
+        run(etcd1, "rm -r " + DATA + "/" + deleted);
+
+        var refused = operator.program()
+                .run(cluster.applyArguments(Path.of("restore-lost-quorum"), LoginAccount.OPS, "{}"))
+                .expect(ExitCode.PREFLIGHT);
+        System.out.println(refused);
+        assertThat(refused.stderr()).contains("[database-deleted]", "do not stop that member");
+        operator.followFirstStep(operator.expectCause(".*the data files were deleted.*"));
+
+        assertThat(cluster.fleet().getValue(etcd3, "later")).contains("kept");
     }
 
     @Test
@@ -654,14 +696,7 @@ class DoctorExternalTest {
     @Tag("thorough")
     void rescuesDeletedDatabaseFromRunningMember() throws IOException {
         // In a container, root lacks CAP_SYS_PTRACE and cannot read the open files of another user's process.
-        cluster.fleet().nodes().forEach(node -> run(node, """
-            mkdir -p /etc/systemd/system/etcd.service.d
-            # Without the periodic purge, etcd does not exit while a busy machine runs the diagnosis.
-            printf '%s\\n' ETCD_MAX_SNAPSHOTS=0 ETCD_MAX_WALS=0 >>/etc/default/etcd
-            printf '[Service]\\nUser=root\\n' >/etc/systemd/system/etcd.service.d/root.conf
-            systemctl daemon-reload
-            systemctl restart etcd
-            """));
+        cluster.fleet().nodes().forEach(node -> run(node, SURVIVE_DELETION));
         cluster.fleet().nodes().forEach(node -> run(node, "rm -rf " + DATA + "/*"));
 
         operator.followFirstStep(operator.expectCause("etcd1, etcd2, etcd3: the data files were deleted, .*"));
