@@ -10,6 +10,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.UUID;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,23 +37,21 @@ class ScheduleCommandTest {
     }
 
     @Test
-    void rendersServiceThatShipsTheLog() {
+    void rendersServiceThatShipsTheLog() throws IOException {
         var recipient = "age1" + "q".repeat(58);
-        var service = new CliRunner(directory)
-                .run(
-                        "schedule",
-                        "render",
-                        "--systemd",
-                        "--ship",
-                        "-i",
-                        CliRunner.home().resolve("inventory/stacked.yml").toString(),
-                        "-e",
-                        "to=s3://bucket/prod",
-                        "-e",
-                        "encrypt_to=" + recipient,
-                        "-e",
-                        "sign_with=/etc/runbook/signing.key")
-                .expect(ExitCode.DONE);
+        // The service cannot read home directories or /tmp, where this checkout may be.
+        var home = Files.createSymbolicLink(Path.of("/dev/shm/runbook-" + UUID.randomUUID()), CliRunner.home());
+        var arguments = new ArrayList<>(List.of("schedule", "render", "--systemd", "--ship"));
+        arguments.addAll(List.of("-i", home + "/inventory/stacked.yml", "-e", "to=s3://bucket/prod"));
+        arguments.addAll(List.of("-e", "encrypt_to=" + recipient, "-e", "sign_with=/etc/runbook/signing.key"));
+        CliResult service;
+        try {
+            service = new CliRunner(directory)
+                    .run(directory, Map.of("RUNBOOK_HOME", home.toString()), arguments)
+                    .expect(ExitCode.DONE);
+        } finally {
+            Files.delete(home);
+        }
         assertThat(service.stdout())
                 .contains(
                         "# runbook-ship-prod.service",
