@@ -99,7 +99,7 @@ public final class DoctorCommand extends AbstractBackupReadingCommand implements
     private final EarlySamples earlySamples;
     private @Nullable DoctorRounds rounds;
 
-    /** Why the store in {@code --backups} cannot be used. It is reported after the diagnosis. */
+    /** The error from reading the store in {@code --backups}. The command reports this error after the diagnosis. */
     private @Nullable IOException storeFailure;
 
     public DoctorCommand(CommandEnvironment environment) {

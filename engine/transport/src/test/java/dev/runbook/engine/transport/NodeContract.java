@@ -72,7 +72,7 @@ public abstract class NodeContract {
     /** The byte counts from each transfer progress report. */
     protected final List<Long> transferredBytes = new CopyOnWriteArrayList<>();
 
-    /** The actions whose progress was reported while they did not run. An assertion in another thread fails no test. */
+    /** Actions that reported progress while not running. A background thread cannot fail the test directly. */
     private final List<String> misplacedReports = new CopyOnWriteArrayList<>();
 
     @AfterEach

@@ -293,7 +293,7 @@ public final class BackupDownloadCache implements RemoteFileResolver, BackupReso
     public synchronized Optional<Path> findEarlierHostFiles(Path local) throws IOException {
         var base = replays.getOrDefault(local, local);
         var backup = backups.get(base);
-        // An untrusted part must fail its signature check, and not be replaced.
+        // Do not fall back if host files have an untrusted signature, because the operator must see that error.
         if (backup == null
                 || backup.hostFileParts().stream()
                         .anyMatch(part -> part.findProblem().isEmpty() || part.isUntrusted())) {

@@ -26,7 +26,7 @@ import java.util.function.Consumer;
  * necessary.
  */
 public final class BackupFinder {
-    /** The next step if a store has no backups. */
+    /** The hint that commands print if a store contains no backups. */
     public static final String EMPTY_STORE_HINT = "check the store URL, including its last directory. Plain snapshot"
             + " files are not listed, and `runbook snapshot status FILE` shows the revision of such a file";
 

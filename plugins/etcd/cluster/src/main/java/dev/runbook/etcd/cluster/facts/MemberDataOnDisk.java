@@ -44,14 +44,14 @@ public sealed interface MemberDataOnDisk {
             Optional<DataFingerprint> content,
             Optional<DataFingerprint> cluster)
             implements MemberDataOnDisk {
-        /** Returns whether a damaged page hides the last keys. An empty database has no revision either, but has content. */
+        /** Returns whether a damaged page prevents reading the revision. Returns false for an empty database. */
         public boolean hasUnknownRevision() {
             return revision.isEmpty() && content.isEmpty();
         }
 
         /** Returns the content, or else what the position of the log says. Each entry adds at most one revision. */
         public DataFingerprint fingerprint() {
-            // The keys get pages of their own only after some have been stored, and the first write has revision 2.
+            // A database with a damaged page of keys has stored at least one key, so its revision is at least 2.
             long known = revision.orElse(2L);
             return content.orElseGet(() -> new DataFingerprint(
                     clusterId,

@@ -126,7 +126,7 @@ public final class QuorumLossScenario {
                 member.data().databaseBytes(),
                 member.data().walBytes(),
                 false,
-                // The snapshot of a simulated salvage has this revision too.
+                // Use revision 1, which is also the revision of the snapshot that a simulated salvage creates.
                 Optional.of(1L),
                 Optional.empty(),
                 Optional.empty());
