@@ -1,7 +1,7 @@
 # Runs one batch of actions. Handles fencing, the node's own journal, and the order of the actions.
 # Globals: rb_attempt rb_batch rb_effect rb_entry rb_epoch rb_holder rb_holder_epoch rb_index rb_last_report rb_name
-#   rb_next_report_time rb_no_copy rb_number rb_pending rb_pending_at_note rb_position rb_positioned_run rb_result rb_result_epoch
-#   rb_run rb_run_id rb_session rb_status rb_stop_reason rb_stopped rb_text
+#   rb_next_report_time rb_no_copy rb_number rb_pending rb_pending_at_note rb_position rb_positioned_run rb_request rb_result
+#   rb_result_epoch rb_run rb_run_id rb_session rb_status rb_stop_reason rb_stopped rb_text
 
 # A batch holds a lock on the file "inflight" from its first action to its last. A newer shell therefore starts only
 # after an older shell has noticed that its session is over, however late the older shell wakes up. The only process of
@@ -249,6 +249,8 @@ rb_run_query() { # index function argument...
     rb_number=-
     shift 2
     rb_status=0
+    # The queries of each request are numbered from 0. A _cached function can use rb_request to tell requests apart.
+    [ "$rb_index" != 0 ] || rb_request=$((rb_request + 1))
     if ! { rb_has_command "${query}_cached" && "${query}_cached" "$@"; }; then
         (
             set -eu

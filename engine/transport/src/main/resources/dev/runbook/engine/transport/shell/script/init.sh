@@ -1,7 +1,7 @@
 # Initializes the shell. This script is sent once, after the functions and the settings.
 # Globals: rb_attempt rb_datasync rb_edited_sum rb_expected_sum rb_field rb_follows_links rb_has_changed rb_if_exists
 #   rb_is_concealed rb_is_tree_member rb_label_request rb_lock rb_no_copy rb_no_label rb_number rb_ok_codes rb_own_mount
-#   rb_pending rb_pipes_here_documents rb_positioned_run rb_resets_signals rb_run rb_run_id rb_secrecy rb_shared_root
+#   rb_pending rb_pipes_here_documents rb_positioned_run rb_request rb_resets_signals rb_run rb_run_id rb_secrecy rb_shared_root
 #   rb_system_root rb_terminal rb_uid rb_umask rb_user rb_validator rb_work_path
 
 # The umask with which the shell started. The shell itself uses 077, but the files of the user get this one.
@@ -14,6 +14,7 @@ while read -r rb_field _ rb_uid _; do [ "$rb_field" != Uid: ] || break; done </p
 rb_positioned_run=
 rb_pending=
 rb_attempt=0
+rb_request=0
 rb_ok_codes=
 rb_if_exists=replace
 rb_validator=

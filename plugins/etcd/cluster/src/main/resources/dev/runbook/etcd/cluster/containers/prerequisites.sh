@@ -1,7 +1,8 @@
 # Checks the prerequisites that components need in order to restart. Each function sets rb_problem to the problem, or to
 # an empty string if the prerequisite is met. These functions change nothing on the node.
-# Globals: rb_line rb_need_binary rb_need_files rb_need_fragment rb_need_pid rb_need_reload rb_need_state rb_need_user rb_output
-#   rb_problem
+# Globals: rb_credentials rb_credentials_account rb_line rb_need_answered rb_need_binary rb_need_capabilities rb_need_dynamic_user
+#   rb_need_extra_groups rb_need_files rb_need_fragment rb_need_group rb_need_pid rb_need_reload rb_need_state rb_need_unit
+#   rb_need_user rb_output rb_problem
 
 rb_check_prerequisite() {
     local kind="$1" name="$2" user="$3"
@@ -54,37 +55,52 @@ rb_check_missing_path() { # kind path
 }
 
 # Succeeds if a service can read the path. The kernel performs the check, so that groups, ACLs and all parent directories
-# are taken into account. The groups are those that systemd would give the unit (systemd.exec(5)).
-rb_can_read() { # user[:unit] path [operator of test]
-    local user="${1%%:*}" path="$2" operator="${3:--r}" settings='' line group='' extra='' is_dynamic=no uid gid groups
+# are taken into account.
+rb_can_read() { # user:unit path [operator of test]
+    local account="$1" path="$2" operator="${3:--r}" uid gid groups
     [ "$rb_uid" = 0 ] || return 0
-    case $user in root | 0)
+    case ${account%%:*} in root | 0)
         [ -r "$path" ]
         return
         ;;
     esac
-    case $1 in *:*)
-        settings=$(timeout 10 systemctl show -p Group,SupplementaryGroups,DynamicUser,AmbientCapabilities \
-            -- "${1#*:}" 2>/dev/null) || return 0
-        ;;
-    esac
-    while IFS= read -r line; do
-        case $line in
-        Group=*) group=${line#*=} ;;
-        SupplementaryGroups=*) extra=${line#*=} ;;
-        DynamicUser=*) is_dynamic=${line#*=} ;;
-        AmbientCapabilities=*cap_dac_*) return 0 ;;
-        esac
-    done <<EOF
-$settings
-EOF
-    if [ "$is_dynamic" = yes ]; then
+    rb_read_credentials "$account"
+    [ -n "$rb_credentials" ] || return 0
+    if [ "$rb_need_dynamic_user" = yes ]; then
         # systemd gives these directories to the user at each start, and only the unit can enter their parents.
         case $(readlink -f -- "$path") in /var/lib/private/* | /var/cache/private/* | /var/log/private/*) return 0 ;; esac
     fi
+    [ "$rb_credentials" != missing ] || return 1
+    uid=${rb_credentials%%:*} groups=${rb_credentials#*:}
+    gid=${groups%%,*}
+    if rb_has_command setpriv; then
+        setpriv --reuid "$uid" --regid "$gid" --groups "$groups" -- test "$operator" "$path" </dev/null 2>/dev/null
+    elif rb_has_command chroot; then
+        chroot --userspec "+$uid:+$gid" --groups "$groups" / test "$operator" "$path" </dev/null 2>/dev/null
+    fi
+}
+
+# Sets rb_credentials to the output of rb_print_credentials, to "missing" if that function fails, or to an empty string
+# if the unit's access cannot or need not be checked. The answer is kept until rb_forget_unit_needs is called.
+rb_read_credentials() { # user:unit
+    local account="$1"
+    if ! rb_read_unit_needs "${account#*:}"; then
+        rb_credentials='' rb_credentials_account=''
+        return 0
+    fi
+    [ "$account" != "$rb_credentials_account" ] || return 0
+    rb_credentials='' rb_credentials_account=$account
+    case $rb_need_capabilities in *cap_dac_*) return 0 ;; esac
+    rb_credentials=$(rb_print_credentials "${account%%:*}") || rb_credentials=missing
+}
+
+# Prints "UID:GID,GID..." with the groups that systemd would give the unit that was read last (systemd.exec(5)). The first
+# group is the primary one. Prints nothing if the groups are unknown, and fails if the user or a group does not exist.
+rb_print_credentials() {
+    local user="$1" group="$rb_need_group" uid gid groups list
     if uid=$(id -u -- "$user" 2>/dev/null) && gid=$(id -g -- "$user"); then
         groups=$(id -G -- "$user") || return 0
-    elif [ "$is_dynamic" = yes ]; then
+    elif [ "$rb_need_dynamic_user" = yes ]; then
         # A dynamic user exists only while its unit runs. It owns no files and is in no group, like nobody.
         uid=65534 gid=65534 groups=''
         [ "$group" != "$user" ] || group=''
@@ -99,16 +115,11 @@ EOF
         esac
         gid=$(rb_print_group_id "$group") || return 1
     fi
-    for group in $extra; do
-        groups="$groups $(rb_print_group_id "$group")" || return 1
+    list=$gid
+    for group in $groups $rb_need_extra_groups; do
+        list=$list,$(rb_print_group_id "$group") || return 1
     done
-    if rb_has_command setpriv; then
-        setpriv --reuid "$uid" --regid "$gid" --groups "$(echo "$gid $groups" | xargs | tr ' ' ,)" \
-            -- test "$operator" "$path" </dev/null 2>/dev/null
-    elif rb_has_command chroot; then
-        chroot --userspec "+$uid:+$gid" --groups "$(echo "$gid $groups" | xargs | tr ' ' ,)" \
-            / test "$operator" "$path" </dev/null 2>/dev/null
-    fi
+    printf '%s' "$uid:$list"
 }
 
 # Fails if the group does not exist, in which case systemd does not start the unit. A number needs no entry.
@@ -119,14 +130,25 @@ rb_print_group_id() { # name-or-number
     esac
 }
 
+# Must be called before each list of checks. The checks of one list share what systemd has said about a unit.
+rb_forget_unit_needs() {
+    rb_need_unit='' rb_credentials_account=''
+}
+
 # Sets the rb_need_ variables to the properties of a unit. Fails if systemd does not answer.
 rb_read_unit_needs() { # unit
     local output value
+    if [ "$1" = "$rb_need_unit" ]; then
+        [ "$rb_need_answered" = yes ]
+        return
+    fi
+    rb_need_unit=$1 rb_need_answered=no
     output=$(timeout 10 systemctl show \
         -p LoadState,NeedDaemonReload,FragmentPath,DropInPaths,EnvironmentFiles,ExecStart,MainPID,User \
-        -- "$1" 2>/dev/null) || return 1
+        -p Group,SupplementaryGroups,DynamicUser,AmbientCapabilities -- "$1" 2>/dev/null) || return 1
+    rb_need_answered=yes
     rb_need_state=loaded rb_need_reload=no rb_need_fragment='' rb_need_files='' rb_need_binary='' rb_need_pid=0
-    rb_need_user=''
+    rb_need_user='' rb_need_group='' rb_need_extra_groups='' rb_need_dynamic_user=no rb_need_capabilities=''
     while IFS= read -r rb_line; do
         value=${rb_line#*=}
         case $rb_line in
@@ -138,6 +160,10 @@ rb_read_unit_needs() { # unit
         'ExecStart={ path='*) value=${value#*path=} && rb_need_binary=${value%% ;*} ;;
         MainPID=*) rb_need_pid=$value ;;
         User=*) rb_need_user=$value ;;
+        Group=*) rb_need_group=$value ;;
+        SupplementaryGroups=*) rb_need_extra_groups=$value ;;
+        DynamicUser=*) rb_need_dynamic_user=$value ;;
+        AmbientCapabilities=*) rb_need_capabilities=$value ;;
         esac
     done <<EOF
 $output
@@ -256,6 +282,7 @@ rb_print_prerequisite_problem() { # kind name user
 }
 
 rb_has_prerequisites() { # (kind name user)...
+    rb_forget_unit_needs
     while [ $# -gt 0 ]; do
         if [ "$1" = image ] && rb_is_known_image "$2"; then
             shift 3

@@ -17,6 +17,7 @@ import dev.runbook.etcd.cluster.containers.StartupRequirementsProbe;
 import dev.runbook.etcd.cluster.facts.ManifestDirectory;
 import dev.runbook.etcd.cluster.facts.StartupPrerequisite;
 import dev.runbook.etcd.cluster.model.StartupRequirement;
+import dev.runbook.etcd.cluster.prerequisites.PrerequisiteCollector;
 import dev.runbook.etcd.core.client.TestPki;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -206,6 +207,60 @@ class StartupFactCollectorTest {
                         .unmetReason())
                 .isEqualTo(Optional.ofNullable(error)
                         .map(reason -> binary + " rejects a flag in one of /unit /flags: " + reason));
+    }
+
+    /** All cases use one shell, so an answer that outlived its request would fail the next case. */
+    @Test
+    @Tag("root")
+    void checksAccessWithCurrentGroupsOfUnit() throws Exception {
+        LocalBinaries.run(directory, "chmod", "711", ".");
+        var cases = """
+            daemon  | daemon | Group=                                  | readable
+            daemon  | adm    | Group=                                  | denied
+            daemon  | adm    | SupplementaryGroups=disk adm            | readable
+            daemon  | daemon | SupplementaryGroups=missing             | denied
+            daemon  | adm    | Group=adm                               | readable
+            daemon  | daemon | Group=adm                               | denied
+            daemon  | adm    | AmbientCapabilities=cap_dac_read_search | readable
+            missing | adm    | Group=adm                               | denied
+            missing | adm    | DynamicUser=yes;Group=adm               | readable
+            missing | adm    | DynamicUser=yes;Group=missing           | denied
+            """;
+        for (var line : cases.lines().toList()) {
+            var fields = line.split(" *\\| ", -1);
+            var needs = requireFilesOfGroup(fields[0], fields[1]);
+            installScript("systemctl", "echo '" + fields[2].replace(';', '\n') + "'");
+            boolean isReadable = fields[3].equals("readable");
+
+            assertThat(node.evaluateProbe(new StartupRequirementsProbe(needs), TIMEOUT))
+                    .as(line)
+                    .isInstanceOf(isReadable ? ProbeResult.ProbeSuccess.class : ProbeResult.ProbeFailure.class);
+            assertThat(StartupFactCollector.checkOnHost(node, needs))
+                    .as(line)
+                    .allMatch(checked -> checked.unmetReason().isEmpty() == isReadable);
+        }
+    }
+
+    @Test
+    @Tag("root")
+    void asksSystemdOnceForAllFilesOfUnit() throws Exception {
+        var calls = directory.resolve("calls");
+        installScript("systemctl", "echo call >>" + calls);
+
+        StartupFactCollector.checkOnHost(node, requireFilesOfGroup("daemon", "daemon"));
+
+        assertThat(calls).hasContent("call");
+    }
+
+    /** Creates files that only root and a group can read, and returns them as the needs of a unit's user. */
+    private List<StartupRequirement> requireFilesOfGroup(String user, String group) throws Exception {
+        var needs = new PrerequisiteCollector();
+        for (var name : List.of("first", "second", "third")) {
+            var file = directory.resolve(name).toString();
+            LocalBinaries.run(directory, "install", "-m", "640", "-g", group, "controller.conf", file);
+            needs.addPath("etcd", StartupRequirement.RequiredFileType.FILE, file, Optional.of(user));
+        }
+        return needs.requirements();
     }
 
     /** Tests the probe that checks the startup prerequisites again at run time. */
