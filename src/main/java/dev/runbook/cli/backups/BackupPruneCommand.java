@@ -11,7 +11,6 @@ import dev.runbook.engine.formats.text.CountFormatter;
 import dev.runbook.etcd.backup.BackupName;
 import dev.runbook.etcd.backup.catalog.Backup;
 import dev.runbook.etcd.backup.catalog.BackupCatalog;
-import dev.runbook.etcd.backup.catalog.BackupFinder;
 import dev.runbook.etcd.backup.catalog.BackupJsonOutput;
 import dev.runbook.etcd.backup.catalog.BackupJsonOutput.BackupLeftover;
 import dev.runbook.etcd.backup.catalog.BackupJsonOutput.LeftoverKind;
@@ -149,8 +148,7 @@ final class BackupPruneCommand extends AbstractBackupReadingCommand {
                             environment.clock().instant())
                     .clusters();
             if (clusters.isEmpty()) {
-                terminal.printNote("no backups found in " + store.url());
-                terminal.printNote("hint: " + BackupFinder.EMPTY_STORE_HINT);
+                printEmptyStoreNote(terminal, store.url());
             }
             var names = resolveNames(store, clusters);
             hasStarted = yes;

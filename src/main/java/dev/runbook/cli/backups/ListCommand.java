@@ -54,8 +54,7 @@ final class ListCommand extends AbstractBackupReadingCommand {
             var clusters = new ArrayList<>(catalog.clusters());
             clusters.addAll(hidden.find("", _ -> true, terminal::printNote));
             if (clusters.isEmpty()) {
-                terminal.printNote("no backups found in " + store.url());
-                terminal.printNote("hint: " + BackupFinder.EMPTY_STORE_HINT);
+                printEmptyStoreNote(terminal, store.url());
             }
             List<List<String>> rows = new ArrayList<>();
             for (var cluster : clusters) {

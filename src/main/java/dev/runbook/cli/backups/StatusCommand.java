@@ -109,7 +109,7 @@ final class StatusCommand extends AbstractBackupReadingCommand {
             }
         }
         if (catalog.clusters().isEmpty()) {
-            terminal.printNote("no backups found in " + catalog.url());
+            printEmptyStoreNote(terminal, catalog.url());
             limit.ifPresent(_ -> staleClusters.add("any cluster"));
         } else {
             terminal.printText(DisplayFormatter.alignColumns(rows));

@@ -2,6 +2,8 @@ package dev.runbook.cli.inventory;
 
 import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.options.BackupKeyOptions;
+import dev.runbook.cli.terminal.Terminal;
+import dev.runbook.etcd.backup.catalog.BackupFinder;
 import picocli.CommandLine.Mixin;
 
 /** A command that may read the backups in a store. */
@@ -13,5 +15,11 @@ public abstract class AbstractBackupReadingCommand extends AbstractConnectingCom
 
     protected AbstractBackupReadingCommand(CommandEnvironment environment) {
         super(environment);
+    }
+
+    /** Reports that a store has no backups. A mistyped URL looks the same, so a hint follows. */
+    protected static void printEmptyStoreNote(Terminal terminal, String url) {
+        terminal.printNote("no backups found in " + url);
+        terminal.printNote("hint: " + BackupFinder.EMPTY_STORE_HINT);
     }
 }

@@ -78,6 +78,17 @@ class BackupsCommandTest {
     }
 
     @Test
+    void suggestsToCheckUrlOfStoreWithoutBackups() {
+        var mistyped = prod + "-mistyped";
+
+        for (var result :
+                List.of(run("list", mistyped), run("status", mistyped), run("prune", mistyped, "--keep-last", "1"))) {
+            assertThat(result.expect(ExitCode.DONE).stderr())
+                    .contains("no backups found in " + mistyped, "hint: check the store URL");
+        }
+    }
+
+    @Test
     void doesNotTakeFileForEmptyStore() throws IOException {
         var file = Files.createFile(directory.resolve("backup.db")).toString();
 
