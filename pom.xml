@@ -65,7 +65,7 @@
 
     <jackson.version>3.3.1</jackson.version>
     <sshj.version>0.50.0</sshj.version>
-    <jetcd.version>0.8.7</jetcd.version>
+    <jetcd.version>0.8.8</jetcd.version>
     <protobuf.version>4.37.1</protobuf.version>
     <guava.version>33.8.0-jre</guava.version>
     <snakeyaml.version>2.7</snakeyaml.version>
@@ -73,7 +73,7 @@
     <commons-text.version>1.15.0</commons-text.version>
     <commons-exec.version>1.6.0</commons-exec.version>
     <httpcore.version>5.5.1</httpcore.version>
-    <pcollections.version>5.0.0</pcollections.version>
+    <pcollections.version>6.0.0</pcollections.version>
     <picocli.version>4.7.7</picocli.version>
     <java-diff-utils.version>4.18</java-diff-utils.version>
     <jmustache.version>1.17</jmustache.version>
