@@ -58,6 +58,8 @@
     <test.pages>-XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off</test.pages>
     <!-- The number of test classes that run in parallel on each core. -->
     <test.classesPerCore>1</test.classesPerCore>
+    <!-- The next module waits for the last class, so the long classes have an @Order that starts them first. -->
+    <test.classOrderer>org.junit.jupiter.api.ClassOrderer$OrderAnnotation</test.classOrderer>
     <!-- A module builds a test jar only if the tests of other modules use its fixtures. -->
     <test.jar.skip>true</test.jar.skip>
     <!-- The profile "coverage" sets this property to the options of its agent. -->
@@ -646,6 +648,7 @@
               junit.jupiter.execution.parallel.config.executor-service = worker_thread_pool
               junit.jupiter.execution.parallel.config.strategy = dynamic
               junit.jupiter.execution.parallel.config.dynamic.factor = ${test.classesPerCore}
+              junit.jupiter.testclass.order.default = ${test.classOrderer}
               # The commands of a local test host outlive a killed controller by design, and may still write to its directory.
               junit.jupiter.tempdir.deletion.strategy.default = org.junit.jupiter.api.io.TempDirDeletionStrategy$IgnoreFailures
             </configurationParameters>

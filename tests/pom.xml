@@ -13,8 +13,9 @@
   <description>Tests that start the command line as a process, or that need a fleet or the packages.</description>
 
   <properties>
-    <!-- A class on a cluster waits about half of the time. LongestFirstOrderer decides which classes start first. -->
+    <!-- A class on a cluster waits about half of the time. -->
     <test.classesPerCore>2</test.classesPerCore>
+    <test.classOrderer>dev.runbook.cli.testing.LongestFirstOrderer</test.classOrderer>
     <!-- Commands run in this JVM, so it has the options of the launcher, but more memory for concurrent commands.
          The limits on inlining save time in the optimizing compiler. -->
     <test.jvm>@../src/dist/java.options -Xms768m -Xmn384m -XX:MaxInlineLevel=6 -XX:FreqInlineSize=150 -XX:InlineSmallCode=1000</test.jvm>

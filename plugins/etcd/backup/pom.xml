@@ -18,6 +18,8 @@
     <s3proxy.version>4.1.0</s3proxy.version>
     <!-- The tests hash and encrypt hundreds of MB. The product's options optimize cryptography early. -->
     <test.jvm>@../../../src/dist/java.options</test.jvm>
+    <!-- The tests wait for servers and timeouts much of the time, and no other module can start yet. -->
+    <test.classesPerCore>2</test.classesPerCore>
   </properties>
 
   <dependencies>

@@ -22,12 +22,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Repeats runbooks on a real local host, and checks which files remain on the host and on the controller. */
 @Tag("slow")
+@Order(1) // a long class
 class RunRetentionTest {
     private static final int LIMIT = 10;
     private static final String WRITE = "copy: {dest: WORK/file, content: '{{ run.id }}'}";

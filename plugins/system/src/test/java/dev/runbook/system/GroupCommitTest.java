@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,6 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 @Tag("root")
 @Tag("sweep")
+@Order(1) // a long class
 class GroupCommitTest extends LocalShellsTestBase {
     private static final String PROCESS = "^\\d+ +(clone3?|v?fork)\\(";
     private static final String REMOVAL_OF_HOLDING = "(rmdir|unlinkat)\\(.*\"[^\"]*/app/\\.runbook-[^/\"]*\"";

@@ -42,6 +42,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -50,6 +51,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Enumerates the life of a run on three hosts, without any host. Every guard may object, every step and undo may fail, a
  * host may be lost, and the process may crash after any event. The operator then gives any command that is accepted.
  */
+@Order(1) // a long class
 class RunDecisionTest {
     private static final Instant AT = Instant.EPOCH;
     private static final List<String> HOSTS = List.of("a", "b", "c");

@@ -7,6 +7,7 @@ import dev.runbook.engine.transport.shell.ShellNodeContractTest;
 import dev.runbook.engine.transport.shell.wire.HostTransport;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 
 /**
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Tag;
  * of the test machine is not used.
  */
 @Tag("slow")
+@Order(1) // a long class
 class LocalNodeWithBashTest extends ShellNodeContractTest {
     @Override
     protected HostTransport.TransportFactory opener() throws Exception {

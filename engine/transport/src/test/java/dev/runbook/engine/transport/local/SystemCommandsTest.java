@@ -22,6 +22,7 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.Timeout;
 /** Tests the arguments, output handling and timeouts of systemctl and sync, using fake commands. */
 @Timeout(120)
 @Tag("slow")
+@Order(1) // a long class
 class SystemCommandsTest extends FakeCommandsTestBase {
     /** Together the queries need more than the timeout. Each of them needs a twentieth, which leaves room for load. */
     @Test

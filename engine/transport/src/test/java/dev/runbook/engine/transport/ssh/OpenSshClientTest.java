@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
  * servers, a host and two jump hosts.
  */
 @Tag("slow")
+@Order(1) // a long class
 class OpenSshClientTest extends SshConfigTestBase {
     OpenSshClientTest() {
         super(HostConnectionConfig.SshConnection.SshClientType.OPENSSH);

@@ -31,6 +31,7 @@ import java.util.OptionalLong;
 import java.util.Random;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,6 +43,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
  */
 @ResourceLock("the sshd of SshNodeTest")
 @Tag("slow")
+@Order(1) // a long class
 class SshNodeTest extends ShellNodeContractTest {
     @TempDir
     static Path serverDirectory;

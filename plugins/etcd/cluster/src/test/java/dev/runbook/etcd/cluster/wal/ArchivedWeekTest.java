@@ -45,6 +45,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
@@ -57,6 +58,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("slow")
 @SuppressWarnings("NullAway.Init") // set before the test
+@Order(1) // a long class
 class ArchivedWeekTest {
     /** Without a limit, a busy machine would starve the archivers, and the writes would never end. */
     private static final int MAX_WRITES_DURING_RUNS = 150;

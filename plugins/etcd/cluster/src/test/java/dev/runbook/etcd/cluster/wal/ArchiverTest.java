@@ -30,6 +30,7 @@ import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests what the archiver keeps, deletes and follows, with one real member on a file system of its own. */
 @Tag("slow")
 @SuppressWarnings("NullAway.Init") // set before the test
+@Order(1) // a long class
 class ArchiverTest {
     private static final String ETCD = "exec etcd \"$@\"";
 

@@ -12,6 +12,7 @@ import dev.runbook.etcd.cluster.testing.MemoryFleet;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Checks that a run resumed after a crash at any point has the same result as an uninterrupted run. */
 @Tag("slow")
 @Tag("sweep")
+@Order(1) // a long class
 class ResumeTest {
     @TempDir
     private Path directory;

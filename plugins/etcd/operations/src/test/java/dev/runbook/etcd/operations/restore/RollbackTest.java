@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Tests rollbacks that a new controller runs from the journal alone, and retries of failed rollbacks. */
 @Tag("slow")
 @Tag("sweep")
+@Order(1) // a long class
 class RollbackTest {
     private static final Set<InjectedFaultType> CONNECTION_FAULTS =
             EnumSet.range(InjectedFaultType.LOST_BEFORE, InjectedFaultType.LOST_WHILE_NODE_CONTINUES);
