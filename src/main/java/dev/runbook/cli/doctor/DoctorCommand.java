@@ -230,6 +230,14 @@ public final class DoctorCommand extends AbstractBackupReadingCommand implements
                 terminal.printLines(lines);
             }
         }
+        // A report without the backups would drop the finding that the cluster lacks their writes, and resolve its
+        // alert.
+        if (storeFailure != null) {
+            for (var file : Stream.of(html, metrics).filter(Objects::nonNull).toList()) {
+                terminal.printNote(file + " was not written, because the backups could not be read.");
+            }
+            return;
+        }
         if (html != null) {
             AtomicFile.writePublic(
                     html,
@@ -240,8 +248,7 @@ public final class DoctorCommand extends AbstractBackupReadingCommand implements
                             round.history().start(),
                             environment.clock().instant()));
         }
-        // Metrics without the backups would resolve the alert that the cluster lacks their writes.
-        if (metrics != null && storeFailure == null) {
+        if (metrics != null) {
             writeMetrics(terminal, metrics, evidence, diagnosis);
         }
     }

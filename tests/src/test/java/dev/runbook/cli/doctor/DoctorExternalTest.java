@@ -121,11 +121,13 @@ class DoctorExternalTest {
     void reportsStoppedMemberInDiagnosisAndInPreflightFailure() throws IOException {
         run(etcd2, "systemctl stop etcd");
         var report = operator.expectCause("etcd2: etcd is stopped");
-        assertThat(operator.runDoctor("--backups", "/unmounted/prod")
+        var page = directory.resolve("incomplete.html");
+        assertThat(operator.runDoctor("--backups", "/unmounted/prod", "--html", page.toString())
                         .expect(ExitCode.BAD_INPUT)
                         .toString())
                 .as("the output with a store that cannot be read")
                 .contains("etcd2: etcd is stopped", "/unmounted of store /unmounted/prod does not exist");
+        assertThat(page).doesNotExist();
         var refused = operator.program()
                 .run(cluster.applyArguments(Path.of("maintain"), LoginAccount.OPS, "keep=10"))
                 .expect(ExitCode.PREFLIGHT);
