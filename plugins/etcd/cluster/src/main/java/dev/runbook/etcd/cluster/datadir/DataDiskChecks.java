@@ -6,6 +6,7 @@ import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Checks that the data which a step writes for a member is still there after the next mount or reboot. */
 public final class DataDiskChecks {
@@ -26,6 +27,28 @@ public final class DataDiskChecks {
                                         + "` on the host, and plan again. If the disk is permanently gone, remove "
                                         + (mount.source().endsWith(".mount") ? "" : "its line from ")
                                         + mount.source())));
+    }
+
+    /** Returns an error if new data, which gets the owner of its directory, would be closed to the user of the unit. */
+    public static Optional<Problem> checkOwner(HostFacts host, MemberFacts member) {
+        var user = member.findUnit()
+                .map(host.units()::get)
+                .map(unit -> unit.properties().getOrDefault("User", ""))
+                .orElse("");
+        if (Set.of("", "root", "0").contains(user)) {
+            return Optional.empty();
+        }
+        for (var directory : member.listDirectories()) {
+            if (directory.present() && directory.attributes().uid() == 0) {
+                return Optional.of(Problem.onHost(
+                        host.host(),
+                        "data-directory-owner",
+                        directory.path() + " belongs to root, so etcd could not open its new data as user " + user,
+                        "run `" + CommandText.formatCommandLine(List.of("chown", user, directory.path()))
+                                + "` on the host, and plan again"));
+            }
+        }
+        return Optional.empty();
     }
 
     /** Returns a warning for each directory of the member that is kept only in memory. */

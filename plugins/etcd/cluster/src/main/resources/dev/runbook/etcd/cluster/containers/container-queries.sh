@@ -1,12 +1,10 @@
 # Queries of the container runtime. The functions whose names end in _cached keep state in the shell (see rb_run_query).
-# Globals: rb_code rb_images rb_images_until rb_needs_request rb_silent_until rb_status
+# Globals: rb_code rb_images rb_images_until rb_silent_until rb_status
 
 # If the runtime is not responding, its images are unknown, so no image is reported as missing. A unit and its user are
 # read here, because the subshell of a query could not keep them for the other queries of the request.
 rb_print_prerequisite_problem_cached() {
     local kind="$1" name="$2" user="$3"
-    [ "${rb_needs_request:-}" = "$rb_request" ] || rb_forget_unit_needs
-    rb_needs_request=$rb_request
     case $kind:$user in
     image:*) if rb_is_runtime_unresponsive || rb_is_known_image "$name"; then return 0; fi ;;
     unit:* | loaded-unit:*) rb_read_unit_needs "$name" || : ;;

@@ -1,7 +1,7 @@
 # Checks the prerequisites that components need in order to restart. Each function sets rb_problem to the problem, or to
 # an empty string if the prerequisite is met. These functions change nothing on the node.
 # Globals: rb_credentials rb_credentials_account rb_line rb_need_answered rb_need_binary rb_need_capabilities rb_need_dynamic_user
-#   rb_need_extra_groups rb_need_files rb_need_fragment rb_need_group rb_need_pid rb_need_reload rb_need_state rb_need_unit
+#   rb_need_extra_groups rb_need_files rb_need_fragment rb_need_group rb_need_key rb_need_pid rb_need_reload rb_need_state
 #   rb_need_user rb_output rb_problem
 
 rb_check_prerequisite() {
@@ -81,11 +81,11 @@ rb_can_read() { # user:unit path [operator of test]
 }
 
 # Sets rb_credentials to the output of rb_print_credentials, to "missing" if that function fails, or to an empty string
-# if the unit's access cannot or need not be checked. The answer is kept until rb_forget_unit_needs is called.
+# if the unit's access cannot or need not be checked. The answer is kept as long as that of rb_read_unit_needs.
 rb_read_credentials() { # user:unit
     local account="$1"
     if ! rb_read_unit_needs "${account#*:}"; then
-        rb_credentials='' rb_credentials_account=''
+        rb_credentials=
         return 0
     fi
     [ "$account" != "$rb_credentials_account" ] || return 0
@@ -130,19 +130,15 @@ rb_print_group_id() { # name-or-number
     esac
 }
 
-# Must be called before each list of checks. The checks of one list share what systemd has said about a unit.
-rb_forget_unit_needs() {
-    rb_need_unit='' rb_credentials_account=''
-}
-
-# Sets the rb_need_ variables to the properties of a unit. Fails if systemd does not answer.
+# Sets the rb_need_ variables to the properties of a unit. Fails if systemd does not answer. The queries of one request
+# share the answer. An action must clear rb_need_key first, because it may follow a change.
 rb_read_unit_needs() { # unit
     local output value
-    if [ "$1" = "$rb_need_unit" ]; then
+    if [ "${rb_need_key:-}" = "$rb_request $1" ]; then
         [ "$rb_need_answered" = yes ]
         return
     fi
-    rb_need_unit=$1 rb_need_answered=no
+    rb_need_key="$rb_request $1" rb_need_answered=no rb_credentials_account=''
     output=$(timeout 10 systemctl show \
         -p LoadState,NeedDaemonReload,FragmentPath,DropInPaths,EnvironmentFiles,ExecStart,MainPID,User \
         -p Group,SupplementaryGroups,DynamicUser,AmbientCapabilities -- "$1" 2>/dev/null) || return 1
@@ -281,8 +277,13 @@ rb_print_prerequisite_problem() { # kind name user
     printf '%s' "$rb_problem"
 }
 
+rb_print_unit_account() { # user:unit
+    rb_read_credentials "$1"
+    printf '%s' "$rb_credentials"
+}
+
 rb_has_prerequisites() { # (kind name user)...
-    rb_forget_unit_needs
+    rb_need_key=
     while [ $# -gt 0 ]; do
         if [ "$1" = image ] && rb_is_known_image "$2"; then
             shift 3

@@ -206,7 +206,9 @@ public final class AddMemberStep extends ControlPlaneStep<AddMemberStep.Paramete
             Parameters parameters, ControlPlaneContext context, MemberFacts member, LiveEtcdCluster cluster) {
         var problems = new ArrayList<Problem>();
         var host = context.host();
-        DataDiskChecks.checkMounted(context.facts()).ifPresent(problems::add);
+        DataDiskChecks.checkMounted(context.facts())
+                .or(() -> DataDiskChecks.checkOwner(context.facts(), member))
+                .ifPresent(problems::add);
         if (context.stepHosts().size() > 1) {
             problems.add(Problem.onCommandLine(
                     "one-member-at-a-time",

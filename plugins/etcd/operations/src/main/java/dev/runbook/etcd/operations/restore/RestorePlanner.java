@@ -76,7 +76,9 @@ final class RestorePlanner {
                             + " need only the steps that stop and start it"));
             return new StepPlan.PlanningFailure(problems);
         }
-        DataDiskChecks.checkMounted(context.facts()).ifPresent(problems::add);
+        DataDiskChecks.checkMounted(context.facts())
+                .or(() -> DataDiskChecks.checkOwner(context.facts(), member.get()))
+                .ifPresent(problems::add);
         warnings.addAll(DataDiskChecks.findMemoryWarnings(context.host(), member.get()));
         var tool = parameters.version().isEmpty()
                 ? SnapshotRestoreBinary.find(context.facts(), member.get())

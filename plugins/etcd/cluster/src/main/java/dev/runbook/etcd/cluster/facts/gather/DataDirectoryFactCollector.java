@@ -5,6 +5,7 @@ import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.engine.runtime.facts.CachingHostQueryClient;
+import dev.runbook.etcd.cluster.containers.UnitAccountQuery;
 import dev.runbook.etcd.cluster.facts.DataDirectoryFacts;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -15,9 +16,17 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Gathers the facts of a data or WAL directory, which may be missing. */
-public record DataDirectoryFactCollector(CachingHostQueryClient host) {
+/**
+ * Gathers the facts of a data or WAL directory, which may be missing.
+ *
+ * @param account the query for the account of the member's unit, if the unit names a user
+ */
+public record DataDirectoryFactCollector(CachingHostQueryClient host, Optional<UnitAccountQuery> account) {
     private static final Set<String> MEMORY_FILE_SYSTEMS = Set.of("tmpfs", "ramfs");
+
+    public DataDirectoryFactCollector(CachingHostQueryClient host) {
+        this(host, Optional.empty());
+    }
 
     /**
      * Gathers the facts about a data or WAL directory. {@code subdirectory} names the first subdirectory that etcd
@@ -45,16 +54,11 @@ public record DataDirectoryFactCollector(CachingHostQueryClient host) {
             return collect(host.getResolvedPath(path), subdirectory, wal);
         }
         var info = host.getResult(stat, HostQueryResult.PathInfo.class);
-        var parent = new HostQuery.FileStatQuery(path.substring(0, Math.max(1, path.lastIndexOf('/'))));
-        if (info.isEmpty()) {
-            host.query(List.of(parent));
-        }
         var mountState = host.getResult(mounts, HostQueryResult.MountState.class);
         return new DataDirectoryFacts(
                 path,
                 info.isPresent(),
-                info.map(HostQueryResult.PathInfo::attributes)
-                        .orElseGet(() -> deriveOwnershipFromParentDirectory(parent)),
+                info.isPresent() ? info.get().attributes() : deriveAttributes(parentLocation.path()),
                 info.map(HostQueryResult.PathInfo::mountPoint).orElse(false),
                 info.flatMap(HostQueryResult.PathInfo::label),
                 host.getFileSize(database),
@@ -110,11 +114,21 @@ public record DataDirectoryFactCollector(CachingHostQueryClient host) {
         return sizes.isEmpty() ? Optional.empty() : Optional.of(sizes);
     }
 
-    /** Returns the attributes for a missing directory, which is assumed to have had the same owner as its parent. */
-    private PathAttributes deriveOwnershipFromParentDirectory(HostQuery.FileStatQuery parent) {
-        return host.getResult(parent, HostQueryResult.PathInfo.class)
+    /**
+     * Returns the attributes for a missing directory, which is assumed to have had the same owner as its parent. Below a
+     * directory of root, such as /var/lib, it belongs to the unit's user. Otherwise, the member could not open it.
+     */
+    private PathAttributes deriveAttributes(String parent) throws NodeUnreachableException {
+        var stat = new HostQuery.FileStatQuery(parent);
+        host.query(List.of(stat));
+        var inherited = host.getResult(stat, HostQueryResult.PathInfo.class)
                 .map(HostQueryResult.PathInfo::attributes)
-                .map(parentAttributes -> new PathAttributes("0700", parentAttributes.uid(), parentAttributes.gid()))
-                .orElse(new PathAttributes("0700", 0, 0));
+                .map(attributes -> new PathAttributes("0700", attributes.uid(), attributes.gid()))
+                .orElse(PathAttributes.PRIVATE_DIRECTORY);
+        if (inherited.uid() != 0 || account.isEmpty()) {
+            return inherited;
+        }
+        return UnitAccountQuery.toPrivateDirectory(host.queryUncached(account.get()))
+                .orElse(inherited);
     }
 }

@@ -11,6 +11,7 @@ import dev.runbook.engine.transport.Node;
 import dev.runbook.engine.transport.NodeSet;
 import dev.runbook.etcd.cluster.client.EtcdMemberClient;
 import dev.runbook.etcd.cluster.client.MemberUnreachableException;
+import dev.runbook.etcd.cluster.containers.UnitAccountQuery;
 import dev.runbook.etcd.cluster.facts.DataDirectoryFacts;
 import dev.runbook.etcd.cluster.facts.ManifestDirectory;
 import dev.runbook.etcd.cluster.facts.MemberConfigSource;
@@ -78,9 +79,11 @@ record MemberFactCollector(CachingHostQueryClient host, boolean isReturning, Lis
         Optional<SystemdUnitFacts> unit = manifest.isPresent() ? Optional.empty() : findEtcdUnit(units, expected);
         try {
             if (manifest.isPresent()) {
-                return collectMemberFacts(readFromManifest(manifest.get(), units));
+                return collectMemberFacts(readFromManifest(manifest.get(), units), Optional.empty());
             }
-            return unit.isPresent() ? collectMemberFacts(readFromUnit(unit.get())) : Optional.empty();
+            return unit.isPresent()
+                    ? collectMemberFacts(readFromUnit(unit.get()), findAccount(unit.get()))
+                    : Optional.empty();
         } catch (MemberConfigException e) {
             problems.add(Problem.onHost(
                     host.node().name(),
@@ -91,6 +94,11 @@ record MemberFactCollector(CachingHostQueryClient host, boolean isReturning, Lis
                             + ", then plan again"));
             return Optional.empty();
         }
+    }
+
+    private static Optional<UnitAccountQuery> findAccount(SystemdUnitFacts unit) {
+        var user = unit.properties().getOrDefault("User", "");
+        return user.isBlank() ? Optional.empty() : Optional.of(new UnitAccountQuery(unit.unit(), user));
     }
 
     /** Lists the files from which systemd builds the command line and the environment of a unit. */
@@ -209,8 +217,8 @@ record MemberFactCollector(CachingHostQueryClient host, boolean isReturning, Lis
                 .flatMap(tool -> EtcdVersion.findEtcd3Version(tool.version()));
     }
 
-    private Optional<PendingStatusQuery> collectMemberFacts(DiscoveredMemberConfig member)
-            throws NodeUnreachableException {
+    private Optional<PendingStatusQuery> collectMemberFacts(
+            DiscoveredMemberConfig member, Optional<UnitAccountQuery> account) throws NodeUnreachableException {
         var config = member.config();
         if (!config.dataDir().startsWith("/")) {
             problems.add(Problem.onHost(
@@ -234,7 +242,7 @@ record MemberFactCollector(CachingHostQueryClient host, boolean isReturning, Lis
                             + " member while the other members are healthy, then plan again"));
             return Optional.empty();
         }
-        var data = new DataDirectoryFactCollector(host);
+        var data = new DataDirectoryFactCollector(host, account);
         var dataFacts = data.collect(config.dataDir(), "member", config.dataDir() + "/member/wal");
         var walFacts = config.walDir().isEmpty()
                 ? Optional.<DataDirectoryFacts>empty()

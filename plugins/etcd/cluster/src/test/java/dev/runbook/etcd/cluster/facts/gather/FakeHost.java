@@ -11,6 +11,7 @@ import dev.runbook.etcd.cluster.client.MemberConnector;
 import dev.runbook.etcd.cluster.containers.ContainerLogQuery;
 import dev.runbook.etcd.cluster.containers.RunningContainersQuery;
 import dev.runbook.etcd.cluster.containers.StartupRequirementQuery;
+import dev.runbook.etcd.cluster.containers.UnitAccountQuery;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.kubeadm.KubeadmConfigQuery;
 import dev.runbook.etcd.cluster.wal.OpenWalFilesQuery;
@@ -157,6 +158,7 @@ public record FakeHost(
             case HostQuery.FileChecksumQuery _,
                     HostQuery.LinkTargetQuery _,
                     ForeignPathsQuery _,
+                    UnitAccountQuery _,
                     StartupRequirementQuery _ -> new HostQueryResult.NotFoundResult();
             case PluginQuery _ -> throw new AssertionError("unexpected query: " + query);
         };

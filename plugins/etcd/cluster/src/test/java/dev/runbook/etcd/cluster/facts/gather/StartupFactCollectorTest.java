@@ -3,8 +3,10 @@ package dev.runbook.etcd.cluster.facts.gather;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.LocalBinaries;
+import dev.runbook.api.action.HostQuery;
 import dev.runbook.api.action.ProbeResult;
 import dev.runbook.api.facts.SystemdUnitFacts;
+import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.engine.formats.ssh.HostConnectionConfig.PrivilegeEscalation;
 import dev.runbook.engine.runtime.facts.FileFacts;
@@ -13,6 +15,7 @@ import dev.runbook.engine.transport.local.LocalTransport;
 import dev.runbook.engine.transport.shell.RemoteShellNode;
 import dev.runbook.engine.transport.shell.script.ShellSettings;
 import dev.runbook.etcd.cluster.client.UnreachableMemberDialer;
+import dev.runbook.etcd.cluster.containers.KubeletSettingsQuery;
 import dev.runbook.etcd.cluster.containers.StartupRequirementsProbe;
 import dev.runbook.etcd.cluster.facts.ManifestDirectory;
 import dev.runbook.etcd.cluster.facts.StartupPrerequisite;
@@ -250,6 +253,21 @@ class StartupFactCollectorTest {
         StartupFactCollector.checkOnHost(node, requireFilesOfGroup("daemon", "daemon"));
 
         assertThat(calls).hasContent("call");
+    }
+
+    @Test
+    void asksSystemdAgainBeforeCheckOfKubeletSettings() throws Exception {
+        var query = List.<HostQuery>of(new KubeletSettingsQuery(List.of(), List.of()));
+        installScript("systemctl", "exit 1");
+        assertThat(node.query(query, TIMEOUT)).containsExactly(new HostQueryResult.NotFoundResult());
+        StartupFactCollector.checkOnHost(
+                node, List.of(new StartupRequirement.RequiredUnit("kubelet", "kubelet.service", List.of())));
+
+        // The script is newer than process 1, so the query finds a change.
+        installScript("systemctl", "echo MainPID=1; echo FragmentPath=$0");
+
+        assertThat(node.query(query, TIMEOUT))
+                .containsExactly(new HostQueryResult.RequirementCheckResult(Optional.empty()));
     }
 
     /** Creates files that only root and a group can read, and returns them as the needs of a unit's user. */
