@@ -3,6 +3,7 @@ package dev.runbook.etcd.cluster.availability;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.PathAction;
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.StepContext;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.api.step.StepType;
@@ -23,6 +24,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -44,7 +46,8 @@ public final class RestartReadinessRule implements PlanRule {
             return planned;
         }
         var context = ControlPlaneContext.of(general);
-        if (context.facts().listUnmetPrerequisites().isEmpty()
+        if ((context.facts().listUnmetPrerequisites().isEmpty()
+                        && !context.facts().isRunningWithoutDatabase())
                 || planned.actions().stream().noneMatch(Action::changesHostState)) {
             return planned;
         }
@@ -58,6 +61,7 @@ public final class RestartReadinessRule implements PlanRule {
                 problems.addAll(step.findFaultsOfConnections(service));
             }
         }
+        step.checkDeletedDatabase().ifPresent(problems::add);
         List<Action> actions = planned.actions().stream().map(step::keepRepair).toList();
         if (problems.isEmpty()) {
             return planned.withActions(actions);
@@ -97,6 +101,35 @@ public final class RestartReadinessRule implements PlanRule {
             boolean wasStopped =
                     availability.getServiceState(context.host(), service).status() == ServiceState.Status.STOPPED;
             return (wasStopped || disruption.interrupts()) && disruption.after().mayBeServing();
+        }
+
+        /** Returns an error if a member that runs on a deleted database would start again without new data. */
+        Optional<Problem> checkDeletedDatabase() {
+            HostFacts host = context.facts();
+            if (!host.isRunningWithoutDatabase()
+                    || context.isStateFlagSetByEarlierStep(ControlPlaneFlag.NEW_DATA)
+                    || context.isStateFlagSetByEarlierStep(ControlPlaneFlag.SWITCHED)) {
+                return Optional.empty();
+            }
+            // A member without a leader counts as failed elsewhere, but it is the most likely to hold the only copy.
+            var disruption = ServiceDisruptionTracker.simulateActions(
+                    ControlPlaneService.ETCD,
+                    host,
+                    ServiceState.of(ServiceState.Status.SERVING),
+                    context.predictedHostState(),
+                    actions);
+            if (!disruption.restartsService() && !starts(ControlPlaneService.ETCD)) {
+                return Optional.empty();
+            }
+            return Optional.of(Problem.onHost(
+                    host.host(),
+                    RestartReadiness.CODE,
+                    "etcd would restart without its data, because "
+                            + host.member().orElseThrow().data().path()
+                            + " contains no database. The file was deleted, or --data-dir was changed",
+                    "do not stop that member. "
+                            + SuggestedCommand.of("doctor").withInventory().inBackticks()
+                            + " shows how to keep its data"));
         }
 
         List<Problem> findOwnFaults(ControlPlaneService service) {

@@ -7,6 +7,8 @@ import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberDataOnDisk;
 import dev.runbook.etcd.cluster.facts.MemberDataOnDisk.RecoverableData;
+import dev.runbook.etcd.cluster.facts.MemberStatusResult.ClusterMember;
+import dev.runbook.etcd.cluster.facts.MemberStatusResult.ReachableMemberStatus;
 import dev.runbook.etcd.cluster.snapshot.SnapshotFacts;
 import dev.runbook.etcd.cluster.snapshot.SnapshotReader;
 import dev.runbook.etcd.core.copies.DataFingerprint;
@@ -184,8 +186,11 @@ public sealed interface RecoverySource {
             if (!host.isRunningWithoutDatabase()) {
                 continue;
             }
-            long revision = host.memberStatus().orElseThrow().revision();
-            if (revision > Math.max(1, snapshot.revision()) && !hasMemberFilesAt(hosts, revision)) {
+            var status = host.memberStatus().orElseThrow();
+            long revision = status.revision();
+            if (revision > Math.max(1, snapshot.revision())
+                    && !hasMemberFilesAt(hosts, revision)
+                    && !hasMajorityWithDatabase(hosts, status)) {
                 return Optional.of(Problem.onCommandLine(
                         DELETED_DATABASE_CODE,
                         "the member on " + host.host() + " runs at revision " + revision + ", but its database is"
@@ -200,6 +205,23 @@ public sealed interface RecoverySource {
             }
         }
         return Optional.empty();
+    }
+
+    /**
+     * Returns whether most voters of a member's cluster have a leader and a database. One of them then has each committed
+     * write, although the revisions of a busy cluster were read at different times.
+     */
+    private static boolean hasMajorityWithDatabase(List<HostFacts> hosts, ReachableMemberStatus member) {
+        var voters = member.members().stream()
+                .filter(entry -> !entry.learner())
+                .map(ClusterMember::id)
+                .toList();
+        long intact = hosts.stream()
+                .filter(host -> !host.isRunningWithoutDatabase())
+                .flatMap(host -> host.findMemberStatusIfLeaderKnown().stream())
+                .filter(other -> other.clusterId().equals(member.clusterId()) && voters.contains(other.memberId()))
+                .count();
+        return 2 * intact > voters.size();
     }
 
     /** Returns the data on a host that a run has replaced before it was abandoned. */

@@ -59,6 +59,9 @@ public final class HostFactsFingerprint {
             parts.put(
                     "data directory " + member.data().path(),
                     member.data().present() + " " + member.data().memberPresent());
+            if (facts.isRunningWithoutDatabase()) {
+                parts.put("a missing database in " + member.data().path(), "");
+            }
             member.findMissingMount()
                     .ifPresent(mount -> parts.put("a missing mount on " + mount.mountPoint(), mount.source()));
             member.listUnitFiles().forEach(file -> parts.put(file.path(), file.sha256() + file.attributes()));

@@ -18,6 +18,7 @@ import dev.runbook.engine.runtime.plan.Planner;
 import dev.runbook.etcd.cluster.containers.StopContainers;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.FactEdits;
+import dev.runbook.etcd.cluster.facts.HostFactsFingerprint;
 import dev.runbook.etcd.cluster.facts.MemberUnreachableReason;
 import dev.runbook.etcd.cluster.facts.SampleFacts;
 import dev.runbook.etcd.cluster.model.DowntimeCodes;
@@ -264,6 +265,28 @@ class AvailabilityTest {
                 .extracting(Problem::code)
                 .containsExactly(DowntimeCodes.API_DOWNTIME);
         assertThat(plan(SampleFacts.stacked(2), PATCH_API).warnings()).isEmpty();
+    }
+
+    @Test
+    void rejectsRestartOfMemberThatRunsOnDeletedDatabase() throws IOException {
+        var deleteDatabase = FactEdits.editData(data -> FactEdits.copy(data, Map.of("databaseBytes", 0L)));
+        var single = SampleFacts.stacked(1);
+        var pod = single.withHost(deleteDatabase.apply(single.of("cp1")));
+        var unit = SampleFacts.external()
+                .withHost(deleteDatabase.apply(SampleFacts.external().of("etcd2")));
+        var leaderless = unit.withHost(FactEdits.editLiveStatus(
+                        status -> FactEdits.copy(status, Map.of("leaderId", Optional.empty())))
+                .apply(unit.of("etcd2")));
+
+        assertThat(List.of(
+                        expectSingleProblem(pod, "- restart-etcd:"),
+                        expectSingleProblem(pod, "- stop-apiserver:\n- stop-etcd:\n- start-etcd:\n- start-apiserver:"),
+                        expectSingleProblem(leaderless, RESTART_UNIT),
+                        expectSingleProblem(pod, PATCH_ETCD),
+                        expectSingleProblem(unit, RESTART_UNIT)))
+                .allMatch(problem -> problem.summary().startsWith("etcd would restart without its data"));
+        plan(pod, PATCH_API);
+        assertThat(HostFactsFingerprint.of(pod.of("cp1"))).isNotEqualTo(HostFactsFingerprint.of(single.of("cp1")));
     }
 
     @Test

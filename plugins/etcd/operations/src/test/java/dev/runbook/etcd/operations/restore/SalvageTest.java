@@ -179,6 +179,20 @@ class SalvageTest {
     }
 
     @Test
+    void restoresBusyClusterWithDeletedDatabaseOnlyIfMajorityHasOne() throws IOException {
+        var deleted = FactEdits.editLiveStatus(status -> FactEdits.copy(status, Map.of("revision", 900_000L)))
+                .andThen(FactEdits.editData(FactEdits::asMissing));
+        var one = SampleFacts.external()
+                .withHost(deleted.apply(SampleFacts.external().of("etcd3")));
+        var minority = new SamplePlans(directory, one);
+        SamplePlans.requirePlan(minority.planBundled("restore.yml", minority.snapshotInput()));
+
+        var majority = new SamplePlans(directory, one.withHost(deleted.apply(one.of("etcd2"))));
+        assertThat(majority.planBundled("restore.yml", majority.snapshotInput()).toString())
+                .contains("-e allow=database-deleted");
+    }
+
+    @Test
     void rejectsRestoreThatWouldStopOnlyMemberWithLatestWrites() throws IOException {
         var running = FactEdits.editLiveStatus(status -> FactEdits.copy(
                         status, Map.of("clusterId", "c1", "revision", 900_000L, "leaderId", Optional.empty())))
