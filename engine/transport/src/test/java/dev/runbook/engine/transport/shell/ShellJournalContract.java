@@ -105,7 +105,8 @@ public abstract class ShellJournalContract extends NodeContractTest {
 
     @Test
     void removesRetainedRunFilesOnlyWhenNotInUse() throws Exception {
-        var retained = work.resolve("data.runbook-" + RUN);
+        // The host searches all processes for the name, and other classes run this test at the same time.
+        var retained = work.resolve(temporary.getFileName() + ".runbook-" + RUN);
         assertDone(new FileAction.CreateDirectory(retained.toString(), fileAttributes("0700")));
         Files.writeString(retained.resolve("db"), "x".repeat(100_000));
         var directories = List.of(retained.toString(), work + "/gone.runbook-" + RUN);
