@@ -230,8 +230,7 @@ public final class DoctorCommand extends AbstractBackupReadingCommand implements
                 terminal.printLines(lines);
             }
         }
-        // A report without the backups would drop the finding that the cluster lacks their writes, and resolve its
-        // alert.
+        // Keep the previous files. They may report that the cluster has lost writes, which only a backup can show.
         if (storeFailure != null) {
             for (var file : Stream.of(html, metrics).filter(Objects::nonNull).toList()) {
                 terminal.printNote(file + " was not written, because the backups could not be read.");

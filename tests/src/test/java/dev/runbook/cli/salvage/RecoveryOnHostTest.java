@@ -122,13 +122,18 @@ class RecoveryOnHostTest {
         run(survivor, CTL + "put other old");
         acknowledged.add("acknowledged-0");
         loseQuorumAfter("printf '\\ndel other\\nput acknowledged-0 new\\n\\n\\n' | " + CTL + "txn");
-        // The new data directory of this host must go to the user of the unit, and not to the owner of its parent.
+        // Root now owns /var/lib/etcd on this host, but the restore must create the data directory for the etcd user.
         run(members.fleet().nodes().getLast(), "rm -r /var/lib/etcd; mkdir -m 755 /var/lib/etcd");
         var second = members.fleet().nodes().get(1);
         run(second, "chown root " + DATA);
         assertThat(program.run(recovery()).expect(ExitCode.PREFLIGHT).stderr())
-                .contains("[data-directory-owner]", "run `chown etcd " + DATA + "`");
-        run(second, "chown etcd " + DATA);
+                .contains("[data-directory-owner]", "run `chown -h etcd " + DATA + "`");
+        run(second, "mv " + DATA + " /var/lib/elsewhere; ln -s /var/lib/elsewhere " + DATA);
+        assertThat(program.run(recovery()).expect(ExitCode.PREFLIGHT).stderr())
+                .contains("check that the symbolic link at " + DATA)
+                .doesNotContain("chown");
+        run(second, "rm " + DATA + "; mv /var/lib/elsewhere " + DATA);
+        run(second, "chown -h etcd " + DATA);
 
         var result = program.run(recovery()).expect(ExitCode.DONE);
 

@@ -3,6 +3,7 @@ package dev.runbook.api.facts;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** Facts about an existing systemd unit, with its properties as printed by {@code systemctl show}. */
@@ -35,6 +36,12 @@ public record SystemdUnitFacts(String unit, Map<String, String> properties, bool
                 .filter(name -> !name.isEmpty())
                 .map(name -> name.replace("\"", "").replace("\\\\", "\\"))
                 .toList();
+    }
+
+    /** Returns the name or the number in {@code User=}, or empty if the unit runs as root. */
+    public Optional<String> findUser() {
+        var user = properties.getOrDefault("User", "");
+        return user.isBlank() || user.equals("root") || user.equals("0") ? Optional.empty() : Optional.of(user);
     }
 
     /** Returns whether the unit is inactive without having failed. */

@@ -54,6 +54,11 @@ public final class RestartReadinessRule implements PlanRule {
         Set<String> flags =
                 parameters instanceof SetsEtcdFlags setter ? setter.flags().keySet() : Set.of();
         var step = new StepOnHost(context, type instanceof ControlPlaneStep, flags, planned.actions());
+        // Accepting the risk of a failed start must not also accept the loss of the data.
+        Optional<Problem> deleted = step.checkDeletedDatabase();
+        if (deleted.isPresent()) {
+            return StepPlan.PlanningFailure.createFailure(deleted.get());
+        }
         Set<Problem> problems = new LinkedHashSet<>();
         for (ControlPlaneService service : ControlPlaneService.values()) {
             if (step.starts(service)) {
@@ -61,7 +66,6 @@ public final class RestartReadinessRule implements PlanRule {
                 problems.addAll(step.findFaultsOfConnections(service));
             }
         }
-        step.checkDeletedDatabase().ifPresent(problems::add);
         List<Action> actions = planned.actions().stream().map(step::keepRepair).toList();
         if (problems.isEmpty()) {
             return planned.withActions(actions);
@@ -111,7 +115,7 @@ public final class RestartReadinessRule implements PlanRule {
                     || context.isStateFlagSetByEarlierStep(ControlPlaneFlag.SWITCHED)) {
                 return Optional.empty();
             }
-            // A member without a leader counts as failed elsewhere, but it is the most likely to hold the only copy.
+            // Simulate a serving member even if this one has no leader, because a restart loses its data either way.
             var disruption = ServiceDisruptionTracker.simulateActions(
                     ControlPlaneService.ETCD,
                     host,

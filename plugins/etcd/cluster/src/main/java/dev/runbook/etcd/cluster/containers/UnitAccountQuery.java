@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
  * @param user the unit's {@code User=}, as a name or a number
  */
 public record UnitAccountQuery(String unit, String user) implements PluginQuery {
-    private static final Pattern IDS = Pattern.compile("(\\d{1,9}):(\\d{1,9})(,.*)?");
+    private static final Pattern IDS = Pattern.compile("(1?\\d{1,9}):(1?\\d{1,9})(,.*)?");
 
     @Override
     public ShellCall call() {
@@ -26,7 +26,7 @@ public record UnitAccountQuery(String unit, String user) implements PluginQuery 
         return new HostQueryResult.NotFoundResult();
     }
 
-    /** Returns the attributes of a directory that only the account can use, or empty if the result names no account. */
+    /** Returns mode 0700 with the user ID and the group ID from a result, or empty if the lookup has failed. */
     public static Optional<PathAttributes> toPrivateDirectory(HostQueryResult result) {
         var ids = IDS.matcher(result instanceof HostQueryResult.TextResult(var text) ? text : "");
         return ids.matches()

@@ -1,12 +1,12 @@
 package dev.runbook.etcd.cluster.datadir;
 
+import dev.runbook.api.facts.SystemdUnitFacts;
 import dev.runbook.api.model.CommandText;
 import dev.runbook.api.model.Problem;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /** Checks that the data which a step writes for a member is still there after the next mount or reboot. */
 public final class DataDiskChecks {
@@ -29,26 +29,33 @@ public final class DataDiskChecks {
                                         + mount.source())));
     }
 
-    /** Returns an error if new data, which gets the owner of its directory, would be closed to the user of the unit. */
+    /** Returns an error if root owns a directory of a member that runs as another user. New data gets that owner. */
     public static Optional<Problem> checkOwner(HostFacts host, MemberFacts member) {
-        var user = member.findUnit()
-                .map(host.units()::get)
-                .map(unit -> unit.properties().getOrDefault("User", ""))
-                .orElse("");
-        if (Set.of("", "root", "0").contains(user)) {
-            return Optional.empty();
-        }
+        var user = member.findUnit().map(host.units()::get).flatMap(SystemdUnitFacts::findUser);
         for (var directory : member.listDirectories()) {
-            if (directory.present() && directory.attributes().uid() == 0) {
+            if (user.isPresent()
+                    && directory.present()
+                    && directory.attributes().uid() == 0) {
+                var path = directory.path();
+                var chown = CommandText.formatCommandLine(List.of("chown", "-h", user.get(), path));
                 return Optional.of(Problem.onHost(
                         host.host(),
                         "data-directory-owner",
-                        directory.path() + " belongs to root, so etcd could not open its new data as user " + user,
-                        "run `" + CommandText.formatCommandLine(List.of("chown", user, directory.path()))
-                                + "` on the host, and plan again"));
+                        "etcd runs as the user " + user.get() + ", but " + path + " belongs to root",
+                        adviseOnLink(host, path).orElse("run `" + chown + "` on the host") + ", and plan again"));
             }
         }
         return Optional.empty();
+    }
+
+    /**
+     * Returns the advice that replaces a {@code chown} command if a symbolic link leads to the directory. The etcd user
+     * may have created the link, and would then become the owner of any directory.
+     */
+    public static Optional<String> adviseOnLink(HostFacts host, String directory) {
+        return host.findLinkTo(directory)
+                .map(link -> "check that the symbolic link at " + link + " is meant to lead to " + directory
+                        + ". Only then make the etcd user the owner of that directory");
     }
 
     /** Returns a warning for each directory of the member that is kept only in memory. */

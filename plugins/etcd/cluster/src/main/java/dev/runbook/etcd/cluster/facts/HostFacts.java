@@ -226,6 +226,15 @@ public record HostFacts(
                 .orElse(path);
     }
 
+    /** Returns a configured path that leads to the given resolved path through a symbolic link. */
+    public Optional<String> findLinkTo(String target) {
+        return paths.orElse(List.of()).stream()
+                .filter(found ->
+                        found.resolvedPath().equals(target) && !found.path().equals(target))
+                .map(PathFacts::path)
+                .findFirst();
+    }
+
     public Optional<MemberStatusResult.ReachableMemberStatus> memberStatus() {
         return member.map(MemberFacts::live)
                 .filter(MemberStatusResult.ReachableMemberStatus.class::isInstance)

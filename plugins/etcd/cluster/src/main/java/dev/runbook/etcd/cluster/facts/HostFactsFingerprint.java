@@ -59,7 +59,7 @@ public final class HostFactsFingerprint {
             parts.put(
                     "data directory " + member.data().path(),
                     member.data().present() + " " + member.data().memberPresent());
-            if (facts.isRunningWithoutDatabase()) {
+            if (member.data().memberPresent() && member.data().databaseBytes() == 0) {
                 parts.put("a missing database in " + member.data().path(), "");
             }
             member.findMissingMount()

@@ -14,18 +14,29 @@ public final class LeastDisruptiveHostSelector {
      */
     public static final int LEADERLESS = 1;
 
+    /** The selection priority of a member whose database was deleted. Its snapshot never finishes (etcd 3.5.16). */
+    private static final int WITHOUT_DATABASE = 2;
+
+    private static final int LEADER = 3;
+
     /** The selection priority of a host with a follower. It ranks above the leader, which is busy with writes. */
-    public static final int FOLLOWER = 3;
+    public static final int FOLLOWER = 4;
 
     private LeastDisruptiveHostSelector() {}
 
     /** Returns a host's selection priority, where higher is better, or {@link #NONE} if it has no reachable member. */
     public static int computeHostPriority(HostFacts host) {
-        return host.memberStatus()
-                .map(status -> status.leaderId().isEmpty()
-                        ? LEADERLESS
-                        : status.leaderId().get().equals(status.memberId()) ? 2 : FOLLOWER)
-                .orElse(NONE);
+        var status = host.memberStatus();
+        if (status.isEmpty()) {
+            return NONE;
+        }
+        if (status.get().leaderId().isEmpty()) {
+            return LEADERLESS;
+        }
+        if (host.isRunningWithoutDatabase()) {
+            return WITHOUT_DATABASE;
+        }
+        return status.get().leaderId().get().equals(status.get().memberId()) ? LEADER : FOLLOWER;
     }
 
     /** Returns the host with the highest positive priority. The first host wins a tie, so plans are deterministic. */

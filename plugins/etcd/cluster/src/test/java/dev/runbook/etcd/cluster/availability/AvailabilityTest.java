@@ -22,6 +22,7 @@ import dev.runbook.etcd.cluster.facts.HostFactsFingerprint;
 import dev.runbook.etcd.cluster.facts.MemberUnreachableReason;
 import dev.runbook.etcd.cluster.facts.SampleFacts;
 import dev.runbook.etcd.cluster.model.DowntimeCodes;
+import dev.runbook.etcd.cluster.planning.LeastDisruptiveHostSelector;
 import dev.runbook.etcd.cluster.probes.MemberStateProbe;
 import dev.runbook.etcd.cluster.testing.SamplePlans;
 import java.io.IOException;
@@ -280,12 +281,16 @@ class AvailabilityTest {
 
         assertThat(List.of(
                         expectSingleProblem(pod, "- restart-etcd:"),
+                        expectSingleProblem(pod, "- preflight: {allow: [cannot-restart]}\n- restart-etcd:"),
                         expectSingleProblem(pod, "- stop-apiserver:\n- stop-etcd:\n- start-etcd:\n- start-apiserver:"),
                         expectSingleProblem(leaderless, RESTART_UNIT),
                         expectSingleProblem(pod, PATCH_ETCD),
                         expectSingleProblem(unit, RESTART_UNIT)))
                 .allMatch(problem -> problem.summary().startsWith("etcd would restart without its data"));
         plan(pod, PATCH_API);
+        assertThat(List.of("etcd1", "etcd3"))
+                .allMatch(intact -> LeastDisruptiveHostSelector.computeHostPriority(unit.of(intact))
+                        > LeastDisruptiveHostSelector.computeHostPriority(unit.of("etcd2")));
         assertThat(HostFactsFingerprint.of(pod.of("cp1"))).isNotEqualTo(HostFactsFingerprint.of(single.of("cp1")));
     }
 

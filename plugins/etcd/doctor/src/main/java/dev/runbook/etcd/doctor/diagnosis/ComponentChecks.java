@@ -8,6 +8,7 @@ import dev.runbook.api.facts.SystemdUnitFacts;
 import dev.runbook.engine.formats.text.SpellingSuggester;
 import dev.runbook.etcd.cluster.components.HeldComponents;
 import dev.runbook.etcd.cluster.components.SystemdUnitManager;
+import dev.runbook.etcd.cluster.datadir.DataDiskChecks;
 import dev.runbook.etcd.cluster.facts.ApiServerFacts;
 import dev.runbook.etcd.cluster.facts.ControlPlaneComponent;
 import dev.runbook.etcd.cluster.facts.HostFacts;
@@ -249,14 +250,15 @@ record ComponentChecks(ClusterView cluster, ShellCommandBuilder commands, HostFa
     }
 
     Optional<Cause> describeDeniedDataDirectory(List<String> evidence) {
-        var user = findSystemdUnit()
-                .map(found -> found.properties().getOrDefault("User", ""))
-                .filter(name -> name.matches("\\w[\\w.-]*"));
+        var user = findSystemdUnit().flatMap(SystemdUnitFacts::findUser).filter(name -> name.matches("\\w[\\w.-]*"));
         var path = host.member().orElseThrow().data().path();
         return user.map(name -> {
             var chown = List.of("chown", "-R", name + ":", path);
             var sequence = List.of(chown, List.of("chmod", "-R", "u+rwX", path), buildStartCommand());
-            var step = commands.buildRepair("Give the directory back to that user, and start etcd.", host, sequence);
+            var step = DataDiskChecks.adviseOnLink(host, path)
+                    .map(NextStep::fromHint)
+                    .orElseGet(() -> commands.buildRepair(
+                            "Give the directory back to that user, and start etcd.", host, sequence));
             var summary = "etcd runs as the user " + name + ", who cannot access the data directory";
             return Cause.onHost(CauseKind.PERMISSION_DENIED, host, summary, evidence, step);
         });

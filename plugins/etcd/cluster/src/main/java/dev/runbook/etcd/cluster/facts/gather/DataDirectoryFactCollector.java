@@ -51,7 +51,8 @@ public record DataDirectoryFactCollector(CachingHostQueryClient host, Optional<U
         host.query(List.copyOf(queries));
         if (!host.getResolvedPath(path).equals(path)) {
             // Follow the symbolic link, because a restore renames the target on its own disk and keeps the link.
-            return collect(host.getResolvedPath(path), subdirectory, wal);
+            // The etcd user may have created the link, so that user must not become the owner of a missing target.
+            return new DataDirectoryFactCollector(host).collect(host.getResolvedPath(path), subdirectory, wal);
         }
         var info = host.getResult(stat, HostQueryResult.PathInfo.class);
         var mountState = host.getResult(mounts, HostQueryResult.MountState.class);
@@ -115,8 +116,8 @@ public record DataDirectoryFactCollector(CachingHostQueryClient host, Optional<U
     }
 
     /**
-     * Returns the attributes for a missing directory, which is assumed to have had the same owner as its parent. Below a
-     * directory of root, such as /var/lib, it belongs to the unit's user. Otherwise, the member could not open it.
+     * Returns the attributes for a missing directory, which gets the owner of its parent. If root owns the parent,
+     * as with /var/lib, the directory gets the user of the etcd unit instead.
      */
     private PathAttributes deriveAttributes(String parent) throws NodeUnreachableException {
         var stat = new HostQuery.FileStatQuery(parent);

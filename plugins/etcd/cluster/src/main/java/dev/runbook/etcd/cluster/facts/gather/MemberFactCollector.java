@@ -97,8 +97,7 @@ record MemberFactCollector(CachingHostQueryClient host, boolean isReturning, Lis
     }
 
     private static Optional<UnitAccountQuery> findAccount(SystemdUnitFacts unit) {
-        var user = unit.properties().getOrDefault("User", "");
-        return user.isBlank() ? Optional.empty() : Optional.of(new UnitAccountQuery(unit.unit(), user));
+        return unit.findUser().map(user -> new UnitAccountQuery(unit.unit(), user));
     }
 
     /** Lists the files from which systemd builds the command line and the environment of a unit. */

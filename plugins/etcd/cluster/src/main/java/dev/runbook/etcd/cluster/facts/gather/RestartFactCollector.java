@@ -1,6 +1,7 @@
 package dev.runbook.etcd.cluster.facts.gather;
 
 import dev.runbook.api.action.NodeUnreachableException;
+import dev.runbook.api.facts.SystemdUnitFacts;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.Problem;
 import dev.runbook.engine.transport.Node;
@@ -85,8 +86,8 @@ final class RestartFactCollector {
         Optional<String> user = ControlPlaneService.ETCD
                 .findUnit(host)
                 .map(host.units()::get)
-                .map(unit -> unit.properties().getOrDefault("User", ""))
-                .filter(name -> !name.isBlank() && host.memberStatus().isPresent());
+                .flatMap(SystemdUnitFacts::findUser)
+                .filter(_ -> host.memberStatus().isPresent());
         if (user.isPresent()) {
             MemberFacts member = host.member().orElseThrow();
             String component =

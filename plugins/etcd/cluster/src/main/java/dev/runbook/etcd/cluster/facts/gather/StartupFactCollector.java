@@ -305,11 +305,7 @@ public final class StartupFactCollector {
                             .toList());
             flags.ifPresent(
                     known -> known.forEach((name, value) -> used.add(new FilePathFlags.CommandLineFlag(name, value))));
-            needs.addFilesFromFlags(component, used, findUser(), Optional::of);
-        }
-
-        private Optional<String> findUser() {
-            return Optional.of(getProperty("User")).filter(user -> !user.isBlank() && !user.equals("root"));
+            needs.addFilesFromFlags(component, used, unit.findUser(), Optional::of);
         }
 
         private String getProperty(String name) {

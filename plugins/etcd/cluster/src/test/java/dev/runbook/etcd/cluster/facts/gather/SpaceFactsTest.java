@@ -8,11 +8,14 @@ import dev.runbook.engine.transport.factory.NodeFactory;
 import dev.runbook.engine.transport.shell.script.ShellSettings;
 import dev.runbook.engine.transport.ssh.SshSettings;
 import dev.runbook.etcd.cluster.client.JetcdMemberDialer;
+import dev.runbook.etcd.cluster.containers.UnitAccountQuery;
 import dev.runbook.etcd.cluster.facts.DataDirectoryFacts;
 import dev.runbook.etcd.cluster.snapshot.CachingSnapshotReader;
 import dev.runbook.etcd.core.client.LocalEtcd;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -51,14 +54,27 @@ class SpaceFactsTest {
                 .isEqualTo(collectFacts(disk.toRealPath()).walBytes());
     }
 
+    @Test
+    @Tag("root")
+    void assignsMissingDirectoryToUserOfUnitUnlessLinkLeadsToIt() throws Exception {
+        Files.writeString(directory.resolve("systemctl"), "#!/bin/sh\n");
+        Files.setAttribute(directory.resolve("systemctl"), "unix:mode", 0755);
+        var missing = directory.toRealPath().resolve("missing");
+        var link = Files.createSymbolicLink(directory.resolve("link"), missing);
+
+        assertThat(collectFacts(missing).attributes().uid()).isPositive();
+        assertThat(collectFacts(link).attributes().uid()).isZero();
+    }
+
     private DataDirectoryFacts collectFacts(Path data) throws Exception {
-        var shell = ShellSettings.forDirectory(directory + "/state");
+        var shell = ShellSettings.forDirectory(directory + "/state", directory.toString());
+        var account = Optional.of(new UnitAccountQuery("etcd.service", "daemon"));
         try (var node = new NodeFactory(SshSettings.defaults(directory), shell, new JetcdMemberDialer())
                 .createNode(
                         "here",
                         new HostConnectionConfig.LocalConnection(
                                 new HostConnectionConfig.PrivilegeEscalation.NoPrivilegeEscalation()))) {
-            return new DataDirectoryFactCollector(new CachingHostQueryClient(node))
+            return new DataDirectoryFactCollector(new CachingHostQueryClient(node), account)
                     .collect(data.toString(), "member", data + "/member/wal");
         }
     }

@@ -212,7 +212,7 @@ class StartupFactCollectorTest {
                         .map(reason -> binary + " rejects a flag in one of /unit /flags: " + reason));
     }
 
-    /** All cases use one shell, so an answer that outlived its request would fail the next case. */
+    /** All cases share one shell, so this test fails if the shell caches the unit's groups between requests. */
     @Test
     @Tag("root")
     void checksAccessWithCurrentGroupsOfUnit() throws Exception {
@@ -263,7 +263,7 @@ class StartupFactCollectorTest {
         StartupFactCollector.checkOnHost(
                 node, List.of(new StartupRequirement.RequiredUnit("kubelet", "kubelet.service", List.of())));
 
-        // The script is newer than process 1, so the query finds a change.
+        // Report a unit file that is newer than the main process, so that the settings count as changed.
         installScript("systemctl", "echo MainPID=1; echo FragmentPath=$0");
 
         assertThat(node.query(query, TIMEOUT))
