@@ -14,6 +14,7 @@ import dev.runbook.cli.catalog.ShowRunbookCommand;
 import dev.runbook.cli.demo.DemoCommand;
 import dev.runbook.cli.discovery.DiscoveredInventories;
 import dev.runbook.cli.discovery.InventoryCommand;
+import dev.runbook.cli.discovery.RepeatedCommand;
 import dev.runbook.cli.doctor.DoctorCommand;
 import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.environment.CommandFactory;
@@ -273,14 +274,14 @@ public final class Main implements Runnable {
             if (CommandLine.printHelpIfRequested(parsed)) {
                 return ExitCode.DONE.number();
             }
-            installInvocation(last.getCommandSpec());
+            installInvocation(environment, last.getCommandSpec());
             environment.hosts().setSudoLogPolicy(SudoLogOption.choosePolicy(environment, last.getCommandSpec()));
             var discoveryFailure = DiscoveredInventories.replaceHosts(environment, last.getCommandSpec());
             if (discoveryFailure.isPresent()) {
                 return discoveryFailure.get().number();
             }
             // From here on, hints name the inventories that the discovery has saved.
-            installInvocation(last.getCommandSpec());
+            installInvocation(environment, last.getCommandSpec());
             return new CommandLine.RunLast().execute(parsed);
         } catch (CommandLine.PicocliException e) {
             throw e;
@@ -294,7 +295,7 @@ public final class Main implements Runnable {
     }
 
     /** Makes suggested commands repeat the plugins, the inventories and the connection options of a parsed command. */
-    private static void installInvocation(CommandSpec command) {
+    private static void installInvocation(CommandEnvironment environment, CommandSpec command) {
         var option = command.findOption("--inventory");
         List<Path> inventories = option == null ? List.of() : option.getValue();
         var connectionArguments = Mixins.find(command, ConnectionOptions.class)
@@ -305,7 +306,10 @@ public final class Main implements Runnable {
                 current.plugins(),
                 inventories.stream().map(Path::toString).toList(),
                 connectionArguments,
-                current.remainingArguments()));
+                current.remainingArguments(),
+                command.findOption("--extra-vars") == null
+                        ? List.of()
+                        : RepeatedCommand.listArguments(environment, command)));
     }
 
     /** Prints the reason why a command was rejected as a JSON Lines event, if {@code --json} was passed. */

@@ -16,10 +16,19 @@ import picocli.CommandLine.Model.CommandSpec;
  *
  * @param host the value of {@code -i} to replace
  */
-record RepeatedCommand(CommandEnvironment environment, CommandSpec command, String host) {
+public record RepeatedCommand(CommandEnvironment environment, CommandSpec command, String host) {
     private static final Pattern ASSIGNMENT = Pattern.compile("(\\w+)=.*", Pattern.DOTALL);
 
     SuggestedCommand withInventory(Path inventory) {
+        return SuggestedCommand.of(listArguments(inventory)).withConnectionOptions();
+    }
+
+    /** Returns the arguments of a parsed command, without its connection options and without possible secrets. */
+    public static List<String> listArguments(CommandEnvironment environment, CommandSpec command) {
+        return new RepeatedCommand(environment, command, "").listArguments(Path.of(""));
+    }
+
+    private List<String> listArguments(Path inventory) {
         var parsed = command.commandLine().getParseResult();
         var words = new ArrayList<>(List.of(command.qualifiedName().split(" ", -1)));
         parsed.matchedPositionalsSet().forEach(operand -> words.addAll(operand.originalStringValues()));
@@ -40,7 +49,7 @@ record RepeatedCommand(CommandEnvironment environment, CommandSpec command, Stri
                 }
             }
         }
-        return SuggestedCommand.of(words.subList(1, words.size())).withConnectionOptions();
+        return words.subList(1, words.size());
     }
 
     /** The runbook may not be loaded yet, so its secret inputs are unknown. The shipped runbooks have none. */
@@ -48,7 +57,9 @@ record RepeatedCommand(CommandEnvironment environment, CommandSpec command, Stri
         boolean isShipped = Mixins.find(command, RunbookTargetOptions.class)
                 .flatMap(RunbookTargetOptions::findShippedRunbook)
                 .isPresent();
-        if (input.startsWith("@") || input.matches("snapshot=\\S+") || (isShipped && !input.contains("ansible_"))) {
+        if (input.startsWith("@")
+                || input.matches("(snapshot|until|work_dir|allow)=\\S+")
+                || (isShipped && !input.contains("ansible_"))) {
             return input;
         }
         var assignment = ASSIGNMENT.matcher(input);

@@ -96,7 +96,7 @@ public final class RunbookTargetOptions {
     }
 
     public Optional<Path> findShippedRunbook() {
-        return findShippedRunbook(requireRunbookArgument());
+        return Optional.ofNullable(runbook).flatMap(this::findShippedRunbook);
     }
 
     private Optional<Path> findShippedRunbook(Path name) {

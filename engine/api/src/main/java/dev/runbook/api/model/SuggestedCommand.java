@@ -3,6 +3,7 @@ package dev.runbook.api.model;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,12 +34,14 @@ public final class SuggestedCommand {
      * @param connectionArguments arguments such as {@code --known-hosts} and its value, without secrets
      * @param remainingArguments for the path of an inventory that holds connection settings, and for the ID of a run
      *     that uses such an inventory, the connection arguments that a command with that path or ID still needs
+     * @param arguments the command line without the program name, the plugins, the connection arguments and secrets
      */
     public record Invocation(
             List<String> plugins,
             List<String> inventories,
             List<String> connectionArguments,
-            Map<String, List<String>> remainingArguments) {
+            Map<String, List<String>> remainingArguments,
+            List<String> arguments) {
         /** The invocation without options. */
         public static final Invocation NONE = new Invocation(List.of(), List.of(), List.of());
 
@@ -60,6 +63,16 @@ public final class SuggestedCommand {
             inventories = List.copyOf(inventories);
             connectionArguments = List.copyOf(connectionArguments);
             remainingArguments = Map.copyOf(remainingArguments);
+            arguments = List.copyOf(arguments);
+        }
+
+        /** Creates an invocation whose own command line is unknown. */
+        public Invocation(
+                List<String> plugins,
+                List<String> inventories,
+                List<String> connectionArguments,
+                Map<String, List<String>> remainingArguments) {
+            this(plugins, inventories, connectionArguments, remainingArguments, List.of());
         }
 
         /** Creates an invocation whose suggested commands repeat all connection arguments. */
@@ -104,7 +117,12 @@ public final class SuggestedCommand {
         public static void installDefaultInventories(List<String> paths) {
             CURRENT.get()
                     .ifPresent(binding -> binding.updateAndGet(given -> given.inventories.isEmpty()
-                            ? new Invocation(given.plugins, paths, given.connectionArguments, given.remainingArguments)
+                            ? new Invocation(
+                                    given.plugins,
+                                    paths,
+                                    given.connectionArguments,
+                                    given.remainingArguments,
+                                    given.arguments)
                             : given));
         }
 
@@ -114,7 +132,12 @@ public final class SuggestedCommand {
                     .ifPresent(binding -> binding.updateAndGet(given -> {
                         var remaining = new HashMap<>(given.remainingArguments);
                         remaining.put(inventoryOrRun, arguments);
-                        return new Invocation(given.plugins, given.inventories, given.connectionArguments, remaining);
+                        return new Invocation(
+                                given.plugins,
+                                given.inventories,
+                                given.connectionArguments,
+                                remaining,
+                                given.arguments);
                     }));
         }
 
@@ -172,6 +195,32 @@ public final class SuggestedCommand {
     /** Returns the command that applies a runbook to the inventories of the invocation. */
     public static SuggestedCommand apply(String runbook) {
         return of("apply", runbook).withInventory();
+    }
+
+    /**
+     * Returns the current command with other inputs, such as {@code until=latest}. An input replaces an earlier value,
+     * except that {@code allow} keeps the codes that the operator has already accepted.
+     */
+    public static SuggestedCommand repeatWith(String... inputs) {
+        var arguments = new ArrayList<>(Invocation.current().arguments());
+        var command = arguments.isEmpty() ? apply("RUNBOOK") : of();
+        var added = new ArrayList<String>();
+        for (var input : inputs) {
+            var prefix = input.substring(0, input.indexOf('=') + 1);
+            var values = new LinkedHashSet<>(List.of(input.substring(prefix.length())));
+            for (int index = arguments.size() - 1; index > 0; index--) {
+                if (arguments.get(index - 1).equals("-e")
+                        && arguments.get(index).startsWith(prefix)) {
+                    var earlier = arguments.remove(index).substring(prefix.length());
+                    arguments.remove(--index);
+                    if (prefix.equals("allow=") && !earlier.isBlank()) {
+                        values.addFirst(earlier);
+                    }
+                }
+            }
+            added.add(prefix + String.join(",", values));
+        }
+        return command.with(arguments).withInputs(added).withConnectionOptions();
     }
 
     /** Appends arguments. */

@@ -87,4 +87,16 @@ class SuggestedCommandTest {
         assertThat(CommandText.splitCommandLine(command.format(INVOCATION)))
                 .endsWith("validate", "-i", "INVENTORY", "-e", "a=it's $b");
     }
+
+    @Test
+    void repeatsCommandWithOtherInputsAndKeepsAcceptedCodes() {
+        var arguments = List.of("apply", "restore", "-e", "allow=a,b", "-e", "snapshot=old", "-i", "x", "-y");
+        var invocation = new Invocation(List.of(), List.of("x"), List.of("-K"), Map.of(), arguments);
+
+        assertThat(invocation.run(() -> SuggestedCommand.repeatWith("allow=c", "snapshot=my new")
+                        .toString()))
+                .isEqualTo("runbook apply restore -i x -y -e allow=a,b,c -e 'snapshot=my new' -K");
+        assertThat(SuggestedCommand.repeatWith("until=latest"))
+                .hasToString("runbook apply RUNBOOK -i INVENTORY -e until=latest");
+    }
 }
