@@ -6,6 +6,7 @@ import dev.runbook.api.step.ControllerFileAccess;
 import dev.runbook.api.step.Default;
 import dev.runbook.api.step.Doc;
 import dev.runbook.api.step.FactRequest;
+import dev.runbook.api.step.HostStateFlag;
 import dev.runbook.api.step.RawStepParameter;
 import dev.runbook.api.step.StepConditions;
 import dev.runbook.api.step.StepConditions.StepCategory;
@@ -28,6 +29,7 @@ import dev.runbook.etcd.cluster.facts.MemberFacts;
 import dev.runbook.etcd.cluster.facts.MemberStatusResult;
 import dev.runbook.etcd.cluster.facts.PeerUrls;
 import dev.runbook.etcd.cluster.kms.KmsKeyCheck;
+import dev.runbook.etcd.cluster.model.AcceptedProblem;
 import dev.runbook.etcd.cluster.model.ControlPlaneFlag;
 import dev.runbook.etcd.cluster.model.StartupRequirement;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
@@ -102,7 +104,7 @@ public final class PreflightStep extends ControlPlaneStep<PreflightStep.Paramete
 
     @Override
     public StepConditions declarePreAndPostconditions(RawStepParameter parameters) {
-        var flags = new ArrayList<>(List.of(ControlPlaneFlag.CHECKED, ControlPlaneFlag.ALARMS_ACCEPTED));
+        var flags = new ArrayList<HostStateFlag>(List.of(ControlPlaneFlag.CHECKED, ControlPlaneFlag.ALARMS_ACCEPTED));
         if (parameters.field("allow").items().stream().anyMatch(code -> code.hasValue(RestartReadiness.CODE))) {
             flags.add(ControlPlaneFlag.RESTART_FAULTS_ACCEPTED);
         }
@@ -113,7 +115,11 @@ public final class PreflightStep extends ControlPlaneStep<PreflightStep.Paramete
         if (parameters.field("allow").items().stream().anyMatch(code -> code.hasValue(TRIAL_FAILED))) {
             flags.add(ControlPlaneFlag.TRIAL_FAILURE_ACCEPTED);
         }
-        return StepConditions.of(StepCategory.OBSERVES).withStateFlagsToSet(flags.toArray(ControlPlaneFlag[]::new));
+        parameters
+                .field("allow")
+                .items()
+                .forEach(code -> code.text().map(AcceptedProblem::new).ifPresent(flags::add));
+        return StepConditions.of(StepCategory.OBSERVES).withStateFlagsToSet(flags.toArray(HostStateFlag[]::new));
     }
 
     @Override

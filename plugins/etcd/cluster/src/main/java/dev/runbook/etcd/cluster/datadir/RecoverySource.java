@@ -211,7 +211,7 @@ public sealed interface RecoverySource {
      * Returns whether most voters of a member's cluster have a leader and a database. One of them then has each committed
      * write, although the revisions of a busy cluster were read at different times.
      */
-    private static boolean hasMajorityWithDatabase(List<HostFacts> hosts, ReachableMemberStatus member) {
+    static boolean hasMajorityWithDatabase(List<HostFacts> hosts, ReachableMemberStatus member) {
         var voters = member.members().stream()
                 .filter(entry -> !entry.learner())
                 .map(ClusterMember::id)
@@ -249,6 +249,20 @@ public sealed interface RecoverySource {
                 .findFirst();
     }
 
+    /** Returns the newest directory with writes that the selected source lacks. */
+    static Optional<Directory> findNewerDirectory(
+            RecoverySource selected, List<Directory> directories, ClusterFacts cluster) {
+        var lineage = cluster.findCurrent().lineage();
+        return findNewest(directories.stream()
+                .filter(other -> other.isNewerThan(selected)
+                        || (other.ownData()
+                                && other.revision() > 1
+                                && other.fingerprint().compareWith(selected.fingerprint()) == DataRelation.DIVERGED))
+                .filter(other -> !lineage.isReplaced(other.clusterId())
+                        || directories.stream().allMatch(each -> lineage.isReplaced(each.clusterId())))
+                .toList());
+    }
+
     /**
      * Returns a warning if a directory has writes that the selected source lacks.
      *
@@ -260,29 +274,19 @@ public sealed interface RecoverySource {
             List<Directory> directories,
             ClusterFacts cluster,
             String hint) {
-        var lineage = cluster.findCurrent().lineage();
-        return findNewest(directories.stream()
-                        .filter(other -> other.isNewerThan(selected)
-                                || (other.ownData()
-                                        && other.revision() > 1
-                                        && other.fingerprint().compareWith(selected.fingerprint())
-                                                == DataRelation.DIVERGED))
-                        .filter(other -> !lineage.isReplaced(other.clusterId())
-                                || directories.stream().allMatch(each -> lineage.isReplaced(each.clusterId())))
-                        .toList())
-                .map(newest -> {
-                    var options = new ArrayList<String>();
-                    newest.listInputs().forEach(input -> options.addAll(List.of("-e", input)));
-                    return Problem.onCommandLine(
-                                    "newer-data-exists",
-                                    (newest.isNewerThan(selected)
-                                                    ? "newer data exists: "
-                                                    : "data with a different history exists: ")
-                                            + newest.host() + ":"
-                                            + newest.data().folder() + " is at " + newest.describeRevision() + ", but "
-                                            + description + " is at " + selected.describeRevision(),
-                                    hint + "`" + CommandText.formatCommandLine(options) + "`")
-                            .asWarning();
-                });
+        return findNewerDirectory(selected, directories, cluster).map(newest -> {
+            var options = new ArrayList<String>();
+            newest.listInputs().forEach(input -> options.addAll(List.of("-e", input)));
+            return Problem.onCommandLine(
+                            "newer-data-exists",
+                            (newest.isNewerThan(selected)
+                                            ? "newer data exists: "
+                                            : "data with a different history exists: ")
+                                    + newest.host() + ":"
+                                    + newest.data().folder() + " is at " + newest.describeRevision() + ", but "
+                                    + description + " is at " + selected.describeRevision(),
+                            hint + "`" + CommandText.formatCommandLine(options) + "`")
+                    .asWarning();
+        });
     }
 }
