@@ -40,6 +40,7 @@ import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.ExternalPlugins;
 import dev.runbook.cli.terminal.ProgramVersion;
 import dev.runbook.cli.terminal.StateDirectory;
+import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.cli.terminal.TerminalLossGuard;
 import dev.runbook.cli.usage.CommandHelp;
 import dev.runbook.cli.usage.CommandOverview;
@@ -317,7 +318,10 @@ public final class Main implements Runnable {
             CommandEnvironment environment, String[] args, String reason, ExitCode code) {
         if (List.of(args).contains("--json")) {
             var line = JsonLinesWriter.write(new CliJsonOutput.CommandRefused(reason, code.number()));
-            environment.out().println(ControlCharacterEscaper.escapeLine(line, OutputStyle.PLAIN));
+            environment
+                    .out()
+                    .println(ControlCharacterEscaper.escapeCiCommands(
+                            ControlCharacterEscaper.escapeLine(line, OutputStyle.PLAIN)));
         }
     }
 
@@ -326,9 +330,7 @@ public final class Main implements Runnable {
      * contain untrusted names from a backup.
      */
     private static String formatError(String message) {
-        return "runbook: "
-                + ControlCharacterEscaper.escapeLines(message, OutputStyle.PLAIN)
-                        .replaceAll("\n(?! |hint: )", "\n  ");
+        return "runbook: " + Terminal.sanitizeLines(message, OutputStyle.PLAIN).replaceAll("\n(?! |hint: )", "\n  ");
     }
 
     private static int handleUsageError(

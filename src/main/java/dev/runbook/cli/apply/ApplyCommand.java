@@ -35,6 +35,7 @@ public final class ApplyCommand extends AbstractPlanningCommand {
 
     @Override
     ExitCode runWithReports(ReportCollector reporting) throws UsageException, IOException {
+        reporting.terminal().limitUnattendedOutput(details.isDetailed(), details.wantsDiffs());
         var clock = environment.clock();
         var target = options.target;
         var store = new StateDirectory(environment).openRunStore();

@@ -30,12 +30,15 @@ final class MaskingLayout extends LayoutBase<ILoggingEvent> {
                         .append(cause.getMessage());
             }
         }
-        var masked = SecretMasker.maskSecrets(message.toString().strip());
+        var masked = SecretMasker.maskSecrets(
+                SecretMasker.OutputPolicy.current().mask(message.toString().strip()));
         var logger = event.getLoggerName();
         var line = Instant.ofEpochMilli(event.getTimeStamp()) + " " + event.getLevel() + " [" + event.getThreadName()
                 + "] " + logger.substring(logger.lastIndexOf('.') + 1) + ": "
                 + masked.substring(0, Math.min(masked.length(), MAX_MESSAGE_LENGTH));
         // The prefix keeps quoted text from passing for another message, or for a command to a CI server.
-        return ControlCharacterEscaper.escapeLines(line, OutputStyle.PLAIN).replace("\n", "\n  | ") + "\n";
+        return ControlCharacterEscaper.escapeCiCommands(ControlCharacterEscaper.escapeLines(line, OutputStyle.PLAIN)
+                        .replace("\n", "\n  | "))
+                + "\n";
     }
 }

@@ -13,8 +13,12 @@ public final class PlanVerbosityOptions {
 
     @Option(
             names = {"-D", "--diff"},
-            description = "Accepted as in Ansible. A plan always shows its diffs.")
+            description = "Show the changes to files without a terminal too. The plan command always shows them.")
     boolean diff;
+
+    public boolean wantsDiffs() {
+        return diff;
+    }
 
     public boolean isDetailed() {
         return occurrences.length > 0;

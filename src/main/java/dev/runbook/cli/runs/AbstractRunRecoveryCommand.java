@@ -88,6 +88,10 @@ abstract sealed class AbstractRunRecoveryCommand extends AbstractConnectingComma
         return Secrets.NONE;
     }
 
+    boolean wantsDetails() {
+        return false;
+    }
+
     abstract ExitCode finishRun(RunRecoveryWorkflow session, PreviousRun run) throws UsageException, IOException;
 
     @Override
@@ -123,6 +127,8 @@ abstract sealed class AbstractRunRecoveryCommand extends AbstractConnectingComma
                     if (!run.listUnneededSecrets().containsAll(secrets.values().keySet())) {
                         terminal.printProblems(exposed);
                     }
+                    // A takeover has shown the plan in full, because the operator must review it.
+                    terminal.limitUnattendedOutput(wantsDetails(), false);
                     Invocation.installDefaultInventories(run.startEvent().call().inventories());
                     yield finishRun(
                             new RunRecoveryWorkflow(

@@ -58,6 +58,11 @@ public final class RevertCommand extends AbstractRunRecoveryCommand {
     }
 
     @Override
+    boolean wantsDetails() {
+        return details;
+    }
+
+    @Override
     ExitCode finishRun(RunRecoveryWorkflow session, PreviousRun run) throws UsageException, IOException {
         return new RevertWorkflow(
                         session, values, Optional.ofNullable(unreachable), Optional.ofNullable(limit), details)

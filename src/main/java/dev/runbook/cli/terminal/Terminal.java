@@ -2,6 +2,7 @@ package dev.runbook.cli.terminal;
 
 import dev.runbook.api.model.ConfirmationPrompt;
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.SecretMasker.OutputPolicy;
 import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.engine.controller.reports.github.GithubAnnotationFormatter;
@@ -148,7 +149,31 @@ public final class Terminal {
      * backup.
      */
     private void printLine(PrintStream stream, String text) {
-        print(stream, ControlCharacterEscaper.escapeLine(text, style) + System.lineSeparator());
+        print(stream, sanitizeLine(text, style) + System.lineSeparator());
+    }
+
+    private static String sanitizeLine(String text, OutputStyle style) {
+        return ControlCharacterEscaper.escapeCiCommands(
+                ControlCharacterEscaper.escapeLine(OutputPolicy.current().mask(text), style));
+    }
+
+    /** Masks secrets, and escapes what a terminal or a CI server would interpret. Keeps the line feeds. */
+    public static String sanitizeLines(String text, OutputStyle style) {
+        return ControlCharacterEscaper.escapeCiCommands(
+                ControlCharacterEscaper.escapeLines(OutputPolicy.current().mask(text), style));
+    }
+
+    /** Prints a line of JSON or an annotation. Its writer has masked the values, and a second mask could hit the syntax. */
+    private void printRecord(PrintStream stream, String record) {
+        // The prefix keeps our own annotation from counting as a forged one.
+        var escaped = ControlCharacterEscaper.escapeCiCommands("-" + ControlCharacterEscaper.escapeLine(record, style));
+        print(stream, escaped.substring(1) + System.lineSeparator());
+    }
+
+    /** Hides commands and file content unless the user is watching or has asked for them, because a log outlives a run. */
+    public void limitUnattendedOutput(boolean wantsDetails, boolean wantsDiffs) {
+        boolean showsAll = wantsDetails || environment.console().isPresent();
+        OutputPolicy.current().setShown(showsAll, showsAll || wantsDiffs);
     }
 
     /** Prints a line of text to standard output, or to standard error in JSON mode. */
@@ -162,7 +187,7 @@ public final class Terminal {
             print(
                     json ? err : out,
                     lines.stream()
-                            .map(line -> ControlCharacterEscaper.escapeLine(line, style) + System.lineSeparator())
+                            .map(line -> sanitizeLine(line, style) + System.lineSeparator())
                             .collect(Collectors.joining()));
         }
     }
@@ -191,7 +216,7 @@ public final class Terminal {
     /** Prints a JSON line if JSON output is enabled. */
     public void emitJson(JsonOutputRecord line) {
         if (json) {
-            printLine(out, JsonLinesWriter.write(line));
+            printRecord(out, JsonLinesWriter.write(line));
         }
     }
 
@@ -203,7 +228,7 @@ public final class Terminal {
         }
         int columns = screen.get().columns();
         printLines(lines.stream()
-                .flatMap(line -> LineWrapper.wrap(line, columns).stream())
+                .flatMap(line -> LineWrapper.wrap(OutputPolicy.current().mask(line), columns).stream())
                 .toList());
     }
 
@@ -221,19 +246,16 @@ public final class Terminal {
         if (json) {
             problems.forEach(problem -> emitJson(JsonOutputMapper.of(problem)));
         } else if (!problems.isEmpty()) {
-            print(
-                    err,
-                    ControlCharacterEscaper.escapeLines(
-                            ProblemFormatter.formatProblems(problems, style == OutputStyle.COLOUR), style));
+            print(err, sanitizeLines(ProblemFormatter.formatProblems(problems, style == OutputStyle.COLOUR), style));
         }
         // The GitHub Actions runner also reads annotations from standard error, so standard output stays parsable.
-        annotations.ifPresent(all -> problems.forEach(problem -> printLine(err, all.format(problem))));
+        annotations.ifPresent(all -> problems.forEach(problem -> printRecord(err, all.format(problem))));
     }
 
     /** Reports an error that has no source location to the CI server. */
     public void emitCiErrorAnnotation(String title, String text) {
         if (annotations.isPresent()) {
-            printLine(err, GithubAnnotationFormatter.formatError(title, text));
+            printRecord(err, GithubAnnotationFormatter.formatError(title, text));
         }
     }
 
@@ -247,7 +269,7 @@ public final class Terminal {
         }
         screen.ifPresent(TerminalScreen::suspendProgressRows);
         try {
-            var answer = console.get().readLine("%s [yes/no] ", ControlCharacterEscaper.escapeLine(question, style));
+            var answer = console.get().readLine("%s [yes/no] ", sanitizeLine(question, style));
             return answer != null && answer.strip().equals("yes");
         } catch (IOError e) {
             // The terminal was closed, so nobody can answer.
@@ -261,7 +283,7 @@ public final class Terminal {
     /** Asks a question while all progress is hidden. Returns the answer, or an empty string if nobody can answer. */
     public static String ask(Console console, List<String> lines) {
         var question = lines.stream()
-                .map(line -> ControlCharacterEscaper.escapeLine(line, OutputStyle.PLAIN))
+                .map(line -> sanitizeLine(line, OutputStyle.PLAIN))
                 .collect(Collectors.joining(System.lineSeparator()));
         var active = Optional.ofNullable(ACTIVE_SCREEN.get());
         asking = true;

@@ -4,6 +4,7 @@ import dev.runbook.api.model.CommandText;
 import dev.runbook.api.model.PathResolution;
 import dev.runbook.api.model.PredictedHostState;
 import dev.runbook.api.model.RequestedFileAttributes;
+import dev.runbook.api.model.SecretMasker.OutputPolicy;
 import dev.runbook.api.model.SecretText;
 import dev.runbook.api.model.Sha256;
 import dev.runbook.api.model.StoredName;
@@ -243,7 +244,7 @@ public record PathAction(String path, Goal goal, RequestedFileAttributes attribu
                                         : "copy " + copy.source()
                                                 + (copy.fileName().isEmpty() ? "/" : "") + " to ")
                                 + subject;
-                    case Edit _ when isConcealed() -> "edit " + subject;
+                    case Edit _ when isConcealed() || !OutputPolicy.current().showsFileContent() -> "edit " + subject;
                     case Edit edit -> "edit " + subject + ": " + edit.edit().describe();
                     case WorkFile _ -> "install " + path;
                     case TreeAttributes _ -> "set the attributes of everything in " + subject;

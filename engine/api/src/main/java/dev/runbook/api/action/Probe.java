@@ -1,6 +1,7 @@
 package dev.runbook.api.action;
 
 import dev.runbook.api.model.CommandText;
+import dev.runbook.api.model.SecretMasker.OutputPolicy;
 import dev.runbook.api.model.StoredName;
 import dev.runbook.api.model.UrlHostFormatter;
 import java.util.List;
@@ -151,7 +152,9 @@ public sealed interface Probe
 
         @Override
         public String describe() {
-            return "`" + CommandText.formatCommandLine(argv) + "` succeeds";
+            return OutputPolicy.current().showsCommands()
+                    ? "`" + CommandText.formatCommandLine(argv) + "` succeeds"
+                    : "a command succeeds";
         }
     }
 

@@ -2,6 +2,7 @@ package dev.runbook.api.action;
 
 import dev.runbook.api.model.CommandText;
 import dev.runbook.api.model.PredictedHostState;
+import dev.runbook.api.model.SecretMasker.OutputPolicy;
 import dev.runbook.api.model.SecretText;
 import dev.runbook.api.model.StoredName;
 import java.time.Duration;
@@ -141,26 +142,39 @@ public record RunCommandAction(
             return (options.flatMap(CommandOptions::request).isPresent() ? "send a request" : "run a command")
                     + " that `no_log` hides";
         }
+        if (!isTextShown()) {
+            return options.flatMap(CommandOptions::request).isPresent() ? "send a request" : "run a command";
+        }
         return description.orElseGet(() -> "run `" + CommandText.formatCommandLine(argv) + "`");
+    }
+
+    /** Returns whether the current output may quote this command. Only an author's command can hold unknown secrets. */
+    public boolean isTextShown() {
+        return !isConcealed()
+                && (options.isEmpty()
+                        || isReadOfModule()
+                        || OutputPolicy.current().showsCommands());
     }
 
     @Override
     public String describeInPlan() {
-        if (isConcealed()) {
+        if (isConcealed() || description.isPresent()) {
             return describe();
         }
-        return description.orElseGet(() -> describe()
+        return describe()
                 + switch (effect) {
                     case CommandSideEffect.NoSideEffect() -> "  (read-only)";
                     case CommandSideEffect.ReversibleSideEffect(var undo, var _) ->
                         undo.equals(NO_UNDO_COMMAND)
                                 ? "  (has no undo command)"
-                                : "  (undone by `" + CommandText.formatCommandLine(undo) + "`)";
+                                : isTextShown()
+                                        ? "  (undone by `" + CommandText.formatCommandLine(undo) + "`)"
+                                        : "  (has an undo command)";
                     case CommandSideEffect.PermanentSideEffect _
                     when !canPreventRollback() -> "  (declared to change nothing)";
                     case CommandSideEffect.IrreversibleSideEffect _, CommandSideEffect.PermanentSideEffect _ ->
                         "  (cannot be undone)";
-                });
+                };
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.runbook.api.action;
 
 import dev.runbook.api.model.CommandText;
+import dev.runbook.api.model.SecretMasker.OutputPolicy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -99,7 +100,9 @@ public record WriteOptions(
         return user.map(name -> ", as user " + name).orElse("")
                 + (keepsExisting ? ", unless it exists" : "")
                 + validator
-                        .map(check -> ", validated by `" + CommandText.formatCommandLine(check.argv()) + "`")
+                        .map(check -> OutputPolicy.current().showsCommands()
+                                ? ", validated by `" + CommandText.formatCommandLine(check.argv()) + "`"
+                                : ", validated by a command")
                         .orElse("")
                 + (permanentChange.isPresent() ? " (not undone by a rollback)" : "");
     }

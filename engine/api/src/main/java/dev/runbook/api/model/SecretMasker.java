@@ -1,5 +1,7 @@
 package dev.runbook.api.model;
 
+import java.util.BitSet;
+import java.util.List;
 import java.util.function.UnaryOperator;
 
 /**
@@ -29,7 +31,10 @@ public final class SecretMasker {
         if (text.isEmpty()) {
             return text;
         }
-        var secret = SecretScanner.findSecretCharacters(text);
+        return replace(text, SecretScanner.findSecretCharacters(text), replacement);
+    }
+
+    private static String replace(String text, BitSet secret, UnaryOperator<String> replacement) {
         var masked = new StringBuilder();
         int copied = 0;
         for (int next = secret.nextSetBit(0); next >= 0; next = secret.nextSetBit(copied)) {
@@ -48,5 +53,86 @@ public final class SecretMasker {
     /** Returns whether a name or a comment contains a word such as "password" or "token". */
     public static boolean mentionsSecret(String text) {
         return SettingName.parse(text).mentionsSecret();
+    }
+
+    /**
+     * What the output and the reports of one command may show. The engine adds the values of variables that are named
+     * like secrets, and every output format masks them before it escapes or shortens a text. Plugins must not change
+     * the policy.
+     */
+    public static final class OutputPolicy {
+        /** The number of digits from which a number can be a secret, unlike a length or a count. */
+        private static final int MIN_DIGITS = 4;
+
+        private final NamedSecrets secrets = new NamedSecrets();
+        private volatile boolean showsCommands = true;
+        private volatile boolean showsFileContent = true;
+
+        OutputPolicy() {}
+
+        /** Returns the policy of the command that this thread works for. Without a command line, it hides nothing. */
+        public static OutputPolicy current() {
+            return SuggestedCommand.Invocation.getOutputPolicy();
+        }
+
+        public void setShown(boolean commands, boolean fileContent) {
+            showsCommands = commands;
+            showsFileContent = fileContent;
+        }
+
+        /** Returns whether output may contain the text of the commands and requests that an author has written. */
+        public boolean showsCommands() {
+            return showsCommands;
+        }
+
+        /** Returns whether output may contain diffs and the text of edits. */
+        public boolean showsFileContent() {
+            return showsFileContent;
+        }
+
+        /** Returns whether a name, such as {@code db_password}, can make its value a secret. */
+        public static boolean canHoldSecret(String name) {
+            return SettingName.mayContainNameOfSecret(name)
+                    && SettingName.parse(name).canHoldSecret();
+        }
+
+        /** Returns the name that decides about an entry of a mapping. All entries of {@code db_passwords} are secrets. */
+        public static String nameEntry(String owner, Object key) {
+            return SettingName.mayContainNameOfSecret(owner)
+                            && SettingName.parse(owner).namesSecret()
+                    ? owner + " " + key
+                    : key.toString();
+        }
+
+        /** Masks a string or a number from now on if its name makes it a secret, and returns whether it is one. */
+        public boolean addIfSecret(String name, Object value) {
+            boolean isSecret = (value instanceof String
+                            || (value instanceof Number && value.toString().length() >= MIN_DIGITS))
+                    && canHoldSecret(name)
+                    && isSecret(name, value.toString());
+            if (isSecret) {
+                secrets.addWithEncodings(value.toString());
+            }
+            return isSecret;
+        }
+
+        /** Returns the secrets in a text that is about to be stored, for {@link #addStoredSecret} in a later command. */
+        public List<String> listSecretsIn(String text) {
+            return secrets.listValuesIn(text);
+        }
+
+        public void addStoredSecret(String value) {
+            secrets.add(value);
+        }
+
+        /** Replaces the secrets with {@link #MASK}, except inside a {@link SuggestedCommand}, which must work as printed. */
+        public String mask(String text) {
+            var found = secrets.findSecretCharacters(text);
+            return found.isEmpty() ? text : replace(text, found, _ -> MASK);
+        }
+
+        void exempt(String command) {
+            secrets.exempt(command);
+        }
     }
 }

@@ -50,13 +50,14 @@ public final class SuggestedCommand {
          * threads and have no access to the command line, so a parameter cannot carry it. A scoped value cannot either,
          * because new threads do not inherit it.
          */
-        private static final InheritableThreadLocal<Optional<AtomicReference<Invocation>>> CURRENT =
-                new InheritableThreadLocal<>() {
-                    @Override
-                    protected Optional<AtomicReference<Invocation>> initialValue() {
-                        return Optional.empty();
-                    }
-                };
+        private static final InheritableThreadLocal<Optional<Binding>> CURRENT = new InheritableThreadLocal<>() {
+            @Override
+            protected Optional<Binding> initialValue() {
+                return Optional.empty();
+            }
+        };
+
+        private record Binding(AtomicReference<Invocation> invocation, SecretMasker.OutputPolicy output) {}
 
         public Invocation {
             plugins = List.copyOf(plugins);
@@ -82,12 +83,21 @@ public final class SuggestedCommand {
 
         /** Returns the invocation of the current command, which has no options if the engine runs without a command line. */
         public static Invocation current() {
-            return CURRENT.get().map(AtomicReference::get).orElse(NONE);
+            return findReference().map(AtomicReference::get).orElse(NONE);
+        }
+
+        private static Optional<AtomicReference<Invocation>> findReference() {
+            return CURRENT.get().map(Binding::invocation);
+        }
+
+        static SecretMasker.OutputPolicy getOutputPolicy() {
+            return CURRENT.get().map(Binding::output).orElseGet(SecretMasker.OutputPolicy::new);
         }
 
         /** Runs a command with this invocation, which also applies to the threads that the command starts. Plugins must not call this method. */
         public <T> T run(Supplier<T> command) {
-            return runBound(Optional.of(new AtomicReference<>(this)), command);
+            return runBound(
+                    Optional.of(new Binding(new AtomicReference<>(this), new SecretMasker.OutputPolicy())), command);
         }
 
         /** Returns a task that has the invocation of the caller on any thread. Use it for a thread pool that outlives a command. */
@@ -96,7 +106,7 @@ public final class SuggestedCommand {
             return () -> runBound(binding, task);
         }
 
-        private static <T> T runBound(Optional<AtomicReference<Invocation>> binding, Supplier<T> task) {
+        private static <T> T runBound(Optional<Binding> binding, Supplier<T> task) {
             var previous = CURRENT.get();
             CURRENT.set(binding);
             try {
@@ -108,14 +118,14 @@ public final class SuggestedCommand {
 
         /** Replaces the invocation of the current command. Plugins must not call this method. */
         public static void install(Invocation invocation) {
-            CURRENT.get()
+            findReference()
                     .orElseThrow(() -> new IllegalStateException("no command is running"))
                     .set(invocation);
         }
 
         /** Supplies the inventories of a run if the current command has none. Plugins must not call this method. */
         public static void installDefaultInventories(List<String> paths) {
-            CURRENT.get()
+            findReference()
                     .ifPresent(binding -> binding.updateAndGet(given -> given.inventories.isEmpty()
                             ? new Invocation(
                                     given.plugins,
@@ -128,7 +138,7 @@ public final class SuggestedCommand {
 
         /** Adds an entry to the {@link #remainingArguments} of the current command. Plugins must not call this method. */
         public static void installRemainingArguments(String inventoryOrRun, List<String> arguments) {
-            CURRENT.get()
+            findReference()
                     .ifPresent(binding -> binding.updateAndGet(given -> {
                         var remaining = new HashMap<>(given.remainingArguments);
                         remaining.put(inventoryOrRun, arguments);
@@ -281,7 +291,9 @@ public final class SuggestedCommand {
         }
         arguments.addAll(0, repeatOption("--plugin", invocation.plugins()));
         arguments.addFirst("runbook");
-        return CommandText.formatCommandLine(arguments);
+        var line = CommandText.formatCommandLine(arguments);
+        Invocation.getOutputPolicy().exempt(line);
+        return line;
     }
 
     /** Returns the command line for the current invocation. */

@@ -75,7 +75,7 @@ final class Members {
             return index >= 0 && index < items.size() ? items.get((int) index) : Undefined.of("item " + key);
         }
         return switch (owner) {
-            case Map<?, ?> map -> LazyMap.lookUp(map, key);
+            case Map<?, ?> map -> SecretNames.note(key.toString(), LazyMap.lookUp(map, key));
             case Attributes(var values) -> LazyMap.lookUp(values, key);
             case Tuple(GroupingFilters.Group group)
             when GroupingFilters.Group.NAMES.contains(key) -> group.get(GroupingFilters.Group.NAMES.indexOf(key));

@@ -8,6 +8,7 @@ import dev.runbook.engine.formats.text.SpellingSuggester;
 import dev.runbook.engine.formats.yaml.YamlDialect;
 import dev.runbook.engine.formats.yaml.YamlDocument;
 import dev.runbook.engine.formats.yaml.YamlValue;
+import dev.runbook.engine.jinja.SecretNames;
 import dev.runbook.engine.language.CommandLineValues.ProvidedValue;
 import dev.runbook.engine.language.bind.StepParameterBinder;
 import dev.runbook.engine.language.inventory.source.InvocationEnvironment;
@@ -44,7 +45,7 @@ record RunbookInputBinder(InvocationEnvironment environment, Consumer<Problem> p
         for (var declaration : declarations) {
             var text = provided.get(declaration.name());
             var value = text == null ? declaration.defaultValue() : bindValue(declaration, text);
-            value.ifPresent(found -> values.put(declaration.name(), found));
+            value.ifPresent(found -> values.put(declaration.name(), SecretNames.note(declaration.name(), found)));
             if (text == null && declaration.required()) {
                 problems.accept(Problem.at(
                         declaration.position(),

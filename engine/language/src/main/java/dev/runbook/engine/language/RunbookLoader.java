@@ -10,6 +10,7 @@ import dev.runbook.engine.language.inventory.ConnectionSettingsResult;
 import dev.runbook.engine.language.inventory.Inventory;
 import dev.runbook.engine.language.inventory.InventoryHost;
 import dev.runbook.engine.language.inventory.InventoryLoader;
+import dev.runbook.engine.language.inventory.WrittenSecrets;
 import dev.runbook.engine.language.inventory.pattern.HostPatternParser;
 import dev.runbook.engine.language.inventory.pattern.WellKnownGroups;
 import java.util.ArrayList;
@@ -255,9 +256,11 @@ public final class RunbookLoader {
     }
 
     private static Inventory loadInventory(RunbookLoadRequest request, CommandLineValues provided, Set<Problem> found) {
-        return new InventoryLoader(
+        var inventory = new InventoryLoader(
                         request.environment(), request.sudoPassword(), provided.collectHostVariables(), found::add)
                 .load(request.inventories());
+        WrittenSecrets.noteAll(inventory);
+        return inventory;
     }
 
     /**

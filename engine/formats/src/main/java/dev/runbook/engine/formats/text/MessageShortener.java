@@ -1,5 +1,7 @@
 package dev.runbook.engine.formats.text;
 
+import dev.runbook.api.model.SecretMasker.OutputPolicy;
+
 /** Shortens the error messages of other programs. In a chain of wrapped errors, the reason is at the end. */
 public final class MessageShortener {
     private static final String GAP = " [...] ";
@@ -11,7 +13,8 @@ public final class MessageShortener {
      *
      * @param maxLength the maximum number of characters, at least 30
      */
-    public static String shorten(String message, int maxLength) {
+    public static String shorten(String text, int maxLength) {
+        var message = OutputPolicy.current().mask(text);
         if (message.length() <= maxLength) {
             return message;
         }

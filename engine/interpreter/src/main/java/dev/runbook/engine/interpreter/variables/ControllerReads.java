@@ -6,6 +6,7 @@ import dev.runbook.engine.jinja.ControllerAccess;
 import dev.runbook.engine.jinja.ControllerAccess.PathProperty;
 import dev.runbook.engine.jinja.JinjaException;
 import dev.runbook.engine.jinja.JinjaTemplate;
+import dev.runbook.engine.jinja.SecretNames;
 import dev.runbook.engine.jinja.TemplateSyntax;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -59,7 +60,8 @@ public record ControllerReads(TaskScope scope, Optional<Path> template) implemen
                         () -> Stream.ofNullable(files.environment().ansible().get(name))
                                 .toList())
                 .stream()
-                .findFirst();
+                .findFirst()
+                .map(value -> SecretNames.note(name, value));
     }
 
     @Override

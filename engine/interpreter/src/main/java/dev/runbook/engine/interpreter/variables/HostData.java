@@ -1,5 +1,6 @@
 package dev.runbook.engine.interpreter.variables;
 
+import dev.runbook.engine.jinja.SecretNames;
 import dev.runbook.engine.language.inventory.InventoryHost;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -59,6 +60,7 @@ public final class HostData {
     }
 
     public void setVariables(Map<String, Object> values, boolean isFromFile) {
+        values.forEach(SecretNames::note);
         (isFromFile ? includedVariables : variables).putAll(values);
     }
 

@@ -5,6 +5,7 @@ import dev.runbook.api.module.ModuleArguments;
 import dev.runbook.engine.interpreter.model.Refusals;
 import dev.runbook.engine.jinja.JinjaException;
 import dev.runbook.engine.jinja.JinjaValue;
+import dev.runbook.engine.jinja.SecretNames;
 import dev.runbook.engine.jinja.TemplateSyntax;
 import dev.runbook.engine.jinja.Values;
 import java.nio.file.FileSystems;
@@ -127,7 +128,10 @@ record Lookups(TaskScope scope) {
                                         .asPredicate()));
             case "file" ->
                 streamNames(terms)
-                        .map(file -> files.readText(scope.locateFile("files", file)))
+                        // The name of the file decides, without its directory and its extension.
+                        .map(file -> SecretNames.note(
+                                file.replaceAll(".*/|(?<=\\w)\\.\\w+$", ""),
+                                files.readText(scope.locateFile("files", file))))
                         .map(text -> strips ? text.stripTrailing() : text);
             case "fileglob" ->
                 streamNames(terms)

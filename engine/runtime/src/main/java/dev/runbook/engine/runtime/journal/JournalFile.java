@@ -24,11 +24,13 @@ import java.util.Set;
 public final class JournalFile implements RunJournal, AutoCloseable {
     private final Path path;
     private final FileOutputStream file;
+    private final MaskedValuesFile maskedValues;
     private int lastReleased = -1;
 
     private JournalFile(Path path, FileOutputStream file) {
         this.path = path;
         this.file = file;
+        maskedValues = new MaskedValuesFile(path);
     }
 
     /**
@@ -83,8 +85,10 @@ public final class JournalFile implements RunJournal, AutoCloseable {
 
     @Override
     public void append(RunEvent event) {
-        var bytes = JournalCodec.encodeRecord(event).getBytes(StandardCharsets.UTF_8);
+        var record = JournalCodec.encodeRecord(event);
+        var bytes = record.getBytes(StandardCharsets.UTF_8);
         try {
+            maskedValues.addSecretsIn(record);
             long before = file.getChannel().size();
             try {
                 write(event, bytes);
@@ -167,7 +171,7 @@ public final class JournalFile implements RunJournal, AutoCloseable {
     }
 
     private static JournalParseResult readLines(Path path) throws IOException {
-        var lines = JournalParseResult.parse(Files.readAllBytes(path));
+        var lines = parseFile(path);
         if (lines.corruption().isPresent()) {
             throw new IOException(path + ":" + lines.corruption().get());
         }
@@ -191,7 +195,14 @@ public final class JournalFile implements RunJournal, AutoCloseable {
 
     /** Reads the events before the first corrupt line, or all events if the journal is intact. */
     public static List<RunEvent> readIntactEvents(Path path) throws IOException {
-        return JournalParseResult.parse(Files.readAllBytes(path)).events();
+        return parseFile(path).events();
+    }
+
+    private static JournalParseResult parseFile(Path path) throws IOException {
+        var bytes = Files.readAllBytes(path);
+        // An active run writes the values before their record, so they are read after it.
+        MaskedValuesFile.load(path);
+        return JournalParseResult.parse(bytes);
     }
 
     /** Serializes events in the journal file format, for storage elsewhere. */

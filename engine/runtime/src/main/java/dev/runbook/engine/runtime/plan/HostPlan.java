@@ -2,7 +2,9 @@ package dev.runbook.engine.runtime.plan;
 
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.Effect;
+import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.model.PredictedHostState;
+import dev.runbook.api.model.SecretMasker.OutputPolicy;
 import dev.runbook.api.step.StepPlan.FileDiff;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -48,6 +50,16 @@ public record HostPlan(
     /** Returns the notes, followed by the routine note. */
     public List<String> listAllNotes() {
         return Stream.concat(notes.stream(), routineNote.stream()).toList();
+    }
+
+    /** Returns the diffs that the current output may contain. */
+    public List<FileDiff> listShownDiffs() {
+        return OutputPolicy.current().showsFileContent() ? diffs : List.of();
+    }
+
+    /** Returns the arguments of an action's command, as far as the current output may contain them. */
+    public static List<String> listShownCommand(Action action) {
+        return action instanceof RunCommandAction command && !command.isTextShown() ? List.of() : action.command();
     }
 
     /** Returns the unified diff of each changed file by path, with secrets masked. */

@@ -4,6 +4,7 @@ import dev.runbook.api.facts.Facts;
 import dev.runbook.api.facts.InspectedPath;
 import dev.runbook.api.model.ConfirmationPrompt;
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.SecretMasker.OutputPolicy;
 import dev.runbook.api.model.Sha256;
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.RunIdentity;
@@ -75,7 +76,8 @@ public final class SavedPlanFile {
             Optional<List<String>> impact,
             Optional<List<InspectedPath>> paths,
             Optional<List<TaskRecord>> tasks,
-            Optional<SavedEvaluation> evaluation) {}
+            Optional<SavedEvaluation> evaluation,
+            Optional<List<String>> masked) {}
 
     private record StepEntry(
             int index,
@@ -101,7 +103,13 @@ public final class SavedPlanFile {
 
     /** Serializes a plan to JSON. The result includes file contents, so it must be stored in a private file. */
     public static String write(Catalog catalog, SavedPlan saved) {
-        var content = toPlanContent(saved, createFactsCodec(catalog));
+        var codec = createFactsCodec(catalog);
+        var content = toPlanContent(saved, codec, Optional.empty());
+        // The commands that read the file do not know which of its texts came from variables with the names of secrets.
+        var masked = OutputPolicy.current().listSecretsIn(JsonMapperHolder.MAPPER.writeValueAsString(content));
+        if (!masked.isEmpty()) {
+            content = toPlanContent(saved, codec, Optional.of(masked));
+        }
         var document =
                 new PlanDocument(TYPE, VERSION, computeChecksum(JsonMapperHolder.MAPPER.valueToTree(content)), content);
         return JsonMapperHolder.MAPPER.writeValueAsString(document) + "\n";
@@ -124,6 +132,7 @@ public final class SavedPlanFile {
             var content = JsonMapperHolder.MAPPER
                     .treeToValue(document, PlanDocument.class)
                     .plan();
+            content.masked().orElse(List.of()).forEach(OutputPolicy.current()::addStoredSecret);
             var hosts = content.hosts().stream().map(HostFactsEntry::facts).toList();
             var codec = createFactsCodec(catalog);
             var unknown = codec.listUnknownFields(hosts);
@@ -170,7 +179,7 @@ public final class SavedPlanFile {
                 .writeValueAsString(content));
     }
 
-    private static PlanContent toPlanContent(SavedPlan saved, StoredFactsCodec codec) {
+    private static PlanContent toPlanContent(SavedPlan saved, StoredFactsCodec codec, Optional<List<String>> masked) {
         var plan = saved.plan();
         var hosts = new ArrayList<HostFactsEntry>();
         codec.write(plan.facts())
@@ -189,7 +198,8 @@ public final class SavedPlanFile {
                 Optional.of(saved.impact()).filter(impact -> !impact.isEmpty()),
                 Optional.of(plan.facts().paths()).filter(paths -> !paths.isEmpty()),
                 saved.tasks(),
-                saved.evaluation());
+                saved.evaluation(),
+                masked);
     }
 
     private static StepEntry convertStep(PlannedStep step) {

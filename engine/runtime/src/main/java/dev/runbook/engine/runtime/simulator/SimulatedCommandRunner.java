@@ -10,6 +10,7 @@ import dev.runbook.api.model.CommandText;
 import dev.runbook.api.model.OperationFailure;
 import dev.runbook.api.model.PredictedHostState;
 import dev.runbook.api.model.SecretMasker;
+import dev.runbook.api.model.SecretMasker.OutputPolicy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -106,7 +107,9 @@ final class SimulatedCommandRunner {
     }
 
     private void recordAssumption(List<String> argv, String assumption) {
-        recordAssumption("cannot run `" + CommandText.formatCommandLine(argv) + "` on a simulated host; " + assumption);
+        var command =
+                OutputPolicy.current().showsCommands() ? "`" + CommandText.formatCommandLine(argv) + "`" : "a command";
+        recordAssumption("cannot run " + command + " on a simulated host; " + assumption);
     }
 
     void recordAssumption(String sentence) {

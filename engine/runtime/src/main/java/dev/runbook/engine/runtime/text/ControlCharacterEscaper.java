@@ -21,6 +21,9 @@ public final class ControlCharacterEscaper {
     /** Matches unsafe characters, except for the harmless ANSI colour codes that {@link OutputStyle} uses. */
     private static final Pattern IN_COLOURED_TEXT = Pattern.compile("(?!\\e\\[([012]|(1;)?3[1236])m)" + UNSAFE);
 
+    private static final Pattern CI_COMMAND =
+            Pattern.compile("(#\\p{Cf}*#(?:vso)?\\p{Cf}*(?=\\[)|(?m:^)[\\h\\p{Cf}]*(?=::[A-Za-z].*::)).");
+
     private ControlCharacterEscaper() {}
 
     /** Escapes all control characters in the text, including line feeds, but keeps the style's colour codes. */
@@ -36,6 +39,19 @@ public final class ControlCharacterEscaper {
         return Stream.of(text.split("\n", -1))
                 .map(line -> escapeLine(line, style))
                 .collect(Collectors.joining("\n"));
+    }
+
+    /**
+     * Escapes what a CI server would execute as a command in its log. GitHub's runner accepts {@code ##[NAME]} anywhere
+     * in a line and {@code ::NAME::} after leading white space, and Azure's agent accepts {@code ##vso[NAME]}.
+     */
+    public static String escapeCiCommands(String text) {
+        return text.contains("#") || text.contains("::")
+                ? CI_COMMAND
+                        .matcher(text)
+                        .replaceAll(found -> Matcher.quoteReplacement(found.group(1)
+                                + escape(found.group().charAt(found.group().length() - 1))))
+                : text;
     }
 
     private static String escape(char character) {

@@ -98,7 +98,7 @@ public record PlanFormatter(OutputStyle style) {
             lines.addAll(renderActionLines(action));
         }
         planned.listAllNotes().forEach(note -> lines.add("        " + style.dim(note)));
-        planned.diffs().forEach(diff -> lines.addAll(renderDiffLines(diff)));
+        planned.listShownDiffs().forEach(diff -> lines.addAll(renderDiffLines(diff)));
         return lines;
     }
 

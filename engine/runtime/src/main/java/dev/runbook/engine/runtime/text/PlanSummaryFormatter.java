@@ -393,8 +393,8 @@ public record PlanSummaryFormatter(OutputStyle style, List<StepCondenser> conden
         var lines = new ArrayList<String>();
         shown.forEach(action -> lines.add(action.describeInPlan()));
         // Omit the "edit" action of a file that has a diff, because the diff's heading says the same.
-        planned.diffs().forEach(diff -> lines.removeIf(("edit " + diff.path())::equals));
-        planned.diffs().forEach(diff -> lines.add(renderDiff(diff, run, showsContext)));
+        planned.listShownDiffs().forEach(diff -> lines.removeIf(("edit " + diff.path())::equals));
+        planned.listShownDiffs().forEach(diff -> lines.add(renderDiff(diff, run, showsContext)));
         lines.addAll(planned.listAllNotes());
         lines.replaceAll(line -> line.replace(run, "<run-id>"));
         return lines;

@@ -1,6 +1,7 @@
 package dev.runbook.engine.controller.reports.github;
 
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.SecretMasker.OutputPolicy;
 import dev.runbook.api.model.Severity;
 import dev.runbook.api.model.SourcePosition;
 import java.nio.file.Path;
@@ -63,7 +64,11 @@ public record GithubAnnotationFormatter(Path workspace, Path workingDirectory) {
     }
 
     private static String escapeData(String text) {
-        return text.replace("%", "%25").replace("\r", "%0D").replace("\n", "%0A");
+        return OutputPolicy.current()
+                .mask(text)
+                .replace("%", "%25")
+                .replace("\r", "%0D")
+                .replace("\n", "%0A");
     }
 
     private static String escapeProperty(String text) {

@@ -3,6 +3,7 @@ package dev.runbook.engine.controller.reports.html;
 import com.samskivert.mustache.DefaultCollector;
 import com.samskivert.mustache.Mustache;
 import com.samskivert.mustache.Template;
+import dev.runbook.api.model.SecretMasker.OutputPolicy;
 import dev.runbook.api.model.Sha256;
 import dev.runbook.engine.formats.io.Resources;
 import java.io.StringReader;
@@ -112,7 +113,9 @@ public final class HtmlTemplate {
 
     /** Escapes text for HTML and replaces characters that XML does not allow, such as terminal color codes. */
     private static String escapeHtml(String text) {
-        return text.codePoints()
+        return OutputPolicy.current()
+                .mask(text)
+                .codePoints()
                 .mapToObj(character -> switch (character) {
                     case '&' -> "&amp;";
                     case '<' -> "&lt;";

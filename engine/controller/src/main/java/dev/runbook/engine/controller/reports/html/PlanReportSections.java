@@ -2,6 +2,7 @@ package dev.runbook.engine.controller.reports.html;
 
 import dev.runbook.api.action.TransferAction;
 import dev.runbook.api.model.SecretMasker;
+import dev.runbook.api.model.SecretMasker.OutputPolicy;
 import dev.runbook.engine.controller.reports.RunHistory;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunPlan;
@@ -46,7 +47,7 @@ record PlanReportSections(
         return new PlanReportSections(
                 planOnly,
                 review.warnings(),
-                FileDiffView.of(review.edits(), history),
+                OutputPolicy.current().showsFileContent() ? FileDiffView.of(review.edits(), history) : List.of(),
                 steps,
                 VerificationTableRow.of(history),
                 inputs,

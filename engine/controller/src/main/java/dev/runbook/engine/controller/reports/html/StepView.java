@@ -7,6 +7,7 @@ import dev.runbook.engine.controller.reports.RunHistory;
 import dev.runbook.engine.formats.text.CountFormatter;
 import dev.runbook.engine.runtime.journal.RunPlan;
 import dev.runbook.engine.runtime.journal.StepVerdict;
+import dev.runbook.engine.runtime.plan.HostPlan;
 import dev.runbook.engine.runtime.plan.PlanForecast;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -137,6 +138,11 @@ record StepView(
                 .map(FailedAction::formatFailure)
                 .toList();
         var action = record.action();
-        return new ActionView(record.state(), action.describe(), longest, failures, String.join(" ", action.command()));
+        return new ActionView(
+                record.state(),
+                action.describe(),
+                longest,
+                failures,
+                String.join(" ", HostPlan.listShownCommand(action)));
     }
 }

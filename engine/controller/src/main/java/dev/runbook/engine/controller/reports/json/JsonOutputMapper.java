@@ -112,14 +112,18 @@ public final class JsonOutputMapper {
                 host,
                 planned.actions().stream().map(JsonOutputMapper::of).toList(),
                 planned.listAllNotes(),
-                planned.diffs().stream()
+                planned.listShownDiffs().stream()
                         .map(diff -> new PlanJsonOutput.Diff(diff.path(), UnifiedDiff.render(diff)))
                         .toList());
     }
 
     static PlanJsonOutput.Action of(Action action) {
         return new PlanJsonOutput.Action(
-                action.kind(), action.describe(), action.changesHostState(), action.direction(), action.command());
+                action.kind(),
+                action.describe(),
+                action.changesHostState(),
+                action.direction(),
+                HostPlan.listShownCommand(action));
     }
 
     /** Converts a progress message to the JSON output record for a file transfer or a wait. */

@@ -1,5 +1,6 @@
 package dev.runbook.engine.controller.reports.junit;
 
+import dev.runbook.api.model.SecretMasker.OutputPolicy;
 import java.io.StringWriter;
 import java.time.Duration;
 import java.time.ZoneOffset;
@@ -114,7 +115,9 @@ public record JunitXmlWriter(XMLStreamWriter xml) {
 
     /** Replaces characters that XML 1.0 does not allow, namely most control characters and unpaired surrogates. */
     private static String sanitizeXmlText(String text) {
-        return text.codePoints()
+        return OutputPolicy.current()
+                .mask(text)
+                .codePoints()
                 .map(each -> each == '\t'
                                 || each == '\n'
                                 || (each >= ' ' && each < 0xD800)

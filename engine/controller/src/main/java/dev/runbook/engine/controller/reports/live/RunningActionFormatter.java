@@ -43,6 +43,7 @@ final class RunningActionFormatter {
             case TransferAction.FetchFile fetch -> "fetching " + fetch.path();
             case RebootHost _ -> "rebooting";
             case ControllerEvaluatedAction result -> "in progress: " + result.describe();
+            case RunCommandAction run when !run.isTextShown() -> "in progress: " + run.describe();
             case RunCommandAction run ->
                 run.description()
                         .map(text -> "in progress: " + text)

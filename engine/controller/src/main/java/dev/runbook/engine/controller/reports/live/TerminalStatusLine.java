@@ -1,5 +1,6 @@
 package dev.runbook.engine.controller.reports.live;
 
+import dev.runbook.api.model.SecretMasker.OutputPolicy;
 import dev.runbook.engine.formats.text.OutputStyle;
 
 /**
@@ -25,6 +26,12 @@ public record TerminalStatusLine(String head, String time, String shortTime, Str
         STRONG,
         /** The style of a status line whose operation is about to time out. */
         WARNING
+    }
+
+    public TerminalStatusLine {
+        // A truncated secret could no longer be recognized.
+        head = OutputPolicy.current().mask(head);
+        tail = OutputPolicy.current().mask(tail);
     }
 
     TerminalStatusLine(String text, RowStyle tone) {

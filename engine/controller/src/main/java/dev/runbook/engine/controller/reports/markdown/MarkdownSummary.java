@@ -1,6 +1,7 @@
 package dev.runbook.engine.controller.reports.markdown;
 
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.SecretMasker.OutputPolicy;
 import dev.runbook.engine.controller.reports.CliCommandResults;
 import dev.runbook.engine.controller.reports.FailureFormatter;
 import dev.runbook.engine.controller.reports.ReportExtension;
@@ -22,12 +23,16 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedSet;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Renders a Markdown page with the outcome, the problems, a table of steps and hosts, and all actions. */
 public final class MarkdownSummary {
     /** The maximum length of the Markdown summary. GitHub rejects job summaries larger than 1 MiB. */
     private static final int MAX_LENGTH = 900_000;
+
+    /** Matches CommonMark's inline syntax and entities, and what starts GitHub's formulas, emoji and automatic links. */
+    private static final Pattern SYNTAX = Pattern.compile("[\\\\`*_\\[\\]<>|~#&$]|:(?=//|[\\w+-]+:)|(?<=www)\\.");
 
     private final CliCommandResults findings;
     private final StringBuilder text = new StringBuilder();
@@ -44,7 +49,7 @@ public final class MarkdownSummary {
         appendLine("## runbook " + findings.command() + ": "
                 + escapeMarkdown(findings.plan().map(Plan::runbook).orElse(findings.subject())));
         appendLine("");
-        appendLine("**" + describeResult() + "** · " + Durations.describeInSeconds(findings.duration())
+        appendLine("**" + escapeMarkdown(describeResult()) + "** · " + Durations.describeInSeconds(findings.duration())
                 + findings.plan()
                         .map(plan -> " · run `" + plan.run().id() + "` · "
                                 + CountFormatter.format(plan.hosts().size(), "host"))
@@ -236,7 +241,7 @@ public final class MarkdownSummary {
                 .filter(action -> action.direction().appliesToNormalRun())
                 .forEach(action -> lines.add("  " + action.describeInPlan()));
         planned.listAllNotes().forEach(note -> lines.add("  # " + note));
-        planned.diffs().forEach(diff -> lines.addAll(UnifiedDiff.render(diff)));
+        planned.listShownDiffs().forEach(diff -> lines.addAll(UnifiedDiff.render(diff)));
         return lines;
     }
 
@@ -252,12 +257,15 @@ public final class MarkdownSummary {
                 .orElse(0);
         var fence = "`".repeat(Math.max(3, longest + 1));
         appendLine(fence + language);
-        lines.forEach(this::appendLine);
+        lines.forEach(line -> appendLine(OutputPolicy.current().mask(line)));
         appendLine(fence);
     }
 
     /** Escapes Markdown syntax in text for a table cell or a heading. */
     private static String escapeMarkdown(String text) {
-        return text.replaceAll("[\\\\`*_\\[\\]<>|~#]", "\\\\$0").replaceAll("\\s+", " ");
+        return SYNTAX.matcher(OutputPolicy.current().mask(text))
+                .replaceAll("\\\\$0")
+                .replaceAll("\\s+", " ")
+                .strip();
     }
 }

@@ -3,6 +3,7 @@ package dev.runbook.engine.controller.reports.sarif;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SourcePosition;
 import dev.runbook.engine.controller.reports.ProblemCodes;
+import dev.runbook.engine.controller.reports.json.JsonLinesWriter;
 import dev.runbook.engine.language.catalog.Catalog;
 import dev.runbook.engine.language.lint.Linter;
 import dev.runbook.engine.language.lint.RunbookLintRule;
@@ -49,7 +50,8 @@ public final class SarifReport {
     public static String render(
             String version, Path root, Path workingDirectory, String defaultFile, List<Problem> problems) {
         var report = new SarifReport(root, workingDirectory, defaultFile, problems);
-        return MAPPER.writerWithDefaultPrettyPrinter().writeValueAsString(report.buildDocument(version, problems))
+        return MAPPER.writerWithDefaultPrettyPrinter()
+                        .writeValueAsString(JsonLinesWriter.maskSecrets(report.buildDocument(version, problems)))
                 + "\n";
     }
 

@@ -1,0 +1,41 @@
+package dev.runbook.engine.jinja;
+
+import dev.runbook.api.model.SecretMasker.OutputPolicy;
+import java.util.List;
+import java.util.Map;
+
+/** Tells the output about plain values that are named like secrets. Templates and hosts still get the real values. */
+public final class SecretNames {
+    /** The fields of a registered result that hold what the task has read. */
+    private static final List<String> RESULT_FIELDS = List.of("stdout", "content", "user_input");
+
+    private SecretNames() {}
+
+    /** Notes the secrets in a value, and returns the value. Evaluates nothing that a template has not asked for. */
+    public static <T> T note(String name, T value) {
+        switch (value) {
+            case List<?> items -> items.forEach(item -> note(name, item));
+            case LazyMap _ -> {}
+            case Map<?, ?> map ->
+                map.forEach((key, item) -> {
+                    boolean describesTask = map.containsKey("changed") && !RESULT_FIELDS.contains(key.toString());
+                    note(describesTask ? key.toString() : OutputPolicy.nameEntry(name, key), item);
+                });
+            default -> {
+                if (OutputPolicy.canHoldSecret(name)) {
+                    OutputPolicy.current().addIfSecret(name, value);
+                }
+            }
+        }
+        return value;
+    }
+
+    /** Notes a value that is reached through a variable and its keys and indexes. */
+    public static <T> T note(List<Object> path, T value) {
+        var name = "";
+        for (var key : path) {
+            name = key instanceof String ? OutputPolicy.nameEntry(name, key) : name;
+        }
+        return note(name, value);
+    }
+}
