@@ -105,13 +105,15 @@ final class RenderScheduleCommand extends AbstractCommand {
         if (loaded.isEmpty()) {
             return ExitCode.BAD_INPUT;
         }
+        var exposed = ScheduledCommandLine.findSecrets(target.values, loaded.get());
+        if (!exposed.isEmpty()) {
+            terminal.printProblems(exposed);
+            return ExitCode.BAD_INPUT;
+        }
         try {
-            var paths = clusterInventories.stream()
-                    .map(new ScheduledCommandLine(environment)::toAbsolutePath)
-                    .toList();
             schedule.writeFiles(
                     terminal,
-                    ships ? renderShipper(loaded.get()) : renderScheduleFiles(buildScheduledRun(loaded.get()), paths));
+                    ships ? renderShipper(loaded.get()) : renderScheduleFiles(loaded.get(), clusterInventories));
         } catch (InvalidScheduleException e) {
             throw new UsageException(String.valueOf(e.getMessage()));
         }
@@ -184,10 +186,16 @@ final class RenderScheduleCommand extends AbstractCommand {
         return SystemdTimerRenderer.renderShipper(schedule.resolveName(name), words);
     }
 
-    private Map<String, String> renderScheduleFiles(ScheduledRun run, List<String> clusterInventories)
-            throws InvalidScheduleException {
+    private Map<String, String> renderScheduleFiles(
+            RunbookLoadResult.LoadedRunbook loaded, List<Path> clusterInventories)
+            throws UsageException, InvalidScheduleException {
+        var run = buildScheduledRun(loaded);
         if (image != null) {
-            return new CronJobManifestRenderer(run, image, clusterInventories).render();
+            var paths = clusterInventories.stream()
+                    .map(new ScheduledCommandLine(environment)::toAbsolutePath)
+                    .toList();
+            var sources = new PodFiles(environment, target.buildRequest(), loaded).collect(clusterInventories);
+            return new CronJobManifestRenderer(run, image, paths, sources).render();
         }
         return scheduler.systemd ? SystemdTimerRenderer.render(run) : CrontabRenderer.render(run);
     }

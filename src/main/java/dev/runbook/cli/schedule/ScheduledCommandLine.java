@@ -1,9 +1,10 @@
 package dev.runbook.cli.schedule;
 
+import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.SecretMasker;
 import dev.runbook.api.step.ValueType;
 import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.options.RunbookTargetOptions;
-import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.language.InputDeclaration;
 import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.language.RunbookLoadResult;
@@ -69,34 +70,47 @@ record ScheduledCommandLine(CommandEnvironment environment) {
         return arguments;
     }
 
-    List<String> resolveValues(List<String> provided, RunbookLoadResult.LoadedRunbook loaded) throws UsageException {
-        var resolved = new ArrayList<String>();
-        for (var text : provided) {
-            resolved.add(resolveValue(text.strip(), loaded));
+    /** Returns a problem for each argument of {@code -e} that may be a secret. Everyone can read a schedule. */
+    static List<Problem> findSecrets(List<String> provided, RunbookLoadResult.LoadedRunbook loaded) {
+        var problems = new ArrayList<Problem>();
+        for (var argument : provided) {
+            var text = argument.strip();
+            var name = text.split("=", 2)[0].strip();
+            // A mapping has no declared types. Ansible's NAME=VALUE can set several variables.
+            boolean isSecret = text.startsWith("{")
+                    || name.matches("ansible_.*pass.*")
+                    || findType(name, loaded).filter(ValueType.SECRET::equals).isPresent()
+                    || SecretMasker.isSecret(name, text.substring(text.indexOf('=') + 1))
+                    || !SecretMasker.maskSecrets(text).equals(text);
+            if (isSecret && !text.startsWith("@")) {
+                var subject = text.startsWith("{") ? "a mapping" : "the value of " + name;
+                problems.add(Problem.onCommandLine(
+                        "secret-in-schedule",
+                        "schedule files are world-readable and must not contain " + subject + ", which may be a secret",
+                        "put " + (text.startsWith("{") ? "the mapping" : "`" + name + ": VALUE`")
+                                + " in a file that only the scheduled run can read, and pass -e @FILE instead"));
+            }
         }
-        return resolved;
+        return problems;
     }
 
-    private String resolveValue(String text, RunbookLoadResult.LoadedRunbook loaded) throws UsageException {
+    private static Optional<ValueType> findType(String name, RunbookLoadResult.LoadedRunbook loaded) {
+        return loaded.runbook().inputs().stream()
+                .filter(input -> input.name().equals(name))
+                .map(InputDeclaration::type)
+                .findFirst();
+    }
+
+    List<String> resolveValues(List<String> provided, RunbookLoadResult.LoadedRunbook loaded) {
+        return provided.stream().map(text -> resolveValue(text.strip(), loaded)).toList();
+    }
+
+    private String resolveValue(String text, RunbookLoadResult.LoadedRunbook loaded) {
         if (text.startsWith("@")) {
             return "@" + toAbsolutePath(Path.of(text.substring(1)));
         }
         var name = text.split("=", 2)[0].strip();
-        var type = loaded.runbook().inputs().stream()
-                .filter(input -> input.name().equals(name))
-                .map(InputDeclaration::type)
-                .findFirst();
-        // Treat inline YAML or JSON mappings and Ansible password variables as secret, because they have no declared
-        // input type.
-        boolean secret = text.startsWith("{")
-                || name.matches("ansible_.*pass.*")
-                || type.filter(ValueType.SECRET::equals).isPresent();
-        if (secret) {
-            throw new UsageException("schedule files are world-readable and must not contain "
-                    + (text.startsWith("{") ? "a mapping" : name)
-                    + "; put the value in a file that only the scheduled run can read, and pass -e @FILE");
-        }
-        return type.filter(ValueType.PATH::equals).isPresent()
+        return findType(name, loaded).filter(ValueType.PATH::equals).isPresent()
                 ? name + "=" + loaded.inputs().get(name)
                 : text;
     }

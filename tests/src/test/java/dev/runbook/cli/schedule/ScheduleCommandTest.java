@@ -74,6 +74,77 @@ class ScheduleCommandTest {
     }
 
     @Test
+    void rejectsVariablesOfPlaybookThatAreNamedOrLookLikeSecrets() throws IOException {
+        Files.writeString(directory.resolve("site.yml"), "[{hosts: all, tasks: [{ping: }]}]");
+        for (var value : List.of("db_password=hunter2", "a=1 apiKey=hunter2", "url=https://ann:hunter2@db/")) {
+            assertThat(renderIn("--cron", "site.yml", "-i", "db1,", "-e", value)
+                            .expect(ExitCode.BAD_INPUT)
+                            .toString())
+                    .contains("secret-in-schedule", "-e @FILE")
+                    .doesNotContain("hunter2");
+        }
+        renderIn("--cron", "site.yml", "-i", "db1,", "-e", "password_file=/etc/app/password")
+                .expect(ExitCode.DONE);
+    }
+
+    @Test
+    void givesPodEveryFileThatItsRunNeeds() throws IOException {
+        Files.writeString(directory.resolve("hosts.ini"), "[etcd]\ncp1\n[kube_control_plane]\n");
+        Files.writeString(directory.resolve("signing.key"), "");
+        var shipped = renderJob(
+                "backup-offsite",
+                "-e",
+                "to=s3://bucket/prod",
+                "-e",
+                "encrypt_to=age1" + "q".repeat(58),
+                "-e",
+                "sign_with=signing.key");
+        assertThat(shipped.expect(ExitCode.DONE).stdout())
+                .contains(
+                        "- backup-offsite\n",
+                        "sign_with=/etc/runbook/secret/signing.key",
+                        "--from-file=" + directory + "/signing.key")
+                .doesNotContain("backup-offsite.yml");
+
+        Files.writeString(directory.resolve("tasks.yml"), "[{ping: }]");
+        Files.writeString(directory.resolve("site.yml"), "[{hosts: all, tasks: [{import_tasks: tasks.yml}]}]");
+        assertThat(renderJob("site.yml").expect(ExitCode.DONE).stdout())
+                .contains("--from-file=" + directory + "/tasks.yml");
+    }
+
+    @Test
+    void rejectsRunThatWouldDifferInPod() throws IOException {
+        Files.writeString(directory.resolve("hosts.ini"), "[etcd]\ncp1\n[kube_control_plane]\n");
+        assertThat(renderJob("backup", "-e", "to=/tmp/")
+                        .expect(ExitCode.BAD_INPUT)
+                        .stderr())
+                .contains("local path");
+
+        Files.writeString(Files.createDirectory(directory.resolve("parts")).resolve("tasks.yml"), "[{ping: }]");
+        Files.writeString(directory.resolve("site.yml"), "[{hosts: all, tasks: [{import_tasks: parts/tasks.yml}]}]");
+        assertThat(renderJob("site.yml").expect(ExitCode.BAD_INPUT).stderr())
+                .contains("the job would fail", "parts/tasks.yml");
+
+        Files.writeString(directory.resolve("hosts.ini"), "cp1 db_password=hunter2\n");
+        assertThat(renderJob("site.yml").expect(ExitCode.BAD_INPUT).stderr()).contains("must not contain db_password");
+
+        Files.createDirectory(directory.resolve("group_vars"));
+        assertThat(renderJob("site.yml").expect(ExitCode.BAD_INPUT).stderr()).contains("without its variables");
+    }
+
+    private CliResult renderJob(String... options) {
+        var arguments = new ArrayList<>(List.of("--kubernetes", "--image", "example/runbook", "-i", "hosts.ini"));
+        arguments.addAll(List.of(options));
+        return renderIn(arguments.toArray(String[]::new));
+    }
+
+    private CliResult renderIn(String... options) {
+        var arguments = new ArrayList<>(List.of("schedule", "render", "--at", "@daily"));
+        arguments.addAll(List.of(options));
+        return new CliRunner(directory.resolve("state")).run(directory, Map.of(), arguments);
+    }
+
+    @Test
     void validatesCalendarExpressionWithSystemd() {
         assertThat(render("--systemd", "--at", "30 2 * * *", "-e", "to=/var/backups/")
                         .expect(ExitCode.BAD_INPUT)

@@ -1,6 +1,7 @@
 package dev.runbook.etcd.backup.schedule;
 
 import dev.runbook.engine.formats.io.Resources;
+import dev.runbook.engine.transport.shell.script.ShellQuoter;
 import dev.runbook.etcd.core.objects.KubectlYamlWriter;
 import java.time.Duration;
 import java.time.ZoneId;
@@ -17,7 +18,7 @@ import tools.jackson.dataformat.yaml.YAMLMapper;
 record CronJob(String name, ObjectNode object) {
     static CronJob of(String template, String name) {
         return new CronJob(name, (ObjectNode) YAMLMapper.shared()
-                .readTree(Resources.readText(CronJob.class, template).replace("NAME", name)));
+                .readTree(Resources.readText(CronJob.class, template).replaceAll("NAME([\\w-]*)", "'" + name + "$1'")));
     }
 
     CronJob withSchedule(String times, Optional<ZoneId> zone) throws InvalidScheduleException {
@@ -60,6 +61,15 @@ record CronJob(String name, ObjectNode object) {
         var mount = container().withArray("volumeMounts").addObject();
         mount.put("name", volume).put("mountPath", path).put("readOnly", true);
         return pod().withArray("volumes").addObject().put("name", volume).withObject("/" + kind);
+    }
+
+    /** Quotes a path for a command in the header, where a line break would end the comment. */
+    static String quoteInComment(String path) throws InvalidScheduleException {
+        if (path.matches("(?s).*(\\p{Cntrl}|\\R).*")) {
+            throw new InvalidScheduleException(
+                    "a path cannot contain line breaks or other control characters; rename " + path);
+        }
+        return ShellQuoter.quote(path);
     }
 
     /** Renders the header comments, the ServiceAccount and the CronJob as one YAML file, keyed by file name. */

@@ -1,11 +1,11 @@
 package dev.runbook.etcd.backup.schedule;
 
 import dev.runbook.engine.formats.io.Resources;
-import dev.runbook.engine.transport.shell.script.ShellQuoter;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * @param clusters the paths of inventories in one directory, each of which gets its own run, or an empty list for a
  *     single run
  */
-public record CronJobManifestRenderer(ScheduledRun run, String image, List<String> clusters) {
+public record CronJobManifestRenderer(ScheduledRun run, String image, List<String> clusters, Sources sources) {
     private static final String FILES = ScheduledRun.CONFIG_DIRECTORY + "/files";
     private static final String SECRET = ScheduledRun.CONFIG_DIRECTORY + "/secret";
     private static final String CLUSTERS = ScheduledRun.CONFIG_DIRECTORY + "/clusters";
@@ -26,13 +26,22 @@ public record CronJobManifestRenderer(ScheduledRun run, String image, List<Strin
     /** The maximum number of attempts for a scheduled job. A failed job is retried once. */
     private static final int MAX_ATTEMPTS = 2;
 
+    /**
+     * Where the pod gets the runbook and the files that the command line does not show.
+     *
+     * @param shippedName the name of the runbook if the image has it, together with the files that it includes
+     * @param included the files next to the runbook that it includes
+     * @param inputFiles the files that inputs name, which may be keys
+     */
+    public record Sources(Optional<String> shippedName, List<String> included, List<String> inputFiles) {}
+
     public CronJobManifestRenderer {
         clusters = List.copyOf(clusters);
     }
 
     /** Returns the Kubernetes objects as a single YAML file, keyed by file name. */
     public Map<String, String> render() throws InvalidScheduleException {
-        validateConfigMapKeys(Stream.concat(run.listNonSecretFiles().stream(), run.listInputValueFiles().stream())
+        validateConfigMapKeys(Stream.concat(listConfigMapFiles().stream(), listSecretFiles().stream())
                 .toList());
         validateConfigMapKeys(clusters);
         return buildCronJob().renderFile("""
@@ -47,6 +56,11 @@ public record CronJobManifestRenderer(ScheduledRun run, String image, List<Strin
         var job = cronJob.job();
         var arguments = new ArrayList<>(List.of("runbook"));
         arguments.addAll(run.buildArguments(this::resolvePathInPod));
+        for (var file : sources.inputFiles()) {
+            arguments.replaceAll(word -> word.endsWith("=" + file)
+                    ? word.substring(0, word.length() - file.length()) + resolvePathInPod(file)
+                    : word);
+        }
         arguments.addAll(ScheduledRun.buildSshOptions(SECRET));
         arguments.replaceAll(CronJob::escapeArgument);
         int rounds = 1;
@@ -72,10 +86,10 @@ public record CronJobManifestRenderer(ScheduledRun run, String image, List<Strin
     }
 
     /** Returns YAML comments with the commands that create the ConfigMaps and the Secret. */
-    private String renderSetupInstructions() {
+    private String renderSetupInstructions() throws InvalidScheduleException {
         var secrets = new ArrayList<>(List.of(ScheduledRun.KEY + "=KEY", ScheduledRun.KNOWN_HOSTS + "=FILE"));
-        secrets.addAll(run.listInputValueFiles());
-        var commands = renderCreateCommand("configmap " + run.name(), run.listNonSecretFiles())
+        secrets.addAll(listSecretFiles());
+        var commands = renderCreateCommand("configmap " + run.name(), listConfigMapFiles())
                 + renderCreateCommand("secret generic " + run.name(), secrets);
         if (!clusters.isEmpty()) {
             var directory = clusters.getFirst().substring(0, clusters.getFirst().lastIndexOf('/'));
@@ -84,15 +98,32 @@ public record CronJobManifestRenderer(ScheduledRun run, String image, List<Strin
         return commands;
     }
 
-    private static String renderCreateCommand(String object, List<String> files) {
-        var options = files.stream()
-                .map(file -> " --from-file=" + ShellQuoter.quote(file))
+    private static String renderCreateCommand(String object, List<String> files) throws InvalidScheduleException {
+        var command = new StringBuilder("#   kubectl create " + object);
+        for (var file : files) {
+            command.append(" --from-file=").append(CronJob.quoteInComment(file));
+        }
+        return command + "\n";
+    }
+
+    private List<String> listConfigMapFiles() {
+        return Stream.concat(run.listNonSecretFiles().stream(), sources.included().stream())
+                .filter(file -> sources.shippedName().isEmpty() || !file.equals(run.runbook()))
+                .distinct()
                 .toList();
-        return "#   kubectl create " + object + String.join("", options) + "\n";
+    }
+
+    private List<String> listSecretFiles() {
+        return Stream.concat(run.listInputValueFiles().stream(), sources.inputFiles().stream())
+                .distinct()
+                .toList();
     }
 
     private String resolvePathInPod(String file) {
-        return (run.listInputValueFiles().contains(file) ? SECRET : FILES) + "/" + extractFileName(file);
+        if (file.equals(run.runbook()) && sources.shippedName().isPresent()) {
+            return sources.shippedName().get();
+        }
+        return (listSecretFiles().contains(file) ? SECRET : FILES) + "/" + extractFileName(file);
     }
 
     private static String extractFileName(String file) {

@@ -1,6 +1,7 @@
 package dev.runbook.etcd.backup.schedule;
 
 import dev.runbook.engine.transport.shell.script.ShellQuoter;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -9,7 +10,7 @@ import java.util.regex.Pattern;
 
 /** Renders a schedule as a file for {@code /etc/cron.d}. */
 public final class CrontabRenderer {
-    /** The maximum command length in characters. If a command is longer, cron ignores the entire file. */
+    /** The maximum command length in bytes. If a command is longer, cron ignores the entire file. */
     private static final int MAX_COMMAND_LENGTH = 998;
 
     private CrontabRenderer() {}
@@ -35,19 +36,21 @@ public final class CrontabRenderer {
         var arguments = new ArrayList<>(List.of(run.binary()));
         arguments.addAll(run.buildArguments(UnaryOperator.identity()));
         arguments.addAll(ScheduledRun.buildSshOptions(ScheduledRun.CONFIG_DIRECTORY));
-        // Escape percent signs, which cron would otherwise convert to newlines.
+        // cron turns a bare percent sign into a line break, and removes a backslash before one. Debian's cron also
+        // turns two backslashes into one. A user's backslash is in single quotes, so empty quotes can follow it.
         var command =
                 "{ flock -n -E 75 %s/%s.lock timeout -k 300 %d %s || echo \"exit code $? (75: previous run is still active, 124: timed out)\"; } 2>&1 | logger -t %s"
                         .formatted(
                                 ScheduledRun.STATE_DIRECTORY,
                                 run.name(),
                                 run.timeout().toSeconds(),
-                                ShellQuoter.quoteAll(arguments),
+                                ShellQuoter.quoteAll(arguments).replaceAll("\\\\(?=[\\\\%])", "$0''"),
                                 run.name())
                         .replace("%", "\\%");
-        if (command.length() > MAX_COMMAND_LENGTH) {
+        int length = command.getBytes(StandardCharsets.UTF_8).length;
+        if (length > MAX_COMMAND_LENGTH) {
             throw new InvalidScheduleException("cron limits commands to " + MAX_COMMAND_LENGTH
-                    + " characters, but this command has " + command.length()
+                    + " characters, but this command has " + length
                     + "; move the inputs to a file and pass it with -e @FILE, or use systemd");
         }
         return Map.of(run.name(), """

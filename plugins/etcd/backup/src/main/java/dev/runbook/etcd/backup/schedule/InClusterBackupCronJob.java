@@ -1,6 +1,5 @@
 package dev.runbook.etcd.backup.schedule;
 
-import dev.runbook.engine.transport.shell.script.ShellQuoter;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.util.ArrayList;
@@ -78,15 +77,15 @@ public record InClusterBackupCronJob(
         return cronJob.renderFile(renderSetupInstructions());
     }
 
-    private String renderSetupInstructions() {
+    private String renderSetupInstructions() throws InvalidScheduleException {
         var create = "#   kubectl -n kube-system create secret generic " + name;
         return "# Unless the pod has an IAM role, provide the store credentials as AWS_ACCESS_KEY_ID and"
                 + " AWS_SECRET_ACCESS_KEY:\n"
                 + create + "-environment --from-env-file=FILE\n"
-                + signingKey
-                        .map(file -> "# Also provide the signing key:\n" + create + " --from-file="
-                                + ShellQuoter.quote(KEY + "=" + file) + "\n")
-                        .orElse("")
+                + (signingKey.isEmpty()
+                        ? ""
+                        : "# Also provide the signing key:\n" + create + " --from-file="
+                                + CronJob.quoteInComment(KEY + "=" + signingKey.get()) + "\n")
                 + "# The pod runs as root on the host network, which the namespace must allow.\n";
     }
 }

@@ -135,7 +135,7 @@ public final class SystemdTimerRenderer {
             SystemCallFilter=@system-service
             """.formatted(
                         name,
-                        title.replace("%", "%%"),
+                        escapeDescription(title),
                         start.strip(),
                         install.strip(),
                         ScheduledRun.STATE_DIRECTORY,
@@ -145,6 +145,10 @@ public final class SystemdTimerRenderer {
     }
 
     private static String renderTimer(ScheduledRun run) throws InvalidScheduleException {
+        if (!run.times().matches("[\\w*,/:.~+@ -]+")) {
+            throw new InvalidScheduleException("`" + run.times()
+                    + "` is not a calendar expression; use a value such as `Mon..Fri 02:30` or `daily`");
+        }
         return """
             [Unit]
             Description=%s (scheduled)
@@ -158,9 +162,15 @@ public final class SystemdTimerRenderer {
             [Install]
             WantedBy=timers.target
             """.formatted(
-                        run.title().replace("%", "%%"),
+                        escapeDescription(run.title()).stripTrailing(),
                         run.times(),
                         run.zone().map(zone -> " " + zone.getId()).orElse(""));
+    }
+
+    /** A final backslash would join the next line. {@code Description=} has no escape for it, but drops a final space. */
+    private static String escapeDescription(String title) {
+        var text = title.replace("%", "%%").replaceAll("\\p{Cntrl}", " ").strip();
+        return text.endsWith("\\") ? text + " " : text;
     }
 
     /** Quotes an argument for {@code ExecStart=} so that systemd reads it literally. */

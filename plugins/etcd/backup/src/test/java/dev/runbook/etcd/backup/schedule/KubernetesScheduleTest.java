@@ -36,7 +36,8 @@ class KubernetesScheduleTest {
         var schedule = new CronJobManifestRenderer(
                 SampleSchedules.nightly("30 2 * * 1-5", Optional.empty()),
                 "registry.example.org/runbook:1.0",
-                clusters);
+                clusters,
+                new CronJobManifestRenderer.Sources(Optional.empty(), List.of(), List.of()));
         return schedule.render().values().iterator().next();
     }
 

@@ -63,6 +63,40 @@ class ScheduleTest {
                 .containsSequence("-e", "to=/var/backups/it's 50% of $HOME $(id) \\ \"all\"/", "-e");
     }
 
+    /** Each cron removes a backslash before a percent sign, and Debian's also before another backslash. */
+    @Test
+    void preservesBackslashesThroughEachCron() throws Exception {
+        var value = "to=a\\%b\\\\c\\\\%d\\";
+        var line = renderCrontab(runWithValue(value)).lines().toList().getLast();
+        var command = line.substring(line.indexOf("/bin/true"), line.indexOf(" || echo"));
+
+        assertThat(command).doesNotContain("\\\\").doesNotContainPattern("(?<!\\\\)%");
+        var shell = command.replace("\\%", "%").replace("/bin/true", "printf '%s\\n'");
+        assertThat(LocalBinaries.run(directory, "sh", "-c", shell).lines()).contains(value);
+    }
+
+    @Test
+    void keepsLineAfterDescriptionThatEndsWithBackslash() throws Exception {
+        var run = new ScheduledRun(
+                "run",
+                "Copy C:\\",
+                "/bin/true",
+                "/run.yml",
+                List.of(),
+                List.of(),
+                List.of(),
+                "daily",
+                Optional.empty(),
+                Duration.ofHours(1));
+        Files.writeString(
+                directory.resolve("run.service"),
+                SystemdTimerRenderer.render(run).get("run.service"));
+
+        assertThat(LocalBinaries.run(
+                        directory, "sh", "-c", "SYSTEMD_LOG_LEVEL=debug systemd-analyze verify ./run.service 2>&1"))
+                .contains("Description: Copy C:\\\n", "Wants: network-online.target");
+    }
+
     @Test
     void rejectsSchedulesThatCronDoesNotSupport() throws Exception {
         var run = SampleSchedules.nightly("Mon..Fri 02:30", Optional.of(ZoneId.of("Europe/Berlin")));

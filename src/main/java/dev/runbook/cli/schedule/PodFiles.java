@@ -1,0 +1,144 @@
+package dev.runbook.cli.schedule;
+
+import dev.runbook.api.model.Problem;
+import dev.runbook.cli.environment.CommandEnvironment;
+import dev.runbook.cli.options.ShippedFileLocator;
+import dev.runbook.engine.controller.caller.UsageException;
+import dev.runbook.engine.controller.planning.RunbookValidator;
+import dev.runbook.engine.language.RunbookLoadRequest;
+import dev.runbook.engine.language.RunbookLoadResult;
+import dev.runbook.engine.language.RunbookLoader;
+import dev.runbook.engine.language.catalog.Catalog;
+import dev.runbook.engine.language.inventory.WrittenSecrets;
+import dev.runbook.etcd.backup.schedule.CronJobManifestRenderer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Finds the files that the pod of a CronJob needs, and refuses a run that would not work with those files alone. */
+record PodFiles(CommandEnvironment environment, RunbookLoadRequest request, RunbookLoadResult.LoadedRunbook loaded) {
+    private static final String OTHER_SCHEDULERS =
+            ", or repeat this command with --cron in place of --kubernetes and --image";
+
+    CronJobManifestRenderer.Sources collect(List<Path> clusters) throws UsageException {
+        var runbook = toAbsolute(request.runbook());
+        var shipped = new ShippedFileLocator(environment);
+        var shippedName = shipped.listRunbookNames().stream()
+                .filter(name -> toAbsolute(shipped.resolveRunbook(name)).equals(runbook))
+                .findFirst();
+        requireCompleteInventories(request);
+        for (var cluster : clusters) {
+            requireCompleteInventories(request.withInventories(List.of(cluster)));
+        }
+        var included = shippedName.isPresent() ? List.<Path>of() : listIncludedFiles(runbook);
+        return new CronJobManifestRenderer.Sources(
+                shippedName, included.stream().map(Path::toString).toList(), listInputFiles());
+    }
+
+    private Path toAbsolute(Path path) {
+        return environment.resolve(path).toAbsolutePath().normalize();
+    }
+
+    /** Without its variable files, a run would succeed with other values. */
+    private void requireCompleteInventories(RunbookLoadRequest run) throws UsageException {
+        for (var inventory : run.withVariablesNextToRunbook().inventories()) {
+            var file = toAbsolute(inventory);
+            var directory = Stream.of(file, file.resolveSibling("group_vars"), file.resolveSibling("host_vars"))
+                    .filter(path -> Files.exists(file) && Files.isDirectory(path))
+                    .findFirst();
+            if (directory.isPresent()) {
+                throw new UsageException("a ConfigMap cannot hold the directory " + directory.get()
+                        + ", so the job would run without its variables; write them into an inventory file in another directory"
+                        + OTHER_SCHEDULERS);
+            }
+        }
+        for (var host : RunbookLoader.loadInventory(run.withValues(List.of()))
+                .inventory()
+                .hosts()) {
+            for (var variable : host.vars().entrySet()) {
+                if (WrittenSecrets.note(variable.getKey(), variable.getValue())) {
+                    throw new UsageException("the inventory goes into a ConfigMap, which must not contain "
+                            + variable.getKey() + " (" + variable.getValue().position()
+                            + "); encrypt the value, or move it to a file and pass -e @FILE, which goes into a Secret");
+                }
+            }
+        }
+    }
+
+    /** Returns the files that inputs name, such as a signing key. Any other local path does not outlive the pod. */
+    private List<String> listInputFiles() throws UsageException {
+        var files = new ArrayList<String>();
+        for (var input : loaded.runbook().inputs()) {
+            var value = loaded.inputs().get(input.name());
+            boolean isLocal = value instanceof Path
+                    || (input.name().equals("to") && !String.valueOf(value).contains("://"));
+            if (!isLocal || value == null || input.defaultValue().equals(Optional.of(value))) {
+                continue;
+            }
+            boolean isArgument = request.values().stream()
+                    .anyMatch(given -> given.text().strip().startsWith(input.name() + "="));
+            if (!isArgument || !(value instanceof Path file) || !Files.isRegularFile(file)) {
+                throw new UsageException("input " + input.name() + " is the local path " + value
+                        + ", but a pod has no files of this machine and loses its own; send backups to a remote store with backup-offsite,"
+                        + " pass a file that the run reads as -e " + input.name() + "=FILE" + OTHER_SCHEDULERS);
+            }
+            files.add(file.toString());
+        }
+        return files;
+    }
+
+    /** Returns the other files in the directory of the runbook that it includes, after validating a copy of them. */
+    private List<Path> listIncludedFiles(Path runbook) throws UsageException {
+        var validator = new RunbookValidator(Catalog.installed());
+        var original = validator.validate(request);
+        var included = original.loaded().orElse(loaded).runbook().includedFiles().stream()
+                .filter(file -> !file.equals(runbook) && file.equals(runbook.resolveSibling(file.getFileName())))
+                .distinct()
+                .toList();
+        try {
+            var directory = Files.createTempDirectory("runbook-pod");
+            var copies = new ArrayList<Path>();
+            try {
+                for (var file :
+                        Stream.concat(Stream.of(runbook), included.stream()).toList()) {
+                    copies.add(Files.copy(file, directory.resolve(file.getFileName())));
+                }
+                var known = original.problems().stream().map(Problem::summary).toList();
+                var missing = validator.validate(withRunbook(copies.getFirst())).problems().stream()
+                        .filter(problem -> !known.contains(problem.summary()))
+                        .filter(problem -> problem.isError() || problem.code().equals("file-missing"))
+                        .findFirst();
+                if (missing.isPresent()) {
+                    throw new UsageException(
+                            "the job would fail, because its ConfigMap holds only the runbook and the files that it includes from its own directory: "
+                                    + missing.get().summary().replace(directory + "/", "")
+                                    + "; move the content into the runbook" + OTHER_SCHEDULERS);
+                }
+            } finally {
+                for (var copy : copies) {
+                    Files.delete(copy);
+                }
+                Files.delete(directory);
+            }
+        } catch (IOException e) {
+            throw new UsageException("cannot validate a copy of " + runbook + ": " + e);
+        }
+        return included;
+    }
+
+    private RunbookLoadRequest withRunbook(Path copy) {
+        return new RunbookLoadRequest(
+                copy,
+                request.inventories(),
+                request.values(),
+                request.limit(),
+                request.options(),
+                request.unreachable(),
+                request.environment(),
+                request.sudoPassword());
+    }
+}
