@@ -359,23 +359,13 @@ public final class InventoryLoader {
                         .map(host -> host.groups().contains(BASTION_GROUP) ? host : withJumpHost(jump, host))
                         .toList();
             case ConnectionSettingsResult.ValidSettings _ -> hosts;
-            // The hosts need the bastion, whose settings are valid for Ansible.
-            case ConnectionSettingsResult.InvalidSettings invalid
-            when invalid.problems().stream().anyMatch(reason -> reason.code().equals("opaque-variable")) ->
+            // Without the bastion, the address of a host may lead to a machine in another network.
+            case ConnectionSettingsResult.InvalidSettings invalid ->
                 hosts.stream()
                         .map(host -> needsBastion(host)
                                 ? new InventoryHost(host.name(), host.groups(), host.vars(), invalid, host.origin())
                                 : host)
                         .toList();
-            case ConnectionSettingsResult.InvalidSettings(var reasons) -> {
-                problems.accept(Problem.onCommandLine(
-                                "bastion-not-used",
-                                "bastion host " + bastion.get().name() + " has invalid connection settings ("
-                                        + reasons.getFirst().summary() + "); connecting to all hosts directly",
-                                "fix the connection variables of the bastion host")
-                        .asWarning());
-                yield hosts;
-            }
         };
     }
 

@@ -1,0 +1,2 @@
+bastion: {hosts: {b: {ansible_port: none}}}
+etcd: {hosts: {n1: }}
