@@ -15,6 +15,7 @@ inputs:
   days: {type: int, required: false, description: 'Number of days of history to keep. Default: the installed limit, or 7'}
   max_size_mb: {type: int, required: false, description: 'Size limit of the archive on each host. Default: the installed limit, or 10000'}
   min_free_percent: {type: int, required: false, description: 'Part of the file system that the archive leaves free. Default: the installed limit, or 15'}
+  allow: {type: list, default: [], description: 'Codes of problems to accept, as shown in the error messages'}
 
 steps:
   - name: Find the limits, the files and the address of each member
@@ -23,6 +24,7 @@ steps:
       days: '{{ inputs.days }}'
       max_size_mb: '{{ inputs.max_size_mb }}'
       min_free_percent: '{{ inputs.min_free_percent }}'
+      allow: '{{ inputs.allow }}'
   - include: parts/install-archiver.yml
     with:
       settings: '{{ steps.settings.content }}'

@@ -21,6 +21,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -56,12 +58,34 @@ class ArchiverPlanTest {
         "last_days=30 days=7 max_size_mb=2000 min_free_percent=5, days=7",
         "age=20, min_free_percent=5"
     })
-    void statesLossOfHistory(String archive, String input) throws IOException {
+    void deletesHistoryOnlyIfAllowed(String archive, String input) throws IOException {
         var plans = withArchives(cluster, archive.replace(' ', '\n'), "", "");
 
-        assertThat(SamplePlans.requirePlan(plans.planBundled(RUNBOOK, input)).warnings())
+        var refusal = (Planner.PlanningResult.RejectedPlan) plans.planBundled(RUNBOOK, input);
+        var problem = refusal.problems().getFirst();
+        assertThat(problem.code()).isEqualTo("archive-history-deleted");
+        var higherLimits = Pattern.compile("(days|max_size_mb)=\\d+")
+                .matcher(problem.next())
+                .results()
+                .map(MatchResult::group)
+                .toArray(String[]::new);
+        assertThat(SamplePlans.requirePlan(plans.planBundled(RUNBOOK, higherLimits))
+                        .warnings())
+                .isEmpty();
+        assertThat(SamplePlans.requirePlan(plans.planBundled(RUNBOOK, input, "allow=archive-history-deleted"))
+                        .warnings())
                 .extracting(Problem::code)
                 .containsExactly("archive-history-deleted");
+    }
+
+    @Test
+    void keepsOlderHistoryOfJoiningMember() throws IOException {
+        var joining = MemberJoinScenario.NEW.applyToClusterFacts("etcd3", cluster);
+        var plan = SamplePlans.requirePlan(
+                withArchives(joining, "", INSTALLED, "age=90\n").planBundled("add-member.yml", "member=etcd3"));
+
+        assertThat(plan.warnings()).extracting(Problem::code).contains("archive-history-deleted");
+        assertThat(describeActions(plan, "etcd3")).doesNotContain("etcd-archive");
     }
 
     @Test
@@ -118,8 +142,8 @@ class ArchiverPlanTest {
     /** Returns plans for which the three members answer the step's query with the given texts. */
     private SamplePlans withArchives(ClusterFacts members, String... texts) throws IOException {
         var facts = members.toFacts();
-        var parameters =
-                new ArchiveSettingsStep.Parameters(Optional.empty(), Optional.empty(), Optional.empty(), false);
+        var parameters = new ArchiveSettingsStep.Parameters(
+                Optional.empty(), Optional.empty(), Optional.empty(), false, List.of());
         var request = new ArchiveSettingsStep()
                 .listFactRequests(parameters, "etcd1", facts)
                 .getFirst();

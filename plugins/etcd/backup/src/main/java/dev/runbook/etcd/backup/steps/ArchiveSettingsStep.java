@@ -31,6 +31,7 @@ import java.util.Set;
 
 /** Computes the settings file of the archiver, which runbooks/files/etcd-archive.sh reads. */
 public final class ArchiveSettingsStep extends AbstractStepType<ArchiveSettingsStep.Parameters> {
+    private static final String HISTORY_DELETED = "archive-history-deleted";
     private static final InstalledArchiveQuery QUERY = new InstalledArchiveQuery();
 
     public record Parameters(
@@ -46,7 +47,10 @@ public final class ArchiveSettingsStep extends AbstractStepType<ArchiveSettingsS
             @Doc(
                     "Whether the member joins the cluster in this run, and needs the archiver only if another host has it.")
             @Default("false")
-            boolean joining) {
+            boolean joining,
+
+            @Doc("Problem codes to accept. With archive-history-deleted, the limits may delete existing history.")
+            List<String> allow) {
         public Parameters {
             int percent = minFreePercent.orElse(0);
             if (days.orElse(1) < 1 || maxSizeMb.orElse(250) < 250 || percent < 0 || percent > 99) {
@@ -162,10 +166,23 @@ public final class ArchiveSettingsStep extends AbstractStepType<ArchiveSettingsS
                     "pass -e max_size_mb=" + 2 * needed + ". The minimum for this database is " + needed
                             + ", which leaves little room for changes");
         }
+        var loss = findLoss(context.host(), own.get(), limits);
+        if (loss.isPresent() && parameters.joining()) {
+            var problem = Problem.onHost(
+                    context.host(),
+                    HISTORY_DELETED,
+                    "the archiver is not installed, because its limits would delete the history on this host",
+                    "after this run, choose the limits with "
+                            + SuggestedCommand.apply("continuous-backup").inBackticks());
+            return skip("the archiver is not installed", List.of(problem.asWarning()));
+        }
+        if (loss.isPresent() && !parameters.allow().contains(HISTORY_DELETED)) {
+            return StepPlan.PlanningFailure.createFailure(loss.get());
+        }
         return StepPlan.PlannedActions.builder()
                 .outputs(Map.of("install", true, "content", formatSettings(context, member.get(), limits)))
                 .notes(List.of("limits: " + limits.describe()))
-                .warnings(findLoss(context.host(), own.get(), limits).stream().toList())
+                .warnings(loss.map(Problem::asWarning).stream().toList())
                 .build();
     }
 
@@ -210,9 +227,17 @@ public final class ArchiveSettingsStep extends AbstractStepType<ArchiveSettingsS
                 + archive.limits()
                         .map(installed -> ". Its limits were " + installed.describe())
                         .orElse("");
-        return Optional.of(
-                Problem.onHost(host, "archive-history-deleted", summary, "to keep the history, pass higher limits")
-                        .asWarning());
+        var kept = archive.limits().orElse(limits);
+        var keep = SuggestedCommand.repeatWith(
+                "days=" + Math.max(Math.max(kept.days(), limits.days()), archive.ageInDays() + 1),
+                "max_size_mb=" + Math.max(Math.max(kept.maxSizeMb(), limits.maxSizeMb()), archive.sizeMb()));
+        return Optional.of(Problem.onHost(
+                host,
+                HISTORY_DELETED,
+                summary,
+                "to keep the history, run " + keep.inBackticks() + ". To delete it, run "
+                        + SuggestedCommand.repeatWith("allow=" + HISTORY_DELETED)
+                                .inBackticks()));
     }
 
     private static String formatSettings(ControlPlaneContext context, MemberFacts member, ArchiveLimits limits) {
