@@ -40,6 +40,13 @@ groups:
           summary: "{{ $labels.cluster }}: a backup is dated in the future"
           description: Check the clock of the machine that creates the backups, then delete that backup from the store.
 
+      - alert: RunbookBackupShowsDataLoss
+        expr: runbook_backup_data_lost == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.cluster }}: the newest backup lacks writes of an earlier backup"
+          description: Run `runbook backups status STORE`, which prints the commands to restore the earlier data or to accept the new data.
+
       - alert: RunbookBackupCheckFailed
         expr: runbook_backup_check_passed == 0
         labels: {severity: critical}

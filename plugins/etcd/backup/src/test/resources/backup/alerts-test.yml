@@ -37,6 +37,8 @@ tests:
         values: 1x9 0x50
       - series: runbook_backup_drill_api_server_passed{cluster="prod"}
         values: 1x20 0x39
+      - series: runbook_backup_data_lost{cluster="prod"}
+        values: 0x20 1x39
       - series: runbook_backup_check_passed_timestamp_seconds{cluster="prod",kind="verified"}
         values: 0x60
       - series: runbook_backup_check_passed_timestamp_seconds{cluster="prod",kind="drilled"}
@@ -53,6 +55,7 @@ tests:
         exp_samples:
           - {labels: '{alertname="RunbookBackupCheckFailed"}', value: 1}
           - {labels: '{alertname="RunbookBackupDrillTooOld"}', value: 1}
+          - {labels: '{alertname="RunbookBackupShowsDataLoss"}', value: 1}
           - {labels: '{alertname="RunbookBackupUnreadableByKubernetes"}', value: 1}
           - {labels: '{alertname="RunbookBackupVerificationTooOld"}', value: 1}
 

@@ -33,6 +33,7 @@ import dev.runbook.engine.runtime.execute.RunOwnershipTransfer;
 import dev.runbook.engine.runtime.journal.JournalFile;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.transport.NodeSet;
+import dev.runbook.etcd.backup.LossReport;
 import dev.runbook.etcd.cluster.components.UnreleasedHolds;
 import dev.runbook.etcd.cluster.downtime.ApiDowntimeCalculator;
 import dev.runbook.etcd.cluster.downtime.ApiDowntimeFormatter;
@@ -519,9 +520,12 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
                 terminal.printWrapped(EtcdRunSummary.describe(next).stream()
                         .map(line -> "  " + line)
                         .toList());
-                terminal.println("  next: "
-                        + SuggestedCommand.of("doctor").withInventory().inBackticks()
-                        + " shows the evidence for each side");
+                EtcdRunSummary.findLoss(next)
+                        .map(LossReport::listChoices)
+                        .orElse(List.of(
+                                SuggestedCommand.of("doctor").withInventory().inBackticks()
+                                        + " shows the evidence for each side"))
+                        .forEach(choice -> terminal.println("  next: " + choice));
             }
             case RunOutcome.SuccessOutcome _ -> {
                 terminal.println(style.green("Done.") + " Run " + run + " succeeded.");

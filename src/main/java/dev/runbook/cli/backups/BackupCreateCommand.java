@@ -14,6 +14,7 @@ import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.etcd.backup.BackupManifest;
 import dev.runbook.etcd.backup.BackupName;
 import dev.runbook.etcd.backup.BackupSide;
+import dev.runbook.etcd.backup.LossReport;
 import dev.runbook.etcd.backup.actions.BackupTarget;
 import dev.runbook.etcd.backup.catalog.DownloadProgressReporter;
 import dev.runbook.etcd.backup.writer.BackupEndpointSelector;
@@ -111,6 +112,7 @@ final class BackupCreateCommand extends AbstractConnectingCommand {
         var selected = members.selectMembersForBackup(
                 parseEndpoints(), connector.readSides(url, note -> terminal.printNote("runbook: " + note)));
         var name = BackupName.generateForNewBackup(url, environment.clock().instant());
+        boolean hasLoss = false;
         for (int index = 0; index < selected.size(); index++) {
             var target = new BackupTarget(
                     url.replaceFirst("/+$", ""),
@@ -118,7 +120,9 @@ final class BackupCreateCommand extends AbstractConnectingCommand {
                     BackupTarget.SNAPSHOT,
                     recipients,
                     encryption.signingKey());
-            backUp(terminal, writer, target, members, selected.get(index));
+            var loss = LossReport.of(target.store(), backUp(terminal, writer, target, members, selected.get(index)));
+            loss.ifPresent(found -> found.formatLines("runbook: ").forEach(terminal::printNote));
+            hasLoss |= loss.isPresent() && selected.get(index).side().standing() == BackupSide.Standing.CURRENT;
         }
         var sides = selected.stream()
                 .map(BackupEndpointSelector.SelectedMember::side)
@@ -130,10 +134,10 @@ final class BackupCreateCommand extends AbstractConnectingCommand {
                     "runbook: " + failure.orElse("warning: the cluster has split: " + answer.describe() + ".") + " Run "
                             + SuggestedCommand.of("doctor").withInventory().inBackticks() + ".");
         }
-        return failure.isPresent() ? ExitCode.STUCK : ExitCode.DONE;
+        return failure.isPresent() || hasLoss ? ExitCode.STUCK : ExitCode.DONE;
     }
 
-    private void backUp(
+    private BackupManifest backUp(
             Terminal terminal,
             DefaultBackupWriter writer,
             BackupTarget target,
@@ -154,6 +158,7 @@ final class BackupCreateCommand extends AbstractConnectingCommand {
                 BackupFormatter.toJsonLine(manifest, target.signingKey().isPresent()),
                 target.withStem(manifest.backup()).location() + ": snapshot of " + chosen.name() + ", "
                         + DefaultBackupWriter.formatSummary(manifest));
+        return manifest;
     }
 
     private static BackupManifest writeBackup(

@@ -38,7 +38,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Shows which backups of each cluster the --keep options retain. With --yes, deletes the other backups.",
             "The newest complete backup and the newest verified backup of each cluster are always retained.",
-            "So are the last backup before etcd lost data and the last backup of each side of a split, until --delete names them."
+            "So are the newest files of each host, the last backup before etcd lost data and the last backup of each side of a split, until --delete names them."
         })
 final class BackupPruneCommand extends AbstractBackupReadingCommand {
     @Parameters(paramLabel = "STORE", description = BackupHandle.STORE_DESCRIPTION)
@@ -110,7 +110,7 @@ final class BackupPruneCommand extends AbstractBackupReadingCommand {
             names = "--delete",
             paramLabel = "NAME",
             description =
-                    "Delete this backup, which is otherwise retained because later backups may lack its writes. Can be repeated.")
+                    "Delete this backup, which is otherwise retained because later backups may lack its writes or its host files. Can be repeated.")
     List<String> named = new ArrayList<>();
 
     @Option(
@@ -194,7 +194,11 @@ final class BackupPruneCommand extends AbstractBackupReadingCommand {
             deletable.addAll(LeftoverPruner.listBackupsWithEarlierVersions(store));
             clusters.forEach(cluster -> cluster.backups().forEach(backup -> deletable.remove(backup.name())));
         }
-        clusters.forEach(cluster -> deletable.addAll(cluster.listProtected()));
+        for (var cluster : clusters) {
+            deletable.addAll(cluster.listLastHostFiles());
+            cluster.streamReliableBackups().findFirst().map(Backup::name).ifPresent(deletable::remove);
+            deletable.addAll(cluster.listProtected());
+        }
         var names = new ArrayList<String>();
         for (var text : named) {
             var matches = BackupName.parse(text).stream()
@@ -203,7 +207,7 @@ final class BackupPruneCommand extends AbstractBackupReadingCommand {
             if (matches.size() != 1) {
                 throw new UsageException("--delete " + text
                         + (matches.isEmpty()
-                                ? " is not a backup whose writes later backups may lack"
+                                ? " is not a backup whose writes or host files later backups may lack"
                                 : " stands for several backups")
                         + "; run the command without --delete to see those backups");
             }

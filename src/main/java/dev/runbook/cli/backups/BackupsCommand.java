@@ -21,6 +21,7 @@ import picocli.CommandLine.Spec;
             ListCommand.class,
             BackupFetchCommand.class,
             BackupVerifyCommand.class,
+            BackupAcceptCommand.class,
             BackupPruneCommand.class
         })
 public final class BackupsCommand implements Runnable {

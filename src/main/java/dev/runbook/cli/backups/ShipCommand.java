@@ -22,6 +22,7 @@ import dev.runbook.engine.crypto.SshSigner;
 import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.transport.shell.wire.Stopwatch;
 import dev.runbook.etcd.backup.BackupName;
+import dev.runbook.etcd.backup.shipping.DataLossException;
 import dev.runbook.etcd.backup.shipping.InventoryCluster;
 import dev.runbook.etcd.backup.shipping.LogShipper;
 import dev.runbook.etcd.backup.shipping.ShippingTarget;
@@ -41,7 +42,7 @@ import picocli.CommandLine.Parameters;
             "Copies new entries of the cluster's log to a store every five seconds, until it is stopped. A restore with"
                     + " `until` then needs only the store. Run it on a machine outside the cluster.",
             "Puts nothing on the hosts, and takes no lock. Takes a backup at the start, after a gap or a restore, and"
-                    + " when a CA or an encryption key changes."
+                    + " when a CA or an encryption key changes. Exits with status 3 if the cluster has lost data or was replaced."
         })
 final class ShipCommand extends AbstractConnectingCommand {
     /** The longest pause after failures. Each attempt examines the hosts and lists the store. */
@@ -112,6 +113,10 @@ final class ShipCommand extends AbstractConnectingCommand {
                     pause = Duration.ofSeconds(Math.clamp(2 * pause.toSeconds(), 1, MAX_RETRY_PAUSE.toSeconds()));
                 }
             }
+        } catch (DataLossException e) {
+            e.report().formatLines("runbook: ").forEach(terminal::printNote);
+            terminal.printNote("Shipping has stopped. Start this command again after your decision.");
+            return ExitCode.STUCK;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return ExitCode.INTERRUPTED;

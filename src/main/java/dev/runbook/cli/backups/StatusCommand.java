@@ -1,5 +1,6 @@
 package dev.runbook.cli.backups;
 
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.cli.inventory.AbstractBackupReadingCommand;
 import dev.runbook.cli.options.OptionValues;
@@ -37,7 +38,8 @@ import picocli.CommandLine.Parameters;
         name = "status",
         description =
                 "Shows the age of the newest complete backup of each cluster, and the time since the last verification"
-                        + " and restore drill. Does not decrypt anything.")
+                        + " and restore drill. A backup that has failed its check does not count. Exits with status 6 if there"
+                        + " is no such backup, or if the cluster has lost data. Does not decrypt anything.")
 final class StatusCommand extends AbstractBackupReadingCommand {
     /** The metrics are written every few minutes, so only the newest pieces of a shipped log are read back. */
     private static final long CHECKED_LOG_BYTES = 4 << 20;
@@ -84,25 +86,26 @@ final class StatusCommand extends AbstractBackupReadingCommand {
         catalog.ignoredChecks()
                 .forEach(check -> terminal.printNote("runbook: ignoring backup verification result " + check));
         var staleClusters = new ArrayList<String>();
+        boolean hasLoss = false;
         List<List<String>> rows = new ArrayList<>();
         rows.add(List.of("CLUSTER", "LATEST", "AGE", "SIZE", "VERIFIED", "DRILLED", "BACKUPS", "TOTAL"));
         for (var cluster : catalog.clusters()) {
             cluster.listFutureDatedBackups()
                     .forEach(backup ->
                             terminal.printNote("runbook: " + BackupFinder.formatFutureDatedBackupNote(backup)));
-            var taken = cluster.findNewestCompleteBackup()
-                    .map(backup -> backup.name().taken());
-            boolean tooOld = limit.isPresent()
-                    && taken.filter(time -> !time.isBefore(now.minus(limit.get())))
-                            .isEmpty();
+            var taken = findLatest(cluster).map(backup -> backup.name().taken());
+            boolean tooOld = taken.filter(time -> limit.isEmpty() || !time.isBefore(now.minus(limit.get())))
+                    .isEmpty();
             if (tooOld) {
                 staleClusters.add(cluster.name());
             }
-            terminal.emitJson(toJsonLine(cluster, tooOld));
+            var loss = cluster.findLossOfNewestBackup(url);
+            loss.ifPresent(found -> found.formatLines("runbook: ").forEach(terminal::printNote));
+            hasLoss |= loss.isPresent();
+            terminal.emitJson(toJsonLine(cluster, tooOld, loss.isPresent()));
             rows.add(toRow(cluster, now));
         }
-        if (catalog.clusters().stream()
-                .allMatch(cluster -> cluster.findNewestCompleteBackup().isEmpty())) {
+        if (catalog.clusters().stream().allMatch(cluster -> findLatest(cluster).isEmpty())) {
             try (var store = stores.openStore(url)) {
                 new HiddenBackups(store, stores.readAllowedSigners(), now)
                         .mention(Optional.empty(), terminal::printNote);
@@ -110,7 +113,7 @@ final class StatusCommand extends AbstractBackupReadingCommand {
         }
         if (catalog.clusters().isEmpty()) {
             printEmptyStoreNote(terminal, catalog.url());
-            limit.ifPresent(_ -> staleClusters.add("any cluster"));
+            staleClusters.add("any cluster");
         } else {
             terminal.printText(DisplayFormatter.alignColumns(rows));
         }
@@ -118,18 +121,25 @@ final class StatusCommand extends AbstractBackupReadingCommand {
             AtomicFile.writePublic(metrics, BackupMetrics.render(statuses));
         }
         if (staleClusters.isEmpty()) {
-            return ExitCode.DONE;
+            return hasLoss ? ExitCode.CHANGES : ExitCode.DONE;
         }
-        terminal.printNote(
-                "runbook: no complete backup in the last " + maxAge + " for " + String.join(", ", staleClusters));
+        terminal.printNote("runbook: no usable backup" + (maxAge == null ? "" : " in the last " + maxAge) + " for "
+                + String.join(", ", staleClusters) + "; "
+                + SuggestedCommand.of("backups", "list", url).inBackticks() + " shows the state of each backup");
         return ExitCode.CHANGES;
     }
 
+    private static Optional<Backup> findLatest(ClusterBackupCatalog cluster) {
+        return cluster.streamReliableBackups()
+                .filter(backup -> backup.findProblem().isEmpty())
+                .findFirst();
+    }
+
     private static List<String> toRow(ClusterBackupCatalog cluster, Instant now) {
-        var latest = cluster.findNewestCompleteBackup();
+        var latest = findLatest(cluster);
         return List.of(
                 cluster.name(),
-                latest.map(backup -> backup.name().baseName()).orElse("no complete backup"),
+                latest.map(backup -> backup.name().baseName()).orElse("no usable backup"),
                 formatAge(latest.map(backup -> backup.name().taken()), now),
                 latest.map(backup -> ByteSizeFormatter.format(backup.size())).orElse("-"),
                 formatAge(cluster.findLastPassedCheck(CheckLevel.VERIFIED).map(BackupCheckResult::at), now),
@@ -146,8 +156,8 @@ final class StatusCommand extends AbstractBackupReadingCommand {
         return cluster.backups().stream().mapToLong(Backup::size).sum();
     }
 
-    private static BackupJsonOutput toJsonLine(ClusterBackupCatalog cluster, boolean tooOld) {
-        var latest = cluster.findNewestCompleteBackup().map(Backup::name);
+    private static BackupJsonOutput toJsonLine(ClusterBackupCatalog cluster, boolean tooOld, boolean hasLoss) {
+        var latest = findLatest(cluster).map(Backup::name);
         return new BackupJsonOutput.BackupStatus(
                 cluster.name(),
                 cluster.backups().size(),
@@ -157,6 +167,7 @@ final class StatusCommand extends AbstractBackupReadingCommand {
                 cluster.findLastPassedCheck(CheckLevel.VERIFIED).map(BackupCheckResult::at),
                 cluster.findLastPassedCheck(CheckLevel.DRILLED).map(BackupCheckResult::at),
                 tooOld,
+                hasLoss,
                 cluster.listFutureDatedBackups().stream()
                         .map(backup -> backup.name().baseName())
                         .toList());
@@ -165,11 +176,12 @@ final class StatusCommand extends AbstractBackupReadingCommand {
     private static ClusterBackupStatus toClusterBackupStatus(ClusterBackupCatalog cluster, StoredLog log) {
         return new ClusterBackupStatus(
                 cluster.name(),
-                cluster.findNewestCompleteBackup()
+                findLatest(cluster)
                         .map(backup -> new ClusterBackupStatus.LatestBackup(
                                 backup.name().withRevision(backup.revision()), backup.size())),
                 cluster.listCheckResults(),
                 cluster.listFutureDatedBackups().size(),
-                log.isEmpty() ? Optional.empty() : Optional.of(log.findNewestPoint()));
+                log.isEmpty() ? Optional.empty() : Optional.of(log.findNewestPoint()),
+                cluster.findLossOfNewestBackup("").isPresent());
     }
 }

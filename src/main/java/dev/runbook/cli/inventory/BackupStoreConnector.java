@@ -99,7 +99,16 @@ public record BackupStoreConnector(BackupKeyOptions keys, ConnectionOptions conn
 
     @Override
     public Optional<Integer> askForBackup(List<String> descriptions) {
-        var lines = new ArrayList<>(List.of("The cluster has split, and no record shows which side is current."));
+        return ask("The cluster has split, and no record shows which side is current.", descriptions);
+    }
+
+    @Override
+    public Optional<Integer> askAfterLoss(List<String> descriptions) {
+        return ask("The cluster has lost data, so the newest backup lacks writes of an earlier backup.", descriptions);
+    }
+
+    private Optional<Integer> ask(String reason, List<String> descriptions) {
+        var lines = new ArrayList<>(List.of(reason));
         var numbers = new ArrayList<String>();
         for (var description : descriptions) {
             numbers.add(Integer.toString(numbers.size() + 1));

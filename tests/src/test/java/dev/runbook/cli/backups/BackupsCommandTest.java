@@ -64,7 +64,45 @@ class BackupsCommandTest {
         assertThat(run("status", root, "--max-age", "5h")
                         .expect(ExitCode.CHANGES)
                         .stderr())
-                .contains("no complete backup in the last 5h for prod");
+                .contains("no usable backup in the last 5h for prod");
+    }
+
+    @Test
+    void countsNoBackupThatFailedItsCheck() throws Exception {
+        damageAndVerify(newer);
+        assertThat(run("status", prod).expect(ExitCode.DONE).stdout())
+                .contains(older)
+                .doesNotContain(newer);
+        run("status", prod, "--max-age", "7h").expect(ExitCode.CHANGES);
+
+        damageAndVerify(older);
+        assertThat(run("status", prod).expect(ExitCode.CHANGES).stderr()).contains("no usable backup for prod");
+    }
+
+    private void damageAndVerify(String backup) throws IOException {
+        var file = store.directory().resolve(backup + ".db.zst.age");
+        var bytes = Files.readAllBytes(file);
+        bytes[bytes.length - 1] ^= 1;
+        Files.delete(file);
+        Files.write(file, bytes);
+        run("verify", prod + "/" + backup);
+    }
+
+    @Test
+    void failsAfterLossOfDataUntilNewDataIsAccepted() throws Exception {
+        var behind = store.add(now.minus(Duration.ofHours(1)), "namespace");
+        var accept = "runbook backups accept " + prod + "/" + behind;
+        var status = run("status", prod).expect(ExitCode.CHANGES);
+        assertThat(status.stdout()).contains(newer).doesNotContain(behind);
+        assertThat(status.stderr()).contains(accept, "snapshot=" + prod + "/" + newer);
+        assertThat(run("verify", prod).expect(ExitCode.BAD_INPUT).stderr()).contains(accept, prod + "/" + newer);
+        run("accept", prod).expect(ExitCode.BAD_INPUT);
+
+        run("accept", prod + "/" + behind).expect(ExitCode.DONE);
+
+        assertThat(run("status", prod).expect(ExitCode.DONE).stdout()).contains(behind);
+        assertThat(run("verify", prod).expect(ExitCode.DONE).stderr()).doesNotContain("warning");
+        assertThat(run("prune", prod, "--keep-last", "1").stdout()).contains("keep    " + newer, "delete  " + older);
     }
 
     @Test
@@ -81,10 +119,11 @@ class BackupsCommandTest {
     void suggestsToCheckUrlOfStoreWithoutBackups() {
         var mistyped = prod + "-mistyped";
 
-        for (var result :
-                List.of(run("list", mistyped), run("status", mistyped), run("prune", mistyped, "--keep-last", "1"))) {
-            assertThat(result.expect(ExitCode.DONE).stderr())
-                    .contains("no backups found in " + mistyped, "hint: check the store URL");
+        for (var result : List.of(
+                run("list", mistyped).expect(ExitCode.DONE),
+                run("status", mistyped).expect(ExitCode.CHANGES),
+                run("prune", mistyped, "--keep-last", "1").expect(ExitCode.DONE))) {
+            assertThat(result.stderr()).contains("no backups found in " + mistyped, "hint: check the store URL");
         }
     }
 

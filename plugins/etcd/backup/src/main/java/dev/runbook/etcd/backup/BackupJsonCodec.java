@@ -33,6 +33,14 @@ public final class BackupJsonCodec {
         return MAPPER.writeValueAsBytes(check);
     }
 
+    public static String write(LossReport report) {
+        return MAPPER.writeValueAsString(report);
+    }
+
+    public static LossReport parseLossReport(String json) {
+        return MAPPER.readValue(json, LossReport.class);
+    }
+
     public static BackupManifest parseManifest(byte[] json) throws UnreadableJsonException {
         return parseVersionedJson(json, BackupManifest.class, BackupManifest.FORMAT);
     }

@@ -4,6 +4,7 @@ import dev.runbook.api.model.StoredName;
 import dev.runbook.etcd.core.copies.DataFingerprint;
 import dev.runbook.etcd.core.copies.SampledWrite;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -65,6 +66,7 @@ public record BackupManifest(
      * @param lacksWritesOf the earlier backups whose writes this backup may lack, or empty if they were not compared
      * @param side the side of a split cluster, or the only side. It is empty in a manifest from before this field existed.
      * @param raftIndex the last Raft entry that the snapshot has applied, or empty in such a manifest
+     * @param loss the losses of data up to this backup, or empty if it was not compared with the earlier backups
      */
     @StoredName("Snapshot")
     public record Snapshot(
@@ -78,11 +80,63 @@ public record BackupManifest(
             Optional<List<SampledWrite>> writes,
             Optional<List<String>> lacksWritesOf,
             Optional<BackupSide> side,
-            Optional<Long> raftIndex)
+            Optional<Long> raftIndex,
+            Optional<Loss> loss)
             implements BackupContent {
         public Snapshot {
             members = List.copyOf(members);
             objects = new TreeMap<>(objects);
+        }
+
+        /** Describes a snapshot without a record of losses. */
+        public Snapshot(
+                String host,
+                String etcdVersion,
+                String clusterId,
+                List<Member> members,
+                long revision,
+                Optional<HashKv> hashKv,
+                SortedMap<String, Long> objects,
+                Optional<List<SampledWrite>> writes,
+                Optional<List<String>> lacksWritesOf,
+                Optional<BackupSide> side,
+                Optional<Long> raftIndex) {
+            this(
+                    host,
+                    etcdVersion,
+                    clusterId,
+                    members,
+                    revision,
+                    hashKv,
+                    objects,
+                    writes,
+                    lacksWritesOf,
+                    side,
+                    raftIndex,
+                    Optional.empty());
+        }
+
+        /** Returns a copy with the result of the comparison with the earlier backups. */
+        public Snapshot withComparison(List<String> uncontinued, Loss found) {
+            return new Snapshot(
+                    host,
+                    etcdVersion,
+                    clusterId,
+                    members,
+                    revision,
+                    hashKv,
+                    objects,
+                    writes,
+                    Optional.of(uncontinued),
+                    side,
+                    raftIndex,
+                    Optional.of(found));
+        }
+
+        public boolean sharesPeerUrlWith(Snapshot other) {
+            return members.stream()
+                    .anyMatch(own -> other.members.stream()
+                            .anyMatch(it -> !Collections.disjoint(it.peerUrls(), own.peerUrls())));
         }
 
         public DataFingerprint fingerprint() {
@@ -93,6 +147,22 @@ public record BackupManifest(
                     Optional.empty(),
                     hashKv.map(hash -> new DataFingerprint.KvHash(revision, hash.compactRevision(), hash.hash())),
                     writes);
+        }
+    }
+
+    /**
+     * The losses of data that were known when a snapshot was taken. The last backup before a loss stands for that loss.
+     *
+     * @param open the backups whose writes the cluster is shown to lack, newest first
+     * @param ended the backups whose loss a restore or the operator has ended
+     * @param successor the ID of the cluster with which a restore has replaced the site of the snapshot
+     */
+    public record Loss(List<String> open, List<String> ended, Optional<String> successor) {
+        public static final Loss NONE = new Loss(List.of(), List.of(), Optional.empty());
+
+        public Loss {
+            open = List.copyOf(open);
+            ended = List.copyOf(ended);
         }
     }
 

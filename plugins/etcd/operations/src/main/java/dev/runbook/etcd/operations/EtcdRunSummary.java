@@ -11,6 +11,7 @@ import dev.runbook.engine.formats.text.ByteSizeFormatter;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunPlan;
 import dev.runbook.etcd.backup.BackupSide;
+import dev.runbook.etcd.backup.LossReport;
 import dev.runbook.etcd.backup.actions.BackUpSnapshot;
 import dev.runbook.etcd.backup.actions.SnapshotAction;
 import dev.runbook.etcd.backup.actions.StreamSnapshot;
@@ -86,7 +87,7 @@ public final class EtcdRunSummary {
         return lines;
     }
 
-    /** Returns the reason why a run has saved snapshots, but none that is known to be of the current cluster. */
+    /** Returns the reason why a run has saved snapshots, but none that is known to have the current data. */
     public static Optional<String> explainMissingBackup(FollowUpCommandSuggester run) {
         var sides = new ArrayList<BackupSide>();
         for (var action : run.plan().streamActions().toList()) {
@@ -94,7 +95,27 @@ public final class EtcdRunSummary {
                 snapshot.side().ifPresent(sides::add);
             }
         }
-        return hasCommittedRestore(run) ? Optional.empty() : BackupSide.explainMissingCurrent(sides);
+        return hasCommittedRestore(run)
+                ? Optional.empty()
+                : BackupSide.explainMissingCurrent(sides)
+                        .or(() -> findLoss(run).map(loss -> "The backup was saved, but " + loss.describe() + "."));
+    }
+
+    /** Returns the loss of data that a backup of the current side has found. */
+    public static Optional<LossReport> findLoss(FollowUpCommandSuggester run) {
+        var steps = run.plan().steps();
+        for (var event : run.events()) {
+            if (event instanceof RunEvent.ActionEnded ended
+                    && ended.result().findOutput().isPresent()
+                    && ended.step() < steps.size()
+                    && steps.get(ended.step()).type().equals("snapshot")
+                    && steps.get(ended.step()).actionsOn(ended.host()).get(ended.index())
+                            instanceof BackUpSnapshot saved
+                    && saved.side().stream().allMatch(side -> side.standing() == BackupSide.Standing.CURRENT)) {
+                return BackUpSnapshot.findLoss(ended.result());
+            }
+        }
+        return Optional.empty();
     }
 
     /** Returns the restored hosts if the snapshot was created on one of them. A download for the plan is no backup. */

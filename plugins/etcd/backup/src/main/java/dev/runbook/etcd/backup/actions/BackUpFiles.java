@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -77,9 +78,10 @@ public record BackUpFiles(
     }
 
     @Override
-    public String write(BackupWriter writer, RemoteShellNode node, String run, SnapshotProgressListener progress)
+    public BackupWriter.Result write(
+            BackupWriter writer, RemoteShellNode node, String run, SnapshotProgressListener progress)
             throws IOException, NodeUnreachableException {
-        return writer.write(this, new RemoteFileSource(node, run, this));
+        return new BackupWriter.Result(writer.write(this, new RemoteFileSource(node, run, this)), Optional.empty());
     }
 
     private record RemoteFileSource(RemoteShellNode node, String run, BackUpFiles action)

@@ -6,7 +6,9 @@ import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.StoredName;
 import dev.runbook.engine.transport.shell.RemoteShellNode;
+import dev.runbook.etcd.backup.BackupJsonCodec;
 import dev.runbook.etcd.backup.BackupSide;
+import dev.runbook.etcd.backup.LossReport;
 import dev.runbook.etcd.cluster.client.EtcdMemberClient;
 import dev.runbook.etcd.cluster.client.MemberUnreachableException;
 import dev.runbook.etcd.cluster.client.TunnelledMemberConnector;
@@ -39,9 +41,15 @@ public record BackUpSnapshot(
     }
 
     @Override
-    public String write(BackupWriter writer, RemoteShellNode node, String run, SnapshotProgressListener progress)
+    public BackupWriter.Result write(
+            BackupWriter writer, RemoteShellNode node, String run, SnapshotProgressListener progress)
             throws IOException, NodeUnreachableException, MemberUnreachableException {
         return writer.write(this, new SnapshotSource(node, run, this, progress));
+    }
+
+    /** Returns the loss that the result of such an action reports. */
+    public static Optional<LossReport> findLoss(ActionResult result) {
+        return result.findOutput().map(output -> BackupJsonCodec.parseLossReport(output.stdout()));
     }
 
     @Override

@@ -7,9 +7,11 @@ import dev.runbook.api.action.Effect;
 import dev.runbook.api.action.Execution;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.ActionResult;
+import dev.runbook.api.model.CommandResult;
 import dev.runbook.engine.transport.shell.RemoteShellNode;
 import dev.runbook.engine.transport.shell.result.ActionResultParser;
 import dev.runbook.engine.transport.shell.wire.Stopwatch;
+import dev.runbook.etcd.backup.BackupJsonCodec;
 import dev.runbook.etcd.cluster.action.ControlPlaneAction;
 import dev.runbook.etcd.cluster.client.MemberUnreachableException;
 import dev.runbook.etcd.cluster.client.TunnelledMemberConnector;
@@ -28,8 +30,8 @@ public sealed interface BackupAction extends ControlPlaneAction, TimedAction per
 
     BackupAction withTarget(BackupTarget other);
 
-    /** Streams the data from a host to the writer, and returns a one-line summary for the user. */
-    String write(BackupWriter writer, RemoteShellNode node, String run, SnapshotProgressListener progress)
+    /** Streams the data from a host to the writer. */
+    BackupWriter.Result write(BackupWriter writer, RemoteShellNode node, String run, SnapshotProgressListener progress)
             throws IOException, NodeUnreachableException, MemberUnreachableException;
 
     @Override
@@ -58,8 +60,10 @@ public sealed interface BackupAction extends ControlPlaneAction, TimedAction per
         try {
             var writer = node.findService(BackupWriter.class)
                     .orElseThrow(() -> new IOException("writing backups to a store is not supported by this command"));
-            var summary = write(writer, node, run, context::reportTransfer);
-            return new ActionResult.SuccessResult(watch.elapsed(), Optional.of(summary));
+            var written = write(writer, node, run, context::reportTransfer);
+            // A failure would keep the later steps from saving the host files, so the journal gets the loss as output.
+            var loss = written.loss().map(report -> new CommandResult(0, BackupJsonCodec.write(report), "", false));
+            return new ActionResult.SuccessResult(watch.elapsed(), Optional.of(written.summary()), loss);
         } catch (IOException | NodeUnreachableException | MemberUnreachableException e) {
             return ActionResultParser.createFailedResult(
                     "failed to write backup " + target() + ": " + e.getMessage(), watch);

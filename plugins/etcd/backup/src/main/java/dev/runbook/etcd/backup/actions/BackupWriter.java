@@ -5,6 +5,7 @@ import dev.runbook.engine.transport.shell.DownloadUrlProvider;
 import dev.runbook.engine.transport.shell.HostService;
 import dev.runbook.engine.transport.shell.RemoteShellNode;
 import dev.runbook.etcd.backup.BackupSide;
+import dev.runbook.etcd.backup.LossReport;
 import dev.runbook.etcd.cluster.client.EtcdMemberClient;
 import dev.runbook.etcd.cluster.client.MemberUnreachableException;
 import dev.runbook.etcd.core.client.SnapshotTransferResult;
@@ -42,15 +43,22 @@ public interface BackupWriter extends HostService.Factory, DownloadUrlProvider {
     }
 
     /**
+     * The result of a backup.
+     *
+     * @param summary one line for the user
+     * @param loss present if the backup was saved, but lacks writes of earlier backups
+     */
+    record Result(String summary, Optional<LossReport> loss) {}
+
+    /**
      * Writes the complete snapshot, verifies it by reading it back, and then writes the backup manifest.
      *
-     * @return a one-line summary for the user
      * @throws IOException if the store fails. The message names the store and contains no secrets.
      */
-    String write(BackUpSnapshot action, SnapshotStreamSource source)
+    Result write(BackUpSnapshot action, SnapshotStreamSource source)
             throws IOException, NodeUnreachableException, MemberUnreachableException;
 
-    /** Backs up files in the same way as {@link #write(BackUpSnapshot, SnapshotStreamSource)}. */
+    /** Backs up files in the same way as a snapshot, and returns one line for the user. */
     String write(BackUpFiles action, HostFileSource source) throws IOException, NodeUnreachableException;
 
     @Override

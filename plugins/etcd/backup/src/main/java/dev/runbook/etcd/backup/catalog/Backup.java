@@ -79,6 +79,22 @@ public record Backup(
         return lastCheck().filter(check -> !check.passed()).isPresent();
     }
 
+    /** Returns whether the snapshot is complete, and the backup has not failed its last check. */
+    public boolean isUsable() {
+        return hasCompleteSnapshot() && !hasFailedCheck();
+    }
+
+    /** Returns whether the operator has accepted that later backups lack the writes of this backup. */
+    boolean isLossAccepted() {
+        var acceptance = resolveAcceptanceName();
+        return objects.stream().anyMatch(object -> object.name().equals(acceptance));
+    }
+
+    /** Returns the name of the object whose existence makes {@link #isLossAccepted} true. */
+    public String resolveAcceptanceName() {
+        return resolveObjectName(name.baseName() + "." + BackupStoreObject.ACCEPTANCE);
+    }
+
     public IntegrityStatus determineIntegrityStatus() {
         if (findProblem().isPresent()) {
             return IntegrityStatus.INCOMPLETE;

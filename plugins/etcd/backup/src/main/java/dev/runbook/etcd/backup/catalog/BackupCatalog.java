@@ -230,7 +230,9 @@ public record BackupCatalog(String url, List<ClusterBackupCatalog> clusters, Lis
         var checks = new ArrayList<BackupCheckResult>();
         for (var object : objects) {
             var name = object.stored().name();
-            if (object.role() == ObjectType.CHECK && jsonByName.containsKey(name)) {
+            if (object.role() == ObjectType.CHECK
+                    && jsonByName.containsKey(name)
+                    && !name.endsWith(BackupStoreObject.ACCEPTANCE)) {
                 try {
                     var check = BackupJsonCodec.parseCheckResult(jsonByName.get(name));
                     if (isLaterBeyondClockSkewTolerance(check.at(), now)) {

@@ -8,12 +8,14 @@ import dev.runbook.etcd.cluster.lineage.Lineage;
 import dev.runbook.etcd.core.copies.DataFingerprint;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -32,6 +34,8 @@ public final class BackupContinuity {
 
     /** The backup that a new backup must continue. */
     private final Optional<Backup> previous;
+
+    private final BackupLosses losses;
 
     /** Takes the backups of one cluster, newest first, and follows the current side. */
     public BackupContinuity(List<Backup> all) {
@@ -52,6 +56,26 @@ public final class BackupContinuity {
                 backup -> other.isPresent() ? sides.isOf(backup, other.get()) : sides.isCurrent(backup);
         this.chain = backups.stream().filter(isOwn.or(sides::isCurrent)).toList();
         this.previous = backups.stream().filter(isOwn).findFirst();
+        this.losses = new BackupLosses(this.all, chain);
+    }
+
+    BackupLosses losses() {
+        return losses;
+    }
+
+    /**
+     * Returns a new snapshot with the result of its comparison with the earlier backups.
+     *
+     * @param query returns the evidence from the member that is comparable with an earlier backup
+     */
+    public Snapshot compare(Snapshot snapshot, UnaryOperator<DataFingerprint> query) {
+        // Each query makes the member hash its database.
+        var answers = new HashMap<DataFingerprint, DataFingerprint>();
+        UnaryOperator<DataFingerprint> member = earlier -> answers.computeIfAbsent(earlier, query);
+        var loss =
+                previous.map(backup -> losses.assess(snapshot, backup, member)).orElse(BackupManifest.Loss.NONE);
+        var uncontinued = Stream.concat(loss.open().stream(), compareWithMember(snapshot.members(), member).stream());
+        return snapshot.withComparison(uncontinued.distinct().toList(), loss);
     }
 
     static Optional<List<BackupName>> readRecord(Backup backup) {
@@ -117,13 +141,13 @@ public final class BackupContinuity {
     }
 
     /**
-     * Returns the record for a new backup. A restore does not release a backup that is already tracked, because the
+     * Returns the backups whose writes a new backup may lack. A restore does not release a backup that is already tracked, because the
      * restore may have used a backup from after the loss.
      *
      * @param members the current member list
      * @param member returns the evidence from the member that is comparable with an earlier backup
      */
-    public List<String> compareWithMember(
+    List<String> compareWithMember(
             List<BackupManifest.Member> members, Function<DataFingerprint, DataFingerprint> member) {
         var tracked = listUncontinued();
         return all.stream()
@@ -147,7 +171,7 @@ public final class BackupContinuity {
      * last usable backup before it is kept too.
      */
     public Set<BackupName> listProtected() {
-        var kept = new HashSet<BackupName>();
+        var kept = new HashSet<>(losses.listLastBeforeLosses());
         for (var name : listUncontinued()) {
             var earlier = backups.stream()
                     .filter(backup ->

@@ -2,8 +2,10 @@ package dev.runbook.etcd.backup.catalog;
 
 import static java.util.stream.Collectors.joining;
 
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.engine.crypto.AllowedSigners;
 import dev.runbook.etcd.backup.BackupCheckResult;
+import dev.runbook.etcd.backup.BackupManifest;
 import dev.runbook.etcd.backup.BackupName;
 import dev.runbook.etcd.backup.catalog.BackupLocation.BackupSelector;
 import dev.runbook.etcd.backup.store.BackupStore;
@@ -50,7 +52,10 @@ public final class BackupFinder {
                     .filter(entry -> entry.getValue().stream()
                             .anyMatch(object -> object.role() == BackupStoreObject.ObjectType.MANIFEST
                                     && object.part().equals(BackupStoreObject.SNAPSHOT)))
+                    .filter(entry -> entry.getValue().stream()
+                            .noneMatch(object -> object.stored().name().endsWith(BackupStoreObject.ACCEPTANCE)))
                     .map(entry -> entry.getKey().name())
+                    .filter(name -> !hasEndedLoss(backup, name))
                     .filter(name -> BackupName.OLDEST_FIRST.compare(name, backup.name()) < 0);
             var names = BackupContinuity.readRecord(backup)
                     .map(recorded -> earlier.filter(recorded::contains))
@@ -189,35 +194,48 @@ public final class BackupFinder {
         var futureDated = BackupCatalog.findFutureDatedBackups(listed, now);
         var journals = evidence.readJournalLineages();
         Optional<Set<BackupName>> otherSides = Optional.empty();
+        Optional<BackupLosses> losses = Optional.empty();
+        Optional<Backup> chosen = Optional.empty();
         for (var each : listed.entrySet()) {
             var backup = BackupCatalog.read(
                             store, authenticator, Map.ofEntries(each), futureDated, now, new ArrayList<>())
                     .getFirst();
-            if (backup.parts().isEmpty()) {
+            if (backup.parts().isEmpty()
+                    || chosen.filter(it -> isNewer(backup, it)).isPresent()) {
                 continue;
             }
-            if (otherSides.isEmpty() && BackupSides.needsOtherManifests(backup, journals)) {
+            if (otherSides.isEmpty()
+                    && (BackupSides.needsOtherManifests(backup, journals) || mayFollowLoss(backup, listed.keySet()))) {
                 var all = BackupCatalog.read(store, authenticator, listed, futureDated, now, new ArrayList<>());
                 otherSides = Optional.of(new BackupSides(all, journals).listOtherSides(evidence));
+                losses = Optional.of(new BackupContinuity(all).losses());
             }
             if (otherSides.orElse(Set.of()).contains(backup.name())) {
                 skipped.add(formatOtherSideNote(backup));
                 continue;
             }
-            if (signers.isPresent() && isPublished(backup, now)) {
-                requireSameRun(backup, otherSides.orElse(Set.of()));
-                return selectWithoutUnsignedData(store, backup, verified, skipped)
-                        .withUncontinued(listed);
-            }
-            if (backup.futureDated()) {
+            boolean isSigned = signers.isPresent() && isPublished(backup, now);
+            if (!isSigned && backup.futureDated()) {
                 skipped.add(formatFutureDatedBackupNote(backup));
                 continue;
             }
             var skipReason = findSkipReason(backup, verified);
-            if (skipReason.isEmpty()) {
-                return new SearchResult(backup, skipped).withUncontinued(listed);
+            if (!isSigned && skipReason.isPresent()) {
+                skipped.add("skipped the newer backup " + backup.name().baseName() + ": " + skipReason.get());
+                continue;
             }
-            skipped.add("skipped the newer backup " + backup.name().baseName() + ": " + skipReason.get());
+            if (chosen.isEmpty() && losses.isPresent()) {
+                chosen = Optional.of(chooseAfterLoss(store, backup, losses.get(), evidence, skipped::add));
+                if (isNewer(backup, chosen.get())) {
+                    continue;
+                }
+            }
+            if (isSigned) {
+                requireSameRun(backup, otherSides.orElse(Set.of()));
+                return selectWithoutUnsignedData(store, backup, verified, skipped)
+                        .withUncontinued(listed);
+            }
+            return new SearchResult(backup, skipped).withUncontinued(listed);
         }
         if (skipped.isEmpty()) {
             throw new BackupException(store.url() + " contains no backups", EMPTY_STORE_HINT);
@@ -228,6 +246,65 @@ public final class BackupFinder {
         throw new BackupException(
                 store.url() + " contains no " + (verified ? "verified" : "complete") + " backup; " + skipped.getFirst(),
                 verified ? "run `runbook backups verify STORE` to verify the newest backup" : LIST_HINT);
+    }
+
+    private static boolean isNewer(Backup backup, Backup other) {
+        return BackupName.OLDEST_FIRST.compare(backup.name(), other.name()) > 0;
+    }
+
+    /** Returns false if the backup's own manifest rules out a loss, so that the other manifests need not be read. */
+    private static boolean mayFollowLoss(Backup backup, Set<BackupCatalog.BackupListEntry> listed) {
+        return backup.findSnapshotContent()
+                .filter(snapshot -> snapshot.lacksWritesOf()
+                        .map(names -> !names.isEmpty())
+                        .orElseGet(() -> snapshot.writes().isPresent()
+                                || listed.stream()
+                                        .anyMatch(other -> other.name().revision()
+                                                > backup.name().revision())))
+                .isPresent();
+    }
+
+    private static boolean hasEndedLoss(Backup backup, BackupName earlier) {
+        return backup.findSnapshotContent()
+                .flatMap(BackupManifest.Snapshot::loss)
+                .filter(loss -> loss.ended().contains(earlier.baseName()))
+                .isPresent();
+    }
+
+    /**
+     * Returns the newest backup, or the backup from before a loss that the operator has chosen or restored.
+     *
+     * @throws UnknownLatestException if the loss is open, and the operator does not answer
+     */
+    private static Backup chooseAfterLoss(
+            BackupStore store, Backup newest, BackupLosses losses, SideEvidence evidence, Consumer<String> notes)
+            throws UnknownLatestException {
+        var choices = losses.listChoices(newest);
+        if (choices.isEmpty()) {
+            return newest;
+        }
+        var descriptions = choices.stream()
+                .map(backup -> backup.name().baseName() + " (" + (backup.equals(newest) ? "after" : "before")
+                        + " the loss, revision " + backup.revision() + ")")
+                .toList();
+        var answer = losses.isRestoredSince(choices.getFirst(), newest, evidence.readJournalLineages())
+                ? Optional.of(0)
+                : evidence.askAfterLoss(descriptions);
+        if (answer.isEmpty()) {
+            throw new UnknownLatestException(
+                    "the cluster has lost data, so `latest` could be " + String.join(" or ", descriptions),
+                    "to use the earlier data, repeat the command with "
+                            + choices.getFirst().formatLocationIn(store.url())
+                            + " as the backup. To keep the new data, first run "
+                            + SuggestedCommand.of("backups", "accept", newest.formatLocationIn(store.url()))
+                                    .inBackticks());
+        }
+        var chosen = choices.get(answer.get());
+        if (!chosen.equals(newest)) {
+            notes.accept(
+                    "skipped the newer backup " + newest.name().baseName() + ": it was taken after a loss of data");
+        }
+        return chosen;
     }
 
     private static String formatOtherSideNote(Backup backup) {
@@ -369,19 +446,31 @@ public final class BackupFinder {
         if (complete.stream().allMatch(Backup::futureDated)) {
             throw createFutureTimestampError(store, now);
         }
-        var otherSides = new BackupSides(complete, evidence.readJournalLineages()).listOtherSides(evidence);
+        var all = clusters.getFirst().backups();
+        var otherSides = new BackupSides(all, evidence.readJournalLineages()).listOtherSides(evidence);
         var dated = complete.stream().filter(backup -> !backup.futureDated()).toList();
         dated.stream()
                 .takeWhile(backup -> otherSides.contains(backup.name()))
                 .limit(1)
                 .map(BackupFinder::formatOtherSideNote)
                 .forEach(notes);
-        var usable = dated.stream()
+        var current = dated.stream()
                 .filter(backup -> !otherSides.contains(backup.name()))
                 .toList();
-        new BackupContinuity(usable)
-                .listProtected()
-                .forEach(name -> notes.accept(formatLossWarning(usable.getFirst(), name)));
+        var newest = current.stream().filter(Backup::isUsable).findFirst().orElse(current.getFirst());
+        var chosen = chooseAfterLoss(store, newest, clusters.getFirst().losses(), evidence, notes);
+        var usable = current.stream()
+                .filter(backup -> chosen.equals(newest) || !isNewer(backup, chosen))
+                .toList();
+        if (usable.isEmpty()) {
+            throw new BackupException(store.url() + " contains no complete backup from before the loss", LIST_HINT);
+        }
+        var uncontinued = new BackupContinuity(usable).listProtected();
+        usable.stream()
+                .filter(backup -> uncontinued.contains(backup.name())
+                        && !backup.isLossAccepted()
+                        && !hasEndedLoss(usable.getFirst(), backup.name()))
+                .forEach(backup -> notes.accept(formatLossWarning(usable.getFirst(), backup.name())));
         new HiddenBackups(store, signers, now).mention(usable.stream().findFirst(), notes);
         return usable;
     }

@@ -136,8 +136,11 @@ public sealed interface BackupJsonOutput extends JsonOutputRecord.PluginJsonOutp
 
             @Doc("The time of the last test restore.") Optional<Instant> lastDrilled,
 
-            @Doc("Whether the newest complete backup is older than --max-age, or no complete backup exists.")
+            @Doc("Whether the newest complete backup is older than --max-age, or no usable backup exists.")
             boolean tooOld,
+
+            @Doc("Whether the cluster has lost data, and neither a restore nor `backups accept` has followed.")
+            boolean dataLost,
 
             @Doc("The names of the backups that are ignored because they are dated in the future.")
             List<String> futureDated)

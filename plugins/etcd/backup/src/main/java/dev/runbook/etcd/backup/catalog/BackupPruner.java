@@ -59,16 +59,30 @@ public record BackupPruner(ClusterBackupCatalog cluster) {
         // Never prune a backup that is dated in the future or that this version of runbook cannot read or authenticate.
         // Such a backup does not count towards the retention rules either.
         var sides = new BackupSides(cluster.backups(), List.of());
+        var losses = cluster.losses();
+        var afterLoss = cluster.backups().stream()
+                .filter(backup ->
+                        sides.isCurrent(backup) && !losses.listOpen(backup).isEmpty())
+                .map(Backup::name)
+                .toList();
         var candidates = cluster.backups().stream()
                 .filter(backup -> !backup.isUnreadable() && !backup.futureDated())
                 .map(backup -> new StoredBackup(
-                        backup.name(), backup.size(), determineRetentionStatus(backup), sides.isCurrent(backup)))
+                        backup.name(),
+                        backup.size(),
+                        determineRetentionStatus(backup),
+                        sides.isCurrent(backup) && !afterLoss.contains(backup.name())))
                 .toList();
         Map<BackupName, RetentionEvaluator.RetentionDecision> decisions = new HashMap<>();
         RetentionEvaluator.decideRetention(policy, candidates, cluster.listProtected(), now)
                 .forEach(decision -> decisions.put(decision.backup().name(), decision));
         // Any undecided side may turn out to be the current one, so the policy applies to each of them.
-        for (var names : sides.groupUndecided()) {
+        var undecided = new ArrayList<>(sides.groupUndecided());
+        // So may the data after an open loss, whose backups must not displace the earlier backups until then.
+        if (cluster.findLossOfNewestBackup("").isPresent()) {
+            undecided.add(afterLoss);
+        }
+        for (var names : undecided) {
             var own = candidates.stream()
                     .filter(backup -> names.contains(backup.name()))
                     .map(backup -> new StoredBackup(backup.name(), backup.size(), backup.condition(), true))
@@ -80,9 +94,13 @@ public record BackupPruner(ClusterBackupCatalog cluster) {
                 }
             }
         }
+        var hostFiles = explainNeededHostFiles(decisions);
         return cluster.backups().stream()
                 .map(backup -> {
                     var decision = decisions.get(backup.name());
+                    if (decision != null && !decision.kept() && hostFiles.containsKey(backup.name())) {
+                        return new PruneDecision(backup, true, hostFiles.get(backup.name()));
+                    }
                     if (decision != null && !decision.kept() && mayBeCopiedNow(backup, now)) {
                         return new PruneDecision(backup, true, "the upload may still be in progress");
                     }
@@ -97,6 +115,28 @@ public record BackupPruner(ClusterBackupCatalog cluster) {
                             : new PruneDecision(backup, decision.kept(), decision.reason());
                 })
                 .toList();
+    }
+
+    /** Returns the backups whose host files must stay, with the reasons. A snapshot is unreadable without the keys of its time. */
+    private Map<BackupName, String> explainNeededHostFiles(
+            Map<BackupName, RetentionEvaluator.RetentionDecision> decisions) {
+        var reasons = new HashMap<BackupName, String>();
+        Optional<BackupName> withoutFiles = Optional.empty();
+        for (var backup : cluster.backups()) {
+            var decision = decisions.get(backup.name());
+            if (backup.hostFileParts().stream()
+                    .noneMatch(part -> part.findProblem().isEmpty())) {
+                if (backup.hasCompleteSnapshot() && decision != null && decision.kept()) {
+                    withoutFiles = Optional.of(backup.name());
+                }
+            } else if (backup.isUsable()) {
+                withoutFiles.ifPresent(name -> reasons.put(backup.name(), "last host files before " + name.baseName()));
+                withoutFiles = Optional.empty();
+            }
+        }
+        cluster.listLastHostFiles()
+                .forEach(name -> reasons.put(name, "newest files of a host, so only --delete removes it"));
+        return reasons;
     }
 
     /**

@@ -51,7 +51,9 @@ public final class BackupSides {
         sides.forEach((backup, side) -> {
             var earlier = new HashMap<>(firstSeen);
             earlier.values().removeIf(backup.name().taken()::isBefore);
-            var standing = side.reassess(earlier.keySet(), lineages);
+            var standing = BackupLosses.isOfReplacedSite(backup, backups)
+                    ? Standing.OBSOLETE
+                    : side.reassess(earlier.keySet(), lineages);
             entries.add(new Entry(backup, side, standing));
             if (standing != Standing.CURRENT) {
                 notCurrent.add(backup.name());

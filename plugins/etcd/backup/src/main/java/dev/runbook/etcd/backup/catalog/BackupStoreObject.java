@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
  * {@code prod/prod-20261218T145500Z-r12345.db.zst.age}.
  *
  * @param directory the directory within the store, or empty for the top level
- * @param part {@code db} or the host name, or empty for a check result, which applies to the entire backup
+ * @param part {@code db} or the host name, or empty for a check result or an acceptance, which apply to the entire backup
  */
 record BackupStoreObject(StoredObject stored, String directory, BackupName backup, ObjectType role, String part) {
     enum ObjectType {
@@ -24,6 +24,9 @@ record BackupStoreObject(StoredObject stored, String directory, BackupName backu
     }
 
     static final String SNAPSHOT = "db";
+
+    /** Ends the name of an empty object, which states that the operator has accepted the loss of the backup's writes. */
+    static final String ACCEPTANCE = "loss-accepted";
 
     private static final Pattern NAME =
             Pattern.compile("(?:(.*)/)?([^/]+?-\\d{8}T\\d{6}Z-r(?:X|\\d{1,18})(?:-[0-9a-f]{8})?)\\.([^/]+)");
@@ -46,7 +49,7 @@ record BackupStoreObject(StoredObject stored, String directory, BackupName backu
 
     private static Optional<BackupStoreObject> fromStoredObject(
             StoredObject stored, String directory, BackupName backup, String suffix) {
-        if (CHECK.matcher(suffix).matches()) {
+        if (CHECK.matcher(suffix).matches() || suffix.equals(ACCEPTANCE)) {
             return Optional.of(new BackupStoreObject(stored, directory, backup, ObjectType.CHECK, ""));
         }
         if (suffix.endsWith(".json") || suffix.endsWith(".json.sig")) {

@@ -353,7 +353,10 @@ public final class StoredLog {
 
     /** Returns a time before which the store has every acknowledged write and the keys to read it, or the epoch. */
     public Instant findNewestPoint() {
-        var point = findNewestBase()
+        var point = new ClusterBackupCatalog("", backups, List.of())
+                .streamReliableBackups()
+                .filter(backup -> findIndex(backup).isPresent())
+                .findFirst()
                 .map(base -> findPeriod(base)
                         .map(period -> period.window().end())
                         .orElse(base.name().taken()))

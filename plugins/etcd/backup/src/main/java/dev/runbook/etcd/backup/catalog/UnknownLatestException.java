@@ -4,6 +4,10 @@ import dev.runbook.api.model.SuggestedCommand;
 
 /** Thrown when a store has backups, but none of them is known to be the latest backup of the current cluster. */
 public final class UnknownLatestException extends BackupException {
+    UnknownLatestException(String message, String hint) {
+        super(message, hint);
+    }
+
     UnknownLatestException(String message) {
         super(
                 message,

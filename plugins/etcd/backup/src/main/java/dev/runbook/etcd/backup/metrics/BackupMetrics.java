@@ -63,6 +63,10 @@ public final class BackupMetrics {
                 "future_dated",
                 "Number of backups with a timestamp in the future. All other metrics ignore these backups.",
                 cluster -> Optional.of(cluster.futureDatedCount()));
+        addGauge(
+                "data_lost",
+                "Whether the newest backup lacks writes of an earlier backup, and the operator has not decided yet.",
+                cluster -> Optional.of(cluster.hasLostData() ? 1 : 0));
         addGaugePerCheckLevel(
                 "check_passed",
                 "Whether the last backup check of the given kind passed.",

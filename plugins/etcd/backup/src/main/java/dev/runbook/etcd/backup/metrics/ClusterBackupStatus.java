@@ -14,13 +14,15 @@ import java.util.Optional;
  * @param checks all known check results, in any order
  * @param futureDatedCount the number of backups that are ignored because they are dated in the future
  * @param newestPoint the time up to which the store can restore every write, or empty if it has no shipped log
+ * @param hasLostData whether a loss of data waits for the operator's decision
  */
 public record ClusterBackupStatus(
         String cluster,
         Optional<LatestBackup> latest,
         List<BackupCheckResult> checks,
         int futureDatedCount,
-        Optional<Instant> newestPoint) {
+        Optional<Instant> newestPoint,
+        boolean hasLostData) {
     public ClusterBackupStatus {
         checks = List.copyOf(checks);
     }

@@ -5,9 +5,12 @@ import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.engine.formats.text.OutputStyle;
 import dev.runbook.engine.runtime.text.ControlCharacterEscaper;
 import dev.runbook.etcd.backup.BackupManifest;
+import dev.runbook.etcd.backup.BackupName;
 import dev.runbook.etcd.backup.BackupSide;
+import dev.runbook.etcd.backup.LossReport;
 import dev.runbook.etcd.backup.catalog.Backup;
 import dev.runbook.etcd.backup.catalog.BackupException;
+import dev.runbook.etcd.backup.catalog.ClusterBackupCatalog;
 import dev.runbook.etcd.backup.catalog.LogPiece;
 import dev.runbook.etcd.backup.catalog.StoredLog;
 import dev.runbook.etcd.backup.shipping.ShippedCluster.Examination;
@@ -15,7 +18,6 @@ import dev.runbook.etcd.backup.store.BackupStoreException;
 import dev.runbook.etcd.cluster.client.MemberUnreachableException;
 import dev.runbook.etcd.cluster.lineage.ClusterSide;
 import dev.runbook.etcd.cluster.lineage.CurrentCluster;
-import dev.runbook.etcd.cluster.lineage.Lineage;
 import dev.runbook.etcd.core.history.LogClock;
 import dev.runbook.etcd.core.wal.LogGapException;
 import java.io.IOException;
@@ -97,8 +99,9 @@ public final class LogShipper implements AutoCloseable {
      * Ships the writes that were acknowledged before this call. Returns false after a failure, which the notes describe.
      *
      * @throws BackupException if the settings do not fit the store, so that no later round can succeed
+     * @throws DataLossException if a backup of the cluster shows that it has lost data, or that it was replaced
      */
-    public boolean runRound() throws BackupException {
+    public boolean runRound() throws BackupException, DataLossException {
         if (maintenance.isDone()) {
             // This passes on an internal error of the background thread.
             maintenance.join();
@@ -111,6 +114,7 @@ public final class LogShipper implements AutoCloseable {
                 endSession();
                 current = connect();
                 session = current;
+                requireNoLoss(readStore(), current.appender().published().history());
                 lastMerge = clock.instant();
                 isCheckDue = true;
                 note("Shipping the log of " + current.host() + " to "
@@ -120,7 +124,7 @@ public final class LogShipper implements AutoCloseable {
             lastRound = clock.instant();
             startMaintenance(current);
             return true;
-        } catch (BackupException e) {
+        } catch (BackupException | DataLossException e) {
             throw e;
         } catch (IOException | NodeUnreachableException | MemberUnreachableException e) {
             failedHost = session == null || e instanceof BackupStoreException ? failedHost : session.host();
@@ -142,6 +146,9 @@ public final class LogShipper implements AutoCloseable {
         }
         var log = readStore();
         var answer = addRecords(found.answer(), log);
+        if (answer.current().isPresent()) {
+            requireNoSuccessor(log, answer.current().get().clusterId());
+        }
         var last = log.findLastPiece().filter(piece -> piece.end().fingerprint() != 0);
         var reason = "the store has no log";
         if (last.isPresent()) {
@@ -158,6 +165,7 @@ public final class LogShipper implements AutoCloseable {
                     + ". Run " + SuggestedCommand.of("doctor").withInventory().inBackticks());
         }
         var base = takeBase(reason, found, log, side);
+        requireNoSuccessor(readStore(), side.clusterId());
         var taken = base.name().taken();
         return openSession(
                 found,
@@ -175,7 +183,7 @@ public final class LogShipper implements AutoCloseable {
         var previousAttempt = lastBackup;
         IOException failure = null;
         try {
-            backUp(reason, found, log, side.clusterId());
+            backUp(reason, found);
         } catch (IOException e) {
             if (lastBackup.equals(previousAttempt)) {
                 throw e;
@@ -312,31 +320,38 @@ public final class LogShipper implements AutoCloseable {
         throw hasGap ? new LogGapException(message) : new IOException(message);
     }
 
-    /**
-     * Throws if a cluster was restored on other hosts, and its old hosts have come back. They have no record of that, and
-     * their backup would become the latest one.
-     */
-    private static void requireNoSuccessor(String clusterId, Lineage known, StoredLog log) throws IOException {
-        var newest = log.findNewestBase().flatMap(Backup::findSnapshotContent).orElse(null);
-        if (newest == null
-                || newest.clusterId().equals(clusterId)
-                || log.backups().stream()
-                        .flatMap(backup -> backup.findSnapshotContent().stream())
-                        .noneMatch(snapshot -> snapshot.clusterId().equals(clusterId))) {
-            return;
-        }
-        for (var record : newest.side().map(BackupSide::records).orElse(List.of())) {
-            if (record.cluster().equals(newest.clusterId()) && !known.records().contains(record)) {
-                throw new IOException("cluster " + clusterId + " is obsolete, because the newest backup is of cluster "
-                        + newest.clusterId() + ", which run " + record.run()
-                        + " has made current. To keep this cluster instead, back it up with backup-offsite");
-            }
+    /** Returns the open loss of the newest backup of a cluster. */
+    private Optional<LossReport> findLoss(StoredLog log, String clusterId) {
+        var catalog = new ClusterBackupCatalog("", log.backups(), List.of());
+        return log.backups().stream()
+                .filter(backup -> StoredLog.getClusterId(backup).equals(clusterId))
+                .findFirst()
+                .flatMap(backup -> catalog.describeLoss(backup, target.store().url()));
+    }
+
+    /** Throws for a replaced site, whose new history would interrupt the shipper of its successor. */
+    private void requireNoSuccessor(StoredLog log, String clusterId) throws DataLossException {
+        var loss = findLoss(log, clusterId).filter(found -> found.successor().isPresent());
+        if (loss.isPresent()) {
+            throw new DataLossException(loss.get());
         }
     }
 
-    private synchronized void backUp(String reason, Examination found, StoredLog log, String clusterId)
-            throws IOException {
-        requireNoSuccessor(clusterId, found.answer().lineage(), log);
+    /**
+     * Throws if a history began after an open loss. The first round has been shipped by then, so a restarted shipper
+     * continues that history, and does not fill the store with backups.
+     */
+    private void requireNoLoss(StoredLog log, LogPiece.History history) throws DataLossException {
+        var loss = findLoss(log, history.clusterId())
+                .filter(found -> found.earlier().stream()
+                        .flatMap(name -> BackupName.parse(name).stream())
+                        .anyMatch(name -> name.taken().isBefore(history.start())));
+        if (loss.isPresent()) {
+            throw new DataLossException(loss.get());
+        }
+    }
+
+    private synchronized void backUp(String reason, Examination found) throws IOException {
         var run = cluster.findActiveRun();
         if (run.isPresent() || !hasPassed(lastBackup, backupPause)) {
             throw new IOException("a backup is needed because " + reason + ", and waits "
@@ -399,6 +414,9 @@ public final class LogShipper implements AutoCloseable {
             return;
         }
         if (addRecords(found.answer(), log).isObsolete(current.host())
+                || findLoss(log, end.history().clusterId())
+                        .flatMap(LossReport::successor)
+                        .isPresent()
                 || log.findLastPiece()
                         .filter(last -> last.history().equals(end.history()))
                         .isEmpty()) {
@@ -414,11 +432,11 @@ public final class LogShipper implements AutoCloseable {
             return;
         }
         try {
-            backUp(
-                    reason.orElse("the newest backup lacks a CA or an encryption key of the hosts"),
-                    found,
-                    log,
-                    end.history().clusterId());
+            backUp(reason.orElse("the newest backup lacks a CA or an encryption key of the hosts"), found);
+            requireNoSuccessor(readStore(), end.history().clusterId());
+        } catch (DataLossException replaced) {
+            // The next round reports this, and ends the command.
+            outdated = current;
         } catch (IOException e) {
             // Shipping continues, so the pieces alone would keep the alert quiet.
             if (lacksKey) {

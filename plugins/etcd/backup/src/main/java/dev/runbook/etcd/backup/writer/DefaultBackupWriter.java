@@ -14,6 +14,7 @@ import dev.runbook.etcd.backup.BackupManifest;
 import dev.runbook.etcd.backup.BackupManifest.StoredObjectInfo;
 import dev.runbook.etcd.backup.BackupName;
 import dev.runbook.etcd.backup.BackupSide;
+import dev.runbook.etcd.backup.LossReport;
 import dev.runbook.etcd.backup.StreamDigest;
 import dev.runbook.etcd.backup.actions.BackUpFiles;
 import dev.runbook.etcd.backup.actions.BackUpSnapshot;
@@ -70,11 +71,13 @@ public record DefaultBackupWriter(BackupStoreFactory stores, Clock clock, String
     }
 
     @Override
-    public String write(BackUpSnapshot action, SnapshotStreamSource source)
+    public Result write(BackUpSnapshot action, SnapshotStreamSource source)
             throws IOException, NodeUnreachableException, MemberUnreachableException {
         var manifest = writeSnapshot(action.target(), source);
-        return formatSummary(manifest)
-                + findWarning(manifest).map(warning -> "; " + warning).orElse("");
+        return new Result(
+                formatSummary(manifest)
+                        + findWarning(manifest).map(warning -> "; " + warning).orElse(""),
+                LossReport.of(action.target().store(), manifest));
     }
 
     /** Writes an etcd snapshot to a backup store and returns its manifest. Can also be called outside a run. */
@@ -121,15 +124,20 @@ public record DefaultBackupWriter(BackupStoreFactory stores, Clock clock, String
         }
     }
 
-    /** Returns a warning unless a snapshot is known to continue the earlier backups. */
+    /** Returns a warning if it is unknown whether a snapshot continues the earlier backups. */
     public static Optional<String> findWarning(BackupManifest manifest) {
         if (!(manifest.content() instanceof BackupManifest.Snapshot snapshot)) {
             return Optional.empty();
         }
+        var loss = snapshot.loss().orElse(BackupManifest.Loss.NONE);
         return snapshot.lacksWritesOf().isEmpty()
                 ? Optional.of(
                         "warning: the earlier backups could not be read, so this backup was not compared with them")
                 : snapshot.lacksWritesOf()
+                        .map(names -> names.stream()
+                                .filter(name -> !loss.open().contains(name)
+                                        && !loss.ended().contains(name))
+                                .toList())
                         .filter(names -> !names.isEmpty())
                         .map(names -> "warning: the cluster is at revision " + Math.max(1, snapshot.revision())
                                 + ", and may have lost the writes in " + String.join(", ", names)

@@ -82,7 +82,7 @@ final class SnapshotMetadataCollector implements AutoCloseable {
         var listed = members.stream()
                 .map(each -> new BackupManifest.Member(each.id(), each.name(), each.peerUrls()))
                 .toList();
-        return new BackupManifest.Snapshot(
+        var snapshot = new BackupManifest.Snapshot(
                 source.host(),
                 status.version(),
                 status.clusterId(),
@@ -92,12 +92,15 @@ final class SnapshotMetadataCollector implements AutoCloseable {
                 tryQueryMember(source, member -> member.countObjects(revision)).orElseGet(TreeMap::new),
                 Optional.of(tryQueryMember(source, member -> member.sampleWrites(revision, List.of()))
                         .orElse(List.of())),
-                earlier.map(backups -> backups.compareWithMember(
-                        listed,
-                        other -> tryQueryMember(source, member -> MemberComparison.readFingerprint(member, other))
-                                .orElseGet(() -> DataFingerprint.ofRevision(status.clusterId(), revision)))),
+                Optional.empty(),
                 source.side(),
                 Optional.of(snapshotIndex));
+        return earlier.map(backups -> backups.compare(
+                        snapshot,
+                        other -> tryQueryMember(source, member -> MemberComparison.readFingerprint(member, other))
+                                .orElseGet(
+                                        () -> DataFingerprint.ofRevision(status.clusterId(), Math.max(1, revision)))))
+                .orElse(snapshot);
     }
 
     @FunctionalInterface

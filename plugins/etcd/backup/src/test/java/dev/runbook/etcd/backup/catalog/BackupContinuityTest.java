@@ -1,9 +1,11 @@
 package dev.runbook.etcd.backup.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.runbook.etcd.backup.BackupManifest;
 import dev.runbook.etcd.backup.BackupName;
+import dev.runbook.etcd.backup.LossReport;
 import dev.runbook.etcd.backup.actions.BackupTarget;
 import dev.runbook.etcd.backup.retention.RetentionInterval;
 import dev.runbook.etcd.backup.retention.RetentionPolicy;
@@ -130,10 +132,14 @@ class BackupContinuityTest {
         return kept;
     }
 
-    /** The first case is the state of milvus-io/milvus#36094. In the others, clients write past the old revision. */
+    /**
+     * The first case is the state of milvus-io/milvus#36094. In the others, clients write past the old revision. In the last
+     * case, the compaction leaves no evidence.
+     */
     @ParameterizedTest
-    @CsvSource({"'', false", "abcde, false", "abcde, true", "zzzzz, true"})
-    void keepsAndMentionsLastBackupBeforeLossOfData(String laterKeys, boolean compacts) throws Exception {
+    @CsvSource({"'', false, true", "abcde, false, true", "abcde, true, true", "zzzzz, true, false"})
+    void keepsAndMentionsLastBackupBeforeLossOfData(String laterKeys, boolean compacts, boolean isCertain)
+            throws Exception {
         var first = startEmpty();
         put(first, "a", "old");
         backUp(first);
@@ -148,10 +154,18 @@ class BackupContinuityTest {
         for (int round = 0; round < 2; round++) {
             var later = backUp(second);
 
-            assertThat(DefaultBackupWriter.findWarning(later).orElseThrow()).contains(good);
+            var loss = LossReport.of(store.url(), later).map(LossReport::describe);
+            assertThat((isCertain ? loss : DefaultBackupWriter.findWarning(later)).orElseThrow())
+                    .contains(good);
             assertThat(prune()).containsExactly(later.backup(), good);
         }
         var latest = new BackupLocation.BackupSelector.LatestBackupSelector(false);
+        if (isCertain) {
+            assertThatThrownBy(() -> BackupFinder.findBackup(store, latest, Optional.empty(), Instant.now()))
+                    .isInstanceOf(UnknownLatestException.class)
+                    .hasMessageContaining(good);
+            return;
+        }
         assertThat(BackupFinder.findBackup(store, latest, Optional.empty(), Instant.now())
                         .notes())
                 .singleElement()
@@ -222,7 +236,7 @@ class BackupContinuityTest {
 
         var later = backUp(empty);
 
-        assertThat(DefaultBackupWriter.findWarning(later).orElseThrow()).contains(lost);
+        assertThat(LossReport.of(store.url(), later).orElseThrow().earlier()).containsExactly(lost);
         assertThat(prune()).containsExactly(later.backup(), lost, older);
     }
 

@@ -29,8 +29,9 @@ class BackupMetricsTest {
                             check(CheckLevel.VERIFIED, "2026-12-18T04:00:00Z", false),
                             check(CheckLevel.DRILLED, "2026-12-01T04:00:00Z", true)),
                     1,
-                    Optional.of(TAKEN.plusSeconds(3600))),
-            new ClusterBackupStatus("never \"yet\"", Optional.empty(), List.of(), 0, Optional.empty()));
+                    Optional.of(TAKEN.plusSeconds(3600)),
+                    true),
+            new ClusterBackupStatus("never \"yet\"", Optional.empty(), List.of(), 0, Optional.empty(), false));
 
     private static BackupCheckResult check(CheckLevel kind, String at, boolean passed) {
         Optional<Duration> recovery =

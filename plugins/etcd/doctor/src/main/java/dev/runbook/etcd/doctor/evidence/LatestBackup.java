@@ -8,12 +8,14 @@ import dev.runbook.etcd.backup.catalog.BackupAccess;
 import dev.runbook.etcd.backup.catalog.BackupContinuity;
 import dev.runbook.etcd.backup.catalog.BackupFinder;
 import dev.runbook.etcd.backup.catalog.BackupLocation;
+import dev.runbook.etcd.backup.catalog.SideEvidence;
 import dev.runbook.etcd.backup.catalog.StoredLog;
 import dev.runbook.etcd.cluster.archive.RecoverableWindow;
 import dev.runbook.etcd.cluster.datadir.DataConflict;
 import dev.runbook.etcd.cluster.datadir.RecoverySource;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.gather.RunningClusterReader;
+import dev.runbook.etcd.cluster.lineage.Lineage;
 import dev.runbook.etcd.core.copies.DataFingerprint;
 import dev.runbook.etcd.core.copies.DataRelation;
 import java.io.IOException;
@@ -51,6 +53,24 @@ public record LatestBackup(
     public record ShippedPeriods(
             List<RecoverableWindow> windows, Optional<RecoverableWindow> continuation, List<String> warnings) {}
 
+    /** Selects the backup from before an open loss without asking, because only that backup shows the loss. */
+    private record BeforeLoss(SideEvidence operator) implements SideEvidence {
+        @Override
+        public List<Lineage> readJournalLineages() {
+            return operator.readJournalLineages();
+        }
+
+        @Override
+        public Optional<Integer> askForBackup(List<String> descriptions) {
+            return operator.askForBackup(descriptions);
+        }
+
+        @Override
+        public Optional<Integer> askAfterLoss(List<String> descriptions) {
+            return Optional.of(0);
+        }
+    }
+
     public LatestBackup {
         peerUrls = List.copyOf(peerUrls);
         keyOptions = List.copyOf(keyOptions);
@@ -67,7 +87,7 @@ public record LatestBackup(
             throws IOException {
         try (var store = access.openStore(location.store())) {
             var found = BackupFinder.findBackup(
-                    store, location.choice(), access.readAllowedSigners(), Instant.now(), access);
+                    store, location.choice(), access.readAllowedSigners(), Instant.now(), new BeforeLoss(access));
             found.notes().forEach(notes);
             var keyOptions = new ArrayList<>(givenKeyOptions);
             if (found.backup().isEncrypted() && access.readAgeIdentities().equals(AgeDecryptionKeys.NONE)) {

@@ -117,7 +117,7 @@ class PkiRoundTripTest {
         }
 
         @Override
-        public String write(BackUpSnapshot action, SnapshotStreamSource source) {
+        public Result write(BackUpSnapshot action, SnapshotStreamSource source) {
             throw new AssertionError("no snapshot is taken here");
         }
 

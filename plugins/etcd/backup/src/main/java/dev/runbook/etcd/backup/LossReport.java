@@ -1,0 +1,66 @@
+package dev.runbook.etcd.backup;
+
+import dev.runbook.api.model.SuggestedCommand;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Describes a backup that lacks the writes of earlier backups, and the operator's choices.
+ *
+ * @param store the URL or the path of the cluster's directory
+ * @param earlier the names of the earlier backups, newest first
+ * @param successor the ID of the current cluster, if the backup is of a site that a restore has replaced
+ */
+public record LossReport(String store, String backup, List<String> earlier, Optional<String> successor) {
+    public LossReport {
+        earlier = List.copyOf(earlier);
+    }
+
+    /** Returns the report for a backup that has just been written, or empty if the backup has no open loss. */
+    public static Optional<LossReport> of(String store, BackupManifest manifest) {
+        return manifest.content() instanceof BackupManifest.Snapshot snapshot
+                ? snapshot.loss()
+                        .filter(loss -> !loss.open().isEmpty())
+                        .map(loss -> new LossReport(store, manifest.backup(), loss.open(), loss.successor()))
+                : Optional.empty();
+    }
+
+    /** States the loss in lowercase and without a final period. */
+    public String describe() {
+        var names = String.join(" and ", earlier);
+        return successor
+                .map(id -> "the backup " + backup + " is of a site that a restore has replaced with cluster " + id
+                        + ", so `latest` stays with " + names)
+                .orElse("the cluster has lost data, and the backup " + backup + " lacks writes that are in " + names);
+    }
+
+    /** Returns one line with a command for each choice. */
+    public List<String> listChoices() {
+        var lines = new ArrayList<String>();
+        if (successor.isPresent()) {
+            lines.add("if the restored cluster is the right one, stop the backups of this site");
+        } else {
+            for (var name : earlier.reversed()) {
+                lines.add("to return to the earlier data, run "
+                        + SuggestedCommand.apply("restore")
+                                .withInputs("snapshot=" + locate(name))
+                                .inBackticks());
+            }
+        }
+        lines.add((successor.isPresent() ? "to make this site the current one, run " : "to keep the new data, run ")
+                + SuggestedCommand.of("backups", "accept", locate(backup)).inBackticks());
+        return lines;
+    }
+
+    /** Returns the description, followed by an indented line for each choice. */
+    public List<String> formatLines(String prefix) {
+        var lines = new ArrayList<>(List.of(prefix + describe() + "."));
+        listChoices().forEach(choice -> lines.add("  " + choice));
+        return lines;
+    }
+
+    private String locate(String name) {
+        return store.replaceFirst("/*(?=\\?|$)", "/" + name);
+    }
+}
