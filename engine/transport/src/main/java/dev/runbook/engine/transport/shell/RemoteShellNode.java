@@ -1,8 +1,6 @@
 package dev.runbook.engine.transport.shell;
 
 import dev.runbook.api.action.Action;
-import dev.runbook.api.action.ControllerEvaluatedAction.LogIn;
-import dev.runbook.api.action.Effect;
 import dev.runbook.api.action.HostQuery;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.action.PluginProbe;
@@ -10,7 +8,6 @@ import dev.runbook.api.action.Probe;
 import dev.runbook.api.action.ProbeResult;
 import dev.runbook.api.action.ShellCall;
 import dev.runbook.api.action.TransferAction;
-import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.CommandResult;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.SecretText;
@@ -30,12 +27,10 @@ import dev.runbook.engine.transport.NodeLockResult;
 import dev.runbook.engine.transport.RetainedDirectory;
 import dev.runbook.engine.transport.RetentionRecords;
 import dev.runbook.engine.transport.SessionLimits;
-import dev.runbook.engine.transport.ShellRefusedException;
 import dev.runbook.engine.transport.SudoLogException;
 import dev.runbook.engine.transport.SudoLogPolicy;
 import dev.runbook.engine.transport.local.LocalEnvironment;
 import dev.runbook.engine.transport.local.LocalTransport;
-import dev.runbook.engine.transport.shell.result.ActionResultParser;
 import dev.runbook.engine.transport.shell.result.CommandResultParser;
 import dev.runbook.engine.transport.shell.script.BatchScriptRenderer;
 import dev.runbook.engine.transport.shell.script.PluginScriptLoader;
@@ -43,10 +38,7 @@ import dev.runbook.engine.transport.shell.script.ProbeScriptRenderer;
 import dev.runbook.engine.transport.shell.script.ShellSettings;
 import dev.runbook.engine.transport.shell.wire.Deadline;
 import dev.runbook.engine.transport.shell.wire.HostTransport;
-import dev.runbook.engine.transport.shell.wire.NodeConnection;
-import dev.runbook.engine.transport.shell.wire.NonceGenerator;
 import dev.runbook.engine.transport.shell.wire.PortForwardTunnel;
-import dev.runbook.engine.transport.shell.wire.ProcessTermination;
 import dev.runbook.engine.transport.shell.wire.RemoteShellSession;
 import dev.runbook.engine.transport.shell.wire.ScriptResult;
 import dev.runbook.engine.transport.shell.wire.ShellDisconnectedException;
@@ -61,12 +53,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -76,15 +63,9 @@ import org.slf4j.LoggerFactory;
 public final class RemoteShellNode implements Node {
     private static final Logger LOG = LoggerFactory.getLogger(RemoteShellNode.class);
 
-    /** The files that pam_umask(8), pam_env(8) and pam_limits(8) read when a session starts. */
-    private static final Pattern SESSION_FILES =
-            Pattern.compile("/etc/(login\\.defs|environment|default/locale|security/(pam_env|limits)\\..*)");
-
-    /** With the check at the end of the run, this stays below the five failures at which fail2ban blocks an address. */
-    private static final int MAX_DENIALS_OF_LOGIN_TASK = 3;
-
     private final String name;
-    private final RetryingConnector connector;
+    private final HostConnection connection;
+    private final BatchRunner batches;
     private final ShellLauncher start;
     private final ShellSettings settings;
     private final List<HostService> services;
@@ -94,25 +75,10 @@ public final class RemoteShellNode implements Node {
     /** Each reader needs a session, and sshd allows ten on a connection by default (MaxSessions). */
     private final Semaphore relayPermits = new Semaphore(4, true);
 
-    /** Lets only one thread reconnect. {@link #cancel} and {@link #close} never wait for this lock. */
-    private final Object connectionLock = new Object();
-
-    private volatile @Nullable NodeConnection link;
-
-    /** A connection that a new login has replaced. Its shell shows the host that the lock owner is still connected. */
-    private volatile @Nullable NodeConnection firstLink;
-
-    private volatile @Nullable RunningBatch running;
-    private volatile @Nullable AtomicBoolean loginCancellation;
-    private volatile @Nullable RemoteShellSession bulk;
     private volatile boolean keepsLock = true;
     private volatile boolean mayHoldLock;
-    private volatile @Nullable RebootHandler rebooting;
     private volatile Secrets secrets = Secrets.NONE;
     private volatile Secrets maskedSecrets = Secrets.NONE;
-
-    /** The state that is needed to cancel a running batch of actions. */
-    private record RunningBatch(ActionBatch batch, String token, NodeConnection link, AtomicBoolean cancelled) {}
 
     /** Creates a standalone host. The login user name appears only in messages. */
     public RemoteShellNode(
@@ -136,12 +102,18 @@ public final class RemoteShellNode implements Node {
             HostService.Factory... services) {
         this.name = name;
         this.shared = shared;
-        this.connector = new RetryingConnector(name, opener, settings.reconnectTimeout());
         this.settings = settings;
         this.start = new ShellLauncher(name, login, become, settings);
+        this.connection =
+                new HostConnection(name, opener, start, settings, this::notifyOfDisconnect, this::maskSecrets);
+        this.batches = new BatchRunner(this, connection, start, settings, shared);
         this.services =
                 Stream.of(services).map(factory -> factory.createService(this)).toList();
         shared.registerHost(this);
+    }
+
+    private void notifyOfDisconnect() {
+        services.forEach(HostService::onDisconnect);
     }
 
     /** Returns a shell of the current user on the controller, for work that needs neither a lock nor a journal. */
@@ -173,6 +145,10 @@ public final class RemoteShellNode implements Node {
         maskedSecrets = values;
     }
 
+    Secrets secrets() {
+        return secrets;
+    }
+
     /** Masks the secrets of this host, and those that the host does not receive. */
     String maskSecrets(String text) {
         return maskedSecrets.mask(secrets.mask(text));
@@ -186,7 +162,7 @@ public final class RemoteShellNode implements Node {
     @Override
     public List<HostQueryResult> query(List<HostQuery> queries, Duration deadline) throws NodeUnreachableException {
         var watch = Stopwatch.createStarted();
-        var results = repeatIfShellExits(shell -> runQueries(shell, queries, deadline));
+        var results = connection.repeatIfShellExits(shell -> runQueries(shell, queries, deadline));
         LOG.debug(
                 "{}: answered a batch of queries (size {}) in {} ms",
                 name,
@@ -217,8 +193,7 @@ public final class RemoteShellNode implements Node {
 
     @Override
     public SessionLimits sessionLimits() {
-        var current = link;
-        return current == null ? connector.lastLimits() : current.shell().limits();
+        return connection.sessionLimits();
     }
 
     @Override
@@ -238,8 +213,8 @@ public final class RemoteShellNode implements Node {
 
     @Override
     public void checkSudoLog(List<Action> actions) throws NodeUnreachableException {
-        if (sudoLog.appliesTo(ensureConnected().shell())) {
-            var _ = repeatIfShellExits(shell -> {
+        if (sudoLog.appliesTo(connection.ensureConnected().shell())) {
+            var _ = connection.repeatIfShellExits(shell -> {
                 sudoLog.checkActions(shell, actions, secrets);
                 return true;
             });
@@ -256,222 +231,42 @@ public final class RemoteShellNode implements Node {
 
     @Override
     public void checkSudoLogBeforeReading(String data) throws NodeUnreachableException {
-        sudoLog.checkOutput(ensureConnected().shell(), data);
+        sudoLog.checkOutput(connection.ensureConnected().shell(), data);
     }
 
     @Override
     public BatchResult execute(ActionBatch batch, ActionListener listener) {
-        // All parts share the token, so a cancellation also stops the later parts.
-        var token = NonceGenerator.generate();
-        var cancelled = new AtomicBoolean();
-        var actions = batch.actions();
-        var results = new ArrayList<ActionResult>();
-        try {
-            for (int end = 1; end <= actions.size(); end++) {
-                var last = actions.get(end - 1);
-                boolean needsNewSession = affectsSudoSession(last);
-                if (!needsNewSession
-                        && end < actions.size()
-                        && !(last instanceof LogIn || actions.get(end) instanceof LogIn)) {
-                    continue;
-                }
-                var partListener = listener.withOffset(results.size());
-                var result = last instanceof LogIn login
-                        ? logInAgain(login, partListener, cancelled)
-                        : executePart(batch.slice(results.size(), end), partListener, token, cancelled);
-                results.addAll(result.results());
-                if (results.size() < end || !results.getLast().succeeded()) {
-                    break;
-                }
-                if (needsNewSession) {
-                    renewSudoSession();
-                }
-            }
-        } finally {
-            running = null;
-        }
-        return new BatchResult(results);
+        return batches.execute(batch, listener);
     }
 
     @Override
     public LoginResult checkNewLogin(LoginRequest request) {
-        var timeout = request.waitsForHost() ? settings.reconnectTimeout() : Duration.ZERO;
-        return tryNewLogin(request, () -> connector.probe(start), timeout);
-    }
-
-    private LoginResult tryNewLogin(LoginRequest request, LoginAttempts.Attempt attempt, Duration timeout) {
-        var credentials = connector.findCredentials();
-        if (credentials.isEmpty() && start.become() instanceof PrivilegeEscalation.NoPrivilegeEscalation) {
-            return LoginResult.ACCEPTED;
-        }
-        var result = new LoginAttempts(name, credentials, this::isSessionResponding, request).run(attempt, timeout);
-        if (result.kind() != LoginResult.Kind.ACCEPTED && !hasOpenSession()) {
-            connector.skipRetries();
-        }
-        return new LoginResult(result.kind(), maskSecrets(result.reason()));
-    }
-
-    /** Continues on a new login, so that later actions have its groups and limits. Keeps the session if that fails. */
-    private BatchResult logInAgain(LogIn login, ActionListener listener, AtomicBoolean cancelled) {
-        var watch = Stopwatch.createStarted();
-        var request = new LoginRequest(
-                /* isAttended= */ true,
-                /* waitsForHost= */ true,
-                login.timeout().isPresent() ? MAX_DENIALS_OF_LOGIN_TASK : 2,
-                cancelled::get,
-                status -> listener.onWaiting(0, status));
-        running = null;
-        loginCancellation = cancelled;
-        var result = new LoginResult(LoginResult.Kind.UNREACHABLE, "cancelled");
-        if (LoginAttempts.sleep(login.delay(), cancelled::get)) {
-            result = tryNewLogin(
-                    request,
-                    () -> replaceConnection(connector.connectWithNewLogins(start)),
-                    login.timeout().orElse(settings.reconnectTimeout()));
-        }
-        loginCancellation = null;
-        return reportSingleResult(
-                result.kind() == LoginResult.Kind.ACCEPTED
-                        ? new ActionResult.SuccessResult(watch.elapsed())
-                        : ActionResultParser.createFailedResult(result.reason(), watch),
-                listener);
-    }
-
-    private void replaceConnection(NodeConnection replacement) {
-        synchronized (connectionLock) {
-            var previous = link;
-            link = replacement;
-            services.forEach(HostService::onDisconnect);
-            if (firstLink == null) {
-                firstLink = previous;
-            } else if (previous != null) {
-                previous.close();
-            }
-        }
+        return connection.checkNewLogin(request);
     }
 
     @Override
     public void connect() throws NodeUnreachableException {
-        var _ = ensureConnected();
+        var _ = connection.ensureConnected();
     }
 
     @Override
     public boolean hasOpenSession() {
-        var current = link;
-        return current != null && current.shell().isAlive();
-    }
-
-    /** Sends a request through the open session. Never reconnects. */
-    private synchronized boolean isSessionResponding() {
-        var current = link;
-        if (current == null || !current.shell().isAlive()) {
-            return false;
-        }
-        try {
-            current.shell().query(List.of("true"), Deadline.after(settings.stallLimit()));
-            return true;
-        } catch (ShellDisconnectedException e) {
-            logLostConnection(e);
-            dropConnection();
-            return false;
-        }
-    }
-
-    private boolean affectsSudoSession(Action action) {
-        return start.become() instanceof PrivilegeEscalation.SudoEscalation
-                && action.streamEffects(Effect.PathEffect.class)
-                        .anyMatch(effect -> SESSION_FILES.matcher(effect.path()).matches());
-    }
-
-    /**
-     * Gives later actions the new umask and environment, as under Ansible, which runs sudo for each task. If sudo no
-     * longer works, the current shell stays in use, because no other shell could roll the run back.
-     */
-    private synchronized void renewSudoSession() {
-        var current = link;
-        if (current == null) {
-            return;
-        }
-        try {
-            current.replaceShell(start.launchShell(current.transport(), false));
-        } catch (NodeUnreachableException e) {
-            LOG.warn("{}: cannot start a new sudo session, so the previous umask and environment stay in use", name, e);
-        }
-    }
-
-    private BatchResult executePart(ActionBatch batch, ActionListener listener, String token, AtomicBoolean cancelled) {
-        var controllerActions = new LocalActionExecutor(this, shared, settings.grace(), cancelled::get);
-        var watch = Stopwatch.createStarted();
-        ActionBatchExecution execution;
-        NodeConnection current;
-        try {
-            checkSudoLog(batch.actions());
-            current = ensureConnected();
-            execution = new ActionBatchExecution(
-                    batch, current.shell(), controllerActions, secrets, this::maskSecrets, settings.grace(), listener);
-
-        } catch (SudoLogException e) {
-            return reportSingleResult(ActionResultParser.createRefusedResult(e.describeWithAdvice(), watch), listener);
-        } catch (NodeUnreachableException e) {
-            return reportSingleResult(ActionResultParser.createNotSentResult(e.getMessage(), watch), listener);
-        } catch (IllegalArgumentException e) {
-            return reportSingleResult(ActionResultParser.createRefusedResult(e.getMessage(), watch), listener);
-        }
-        running = new RunningBatch(batch, token, current, cancelled);
-        try {
-            execution.run(current.session(), token);
-        } catch (ShellDisconnectedException e) {
-            logLostConnection(e);
-            // The action results already report the lost connection. The next call reconnects to the host.
-            running = null;
-            dropConnection();
-        }
-        return execution.isRebooting() ? continueAfterReboot(batch, execution.result(), listener) : execution.result();
-    }
-
-    private BatchResult continueAfterReboot(ActionBatch batch, BatchResult before, ActionListener listener) {
-        var reboot = new RebootHandler(this, batch, before, listener);
-        running = null;
-        rebooting = reboot;
-        try {
-            return reboot.completeBatch();
-        } finally {
-            rebooting = null;
-        }
+        return connection.findOpenLink().isPresent();
     }
 
     /** Runs a read-only shell call. Tries to connect only once, because the caller expects the host to be down. */
     ScriptResult pollWithShellCall(List<String> call, Duration timeout) throws NodeUnreachableException {
-        return poll(_ -> {}, call, timeout);
+        return connection.poll(_ -> {}, call, timeout);
     }
 
     /** Runs a plugin's read-only shell call. Tries to connect only once. */
     public ScriptResult pollWithShellCall(ShellCall call, Duration timeout) throws NodeUnreachableException {
-        return poll(shell -> shell.require(call), PluginScriptLoader.render(call, secrets), timeout);
-    }
-
-    private ScriptResult poll(Consumer<RemoteShellSession> prepare, List<String> call, Duration timeout)
-            throws NodeUnreachableException {
-        var current = link;
-        if (current == null || !current.shell().isAlive()) {
-            dropConnection();
-            link = connector.connectOnce(start);
-        }
-        return runWithShell(shell -> {
-            prepare.accept(shell);
-            return shell.query(call, Deadline.after(timeout));
-        });
+        return connection.poll(shell -> shell.require(call), PluginScriptLoader.render(call, secrets), timeout);
     }
 
     @Override
     public void acknowledgeReboot(NodeLockRequest claim) throws NodeUnreachableException {
-        runWithShell(shell -> new NodeLock(name, shell).acknowledgeReboot(claim));
-    }
-
-    /** Reports the result of a batch that was never sent to the host, and therefore certainly had no effect. */
-    private static BatchResult reportSingleResult(ActionResult result, ActionListener listener) {
-        listener.onFinished(0, result);
-        return new BatchResult(List.of(result));
+        connection.runWithShell(shell -> new NodeLock(name, shell).acknowledgeReboot(claim));
     }
 
     @Override
@@ -480,45 +275,47 @@ public final class RemoteShellNode implements Node {
             throws NodeUnreachableException {
         services.forEach(HostService::onLocking);
         mayHoldLock = true;
-        var _ = connectForSingleAttempt();
-        return runWithShell(shell -> new NodeLock(name, shell).acquireLock(claim, records, text));
+        var _ = connection.connectForSingleAttempt();
+        return connection.runWithShell(shell -> new NodeLock(name, shell).acquireLock(claim, records, text));
     }
 
     @Override
     public void appendJournalNote(NodeLockRequest claim, String line) throws NodeUnreachableException {
-        var session = connectForSingleAttempt().session();
-        runWithShell(shell -> new NodeLock(name, shell).appendJournalNote(claim, line, session));
+        var session = connection.connectForSingleAttempt().session();
+        connection.runWithShell(shell -> new NodeLock(name, shell).appendJournalNote(claim, line, session));
     }
 
     @Override
     public void appendRunFile(NodeLockRequest claim, String fileName, String text, int records)
             throws NodeUnreachableException {
         if (keepsLock) {
-            var session = connectForSingleAttempt().session();
-            runWithShell(shell -> new NodeLock(name, shell).appendRunFile(claim, fileName, text, records, session));
+            var session = connection.connectForSingleAttempt().session();
+            connection.runWithShell(
+                    shell -> new NodeLock(name, shell).appendRunFile(claim, fileName, text, records, session));
         }
     }
 
     @Override
     public void writeRunFile(NodeLockRequest claim, String fileName, String text) throws NodeUnreachableException {
-        repeatIfShellExits(shell -> new NodeLock(name, shell).writeRunFile(claim, fileName, text));
+        connection.repeatIfShellExits(shell -> new NodeLock(name, shell).writeRunFile(claim, fileName, text));
     }
 
     @Override
     public Optional<String> readRunFile(String run, String fileName) throws NodeUnreachableException {
-        return repeatIfShellExits(shell -> new NodeLock(name, shell).readRunFile(run, fileName));
+        return connection.repeatIfShellExits(shell -> new NodeLock(name, shell).readRunFile(run, fileName));
     }
 
     @Override
     public Optional<CommandResult> readCommandResult(String run, long number, Action action)
             throws NodeUnreachableException {
-        return repeatIfShellExits(shell -> new NodeLock(name, shell).readCommandResult(run, number))
+        return connection
+                .repeatIfShellExits(shell -> new NodeLock(name, shell).readCommandResult(run, number))
                 .map(result -> CommandResultParser.maskOutput(action, result, this::maskSecrets));
     }
 
     @Override
     public NodeJournal readJournal(String run) throws NodeUnreachableException {
-        return repeatIfShellExits(shell -> new NodeLock(name, shell).readJournal(run));
+        return connection.repeatIfShellExits(shell -> new NodeLock(name, shell).readJournal(run));
     }
 
     @Override
@@ -526,10 +323,10 @@ public final class RemoteShellNode implements Node {
         var deadline = Deadline.after(BatchScriptRenderer.findLongestTimeoutOfBackgroundActions(inDoubt)
                 .plusMinutes(1));
         while (true) {
-            var current = ensureConnected();
+            var current = connection.ensureConnected();
             var watch = Stopwatch.createStarted();
             try {
-                return runWithShell(shell -> {
+                return connection.runWithShell(shell -> {
                     var lock = new NodeLock(name, shell);
                     lock.awaitPendingActions(inDoubt, current.session());
                     return lock.readJournal(inDoubt.run());
@@ -547,18 +344,18 @@ public final class RemoteShellNode implements Node {
 
     @Override
     public List<String> listRuns() throws NodeUnreachableException {
-        return repeatIfShellExits(shell -> new NodeLock(name, shell).listRuns());
+        return connection.repeatIfShellExits(shell -> new NodeLock(name, shell).listRuns());
     }
 
     @Override
     public Optional<String> findInaccessibleRunDirectory(String run) throws NodeUnreachableException {
-        return runWithShell(shell -> new NodeLock(name, shell).findInaccessibleRunDirectory(run));
+        return connection.runWithShell(shell -> new NodeLock(name, shell).findInaccessibleRunDirectory(run));
     }
 
     @Override
     public List<RetainedDirectory> listRetainedDirectories(String run, List<String> directories)
             throws NodeUnreachableException {
-        return runWithShell(
+        return connection.runWithShell(
                 shell -> new NodeLock(name, shell).readRetainedDirectories("rb_list_retained", run, directories));
     }
 
@@ -566,23 +363,24 @@ public final class RemoteShellNode implements Node {
     public List<RetainedDirectory> deleteRetainedDirectories(String run, List<String> directories, boolean named)
             throws NodeUnreachableException {
         var function = named ? "rb_remove_named_run" : "rb_remove_unnamed_run";
-        return runWithShell(shell -> new NodeLock(name, shell).readRetainedDirectories(function, run, directories));
+        return connection.runWithShell(
+                shell -> new NodeLock(name, shell).readRetainedDirectories(function, run, directories));
     }
 
     @Override
     public RetentionRecords readRetentionRecords(String run, String series) throws NodeUnreachableException {
-        return runWithShell(shell -> new NodeLock(name, shell).readRetentionRecords(run, series));
+        return connection.runWithShell(shell -> new NodeLock(name, shell).readRetentionRecords(run, series));
     }
 
     @Override
     public void addToSeries(String run, String entry, List<String> directories, List<String> expired)
             throws NodeUnreachableException {
-        runWithShell(shell -> new NodeLock(name, shell).addToSeries(run, entry, directories, expired));
+        connection.runWithShell(shell -> new NodeLock(name, shell).addToSeries(run, entry, directories, expired));
     }
 
     @Override
     public void releaseLock(NodeLockRequest claim) throws NodeUnreachableException {
-        repeatIfShellExits(shell -> new NodeLock(name, shell).releaseLock(claim));
+        connection.repeatIfShellExits(shell -> new NodeLock(name, shell).releaseLock(claim));
         mayHoldLock = false;
     }
 
@@ -600,7 +398,7 @@ public final class RemoteShellNode implements Node {
     }
 
     private ProbeResult evaluateShellProbe(Probe probe, Duration deadline) throws NodeUnreachableException {
-        return repeatIfShellExits(shell -> {
+        return connection.repeatIfShellExits(shell -> {
             probe.findShellCall().ifPresent(shell::require);
             var outcome = shell.query(ProbeScriptRenderer.render(probe, secrets), Deadline.after(deadline));
             if (outcome.status() == 0) {
@@ -624,45 +422,25 @@ public final class RemoteShellNode implements Node {
 
     @Override
     public void cancel() {
-        connector.abortRetries();
-        cancelWaits();
-        var current = running;
-        if (current == null) {
-            return;
-        }
-        current.cancelled().set(true);
-        var transfer = bulk;
-        if (transfer != null) {
-            transfer.close();
-        }
-        try (var side = start.launchShell(current.link().transport(), false)) {
-            side.query(
-                    List.of("rb_cancel", current.batch().run(), current.token()),
-                    Deadline.after(settings.startTimeout()));
-        } catch (ShellRefusedException e) {
-            // No other session could roll the run back, so the connection must stay open.
-            LOG.warn("{}: cannot cancel the running actions, so they continue", name, e);
-        } catch (NodeUnreachableException | ShellDisconnectedException e) {
-            // A second shell could not be opened to cancel the action. Closing the connection stops the wait, but
-            // leaves the outcome of the action unknown.
-            current.link().close();
-        }
+        connection.abortRetries();
+        batches.cancel();
     }
 
     @Override
     public void close() {
-        connector.abortRetries();
-        cancelWaits();
+        connection.abortRetries();
+        batches.cancelWaits();
 
         // A run that is cut off must lose its connection, so that nothing of that run continues on it.
-        var current = link;
-        if (current != null && current.shell().isAlive() && running == null && !mayHoldLock) {
-            services.forEach(HostService::onDisconnect);
-            connector.release(current);
+        if (batches.findRunningBatch().isEmpty() && !mayHoldLock) {
+            connection.releaseForReuse();
         }
-        dropConnection();
+        connection.dropConnection();
         if (!keepsLock) {
-            deleteLocalLock();
+            // A request that is still running could create the lock again.
+            synchronized (connection) {
+                deleteLocalLock();
+            }
         }
     }
 
@@ -676,7 +454,7 @@ public final class RemoteShellNode implements Node {
         return keepsLock;
     }
 
-    private synchronized void deleteLocalLock() {
+    private void deleteLocalLock() {
         var directory = Path.of(settings.runDirectory(), settings.lockName());
         if (!Files.exists(directory)) {
             return;
@@ -690,97 +468,9 @@ public final class RemoteShellNode implements Node {
         }
     }
 
-    private void cancelWaits() {
-        var reboot = rebooting;
-        if (reboot != null) {
-            reboot.cancel();
-        }
-        var login = loginCancellation;
-        if (login != null) {
-            login.set(true);
-        }
-    }
-
-    private NodeConnection ensureConnected() throws NodeUnreachableException {
-        if (TaskWatchdog.isCurrentTaskAbandoned()) {
-            // The rollback is using the connection.
-            throw new NodeUnreachableException("the action on " + name + " was stopped", "try again");
-        }
-        synchronized (connectionLock) {
-            var current = link;
-            if (current == null || !current.shell().isAlive()) {
-                dropConnection();
-                current = connector.connect(start);
-                link = current;
-            }
-            return current;
-        }
-    }
-
-    /** Connects for a request that is not safe to repeat, and so must not meet the timeout of sudo. */
-    private NodeConnection connectForSingleAttempt() throws NodeUnreachableException {
-        if (ensureConnected().shell().expiresSoon()) {
-            renewSudoSession();
-        }
-        return ensureConnected();
-    }
-
-    private void logLostConnection(ShellDisconnectedException cause) {
-        LOG.warn("{}: the connection was lost: {}", name, maskSecrets(String.valueOf(cause.getMessage())));
-    }
-
-    private void dropConnection() {
-        var current = link;
-        var first = firstLink;
-        link = null;
-        firstLink = null;
-        services.forEach(HostService::onDisconnect);
-        if (current != null) {
-            current.close();
-        }
-        if (first != null) {
-            first.close();
-        }
-    }
-
-    @FunctionalInterface
-    private interface ShellOperation<T> {
-        T apply(RemoteShellSession shell) throws ShellDisconnectedException, NodeUnreachableException;
-    }
-
-    /** Concurrent calls run one at a time, because each would otherwise take the other's responses. */
-    private synchronized <T> T runWithShell(ShellOperation<T> work) throws NodeUnreachableException {
-        try {
-            return work.apply(ensureConnected().shell());
-        } catch (ShellDisconnectedException e) {
-            logLostConnection(e);
-            dropConnection();
-            throw new NodeUnreachableException(
-                    name + " is not responding: " + e.getMessage(),
-                    "check the host and the network connection, then try again");
-        }
-    }
-
-    /** Runs work that is safe to repeat. If the host ends the shell, as sudo does at its timeout, uses one more shell. */
-    private <T> T repeatIfShellExits(ShellOperation<T> work) throws NodeUnreachableException {
-        var used = new AtomicReference<RemoteShellSession>();
-        try {
-            return runWithShell(shell -> {
-                used.set(shell);
-                return work.apply(shell);
-            });
-        } catch (NodeUnreachableException e) {
-            var termination = Optional.ofNullable(used.get()).flatMap(RemoteShellSession::findTermination);
-            if (termination.isEmpty() || termination.get() instanceof ProcessTermination.UnknownExit) {
-                throw e;
-            }
-            return runWithShell(work);
-        }
-    }
-
     /** Returns a tunnel that forwards connections through this host to the given address. */
     public PortForwardTunnel getOrOpenTunnel(String host, int port) throws NodeUnreachableException {
-        return ensureConnected().getOrOpenTunnel(host, port);
+        return connection.ensureConnected().getOrOpenTunnel(host, port);
     }
 
     /**
@@ -789,7 +479,7 @@ public final class RemoteShellNode implements Node {
      * @throws SudoLogException if sudo would record that data
      */
     public RemoteShellSession openBulkShell() throws NodeUnreachableException {
-        var shell = launchBulkShell();
+        var shell = batches.launchBulkShell();
         try {
             sudoLog.checkOutput(shell, "confidential or large files");
             return shell;
@@ -801,7 +491,7 @@ public final class RemoteShellNode implements Node {
 
     /** Like {@link #openBulkShell}, for one file, which may be small and public. */
     RemoteShellSession openShellToRead(String path) throws NodeUnreachableException, ShellDisconnectedException {
-        var shell = launchBulkShell();
+        var shell = batches.launchBulkShell();
         try {
             sudoLog.checkRead(shell, path);
             return shell;
@@ -815,20 +505,14 @@ public final class RemoteShellNode implements Node {
         return sudoLog;
     }
 
-    private RemoteShellSession launchBulkShell() throws NodeUnreachableException {
-        var opened = start.launchShell(ensureConnected().transport(), true);
-        bulk = opened;
-        return opened;
-    }
-
     /** Opens a shell that receives a file. The run can kill the processes of that shell if the transfer fails. */
     RemoteShellSession openReceivingShell(String run) throws NodeUnreachableException, ShellDisconnectedException {
-        var shell = launchBulkShell();
+        var shell = batches.launchBulkShell();
         try {
             // An earlier step may have turned on the log, which then applies only to new shells.
-            var current = running;
-            if (current != null) {
-                sudoLog.checkUploads(shell, current.batch().actions());
+            var running = batches.findRunningBatch();
+            if (running.isPresent()) {
+                sudoLog.checkUploads(shell, running.get().actions());
             }
             shell.sendScript(BatchScriptRenderer.renderReceiverStart(run));
             shell.awaitResult(0, Deadline.after(settings.startTimeout()));
@@ -841,10 +525,10 @@ public final class RemoteShellNode implements Node {
 
     /** Opens another shell on this host's connection, to send a file to another host. May be called from any thread. */
     RemoteShellSession openAdditionalShell() throws NodeUnreachableException {
-        var current = link;
-        if (current == null || !current.shell().isAlive()) {
-            throw new NodeUnreachableException("host " + name + " is not currently connected", "try again");
-        }
+        var current = connection
+                .findOpenLink()
+                .orElseThrow(() ->
+                        new NodeUnreachableException("host " + name + " is not currently connected", "try again"));
         return start.launchShell(current.transport(), true);
     }
 
