@@ -131,6 +131,22 @@ class AwsCredentialsTest {
         assertThat(keysSeenByS3).isEmpty();
     }
 
+    /** The name of the service does not resolve, so only the proxy reaches it. The test's server acts as both. */
+    @Test
+    void assumesRoleThroughProxy() throws IOException {
+        var result = listBackups(
+                "&profile=web",
+                Map.of(
+                        "AWS_ENDPOINT_URL_STS",
+                        "http://sts.invalid/",
+                        "HTTP_PROXY",
+                        "127.0.0.1:" + server.getAddress().getPort(),
+                        "NO_PROXY",
+                        "other.invalid"));
+
+        assertThat(keysSeenByS3).as("%s", result).containsExactly("role-of-web-token");
+    }
+
     private void writeToken(String session, String json) throws Exception {
         var name = HexFormat.of().formatHex(MessageDigest.getInstance("SHA-1").digest(session.getBytes(UTF_8)));
         Files.writeString(directory.resolve(".aws/sso/cache/" + name + ".json"), json);

@@ -142,6 +142,8 @@ class ShippedWeekTest {
         writeAndShip();
         assertThat(readMetric()).isEqualTo(now.getEpochSecond());
 
+        shipAcrossExpiredKey();
+
         damageNewestSnapshot();
         assertLatestHasEveryWrite();
 
@@ -155,6 +157,25 @@ class ShippedWeekTest {
                         .expect(ExitCode.PREFLIGHT)
                         .stderr())
                 .contains("cannot use backup");
+    }
+
+    /** The shipper names the cause, and then catches up from the log without a new backup. */
+    private void shipAcrossExpiredKey() throws Exception {
+        var key = server.createKey("*");
+        store.close();
+        store = S3Store.open(server.url("prod"), key);
+        shipper = createShipper(() -> sites);
+        writeAndShip();
+        int backups = histories.size();
+        var user = Objects.requireNonNull(key.get("AWS_ACCESS_KEY_ID"));
+        server.run("mc", "admin", "user", "disable", "m", user);
+        site.write();
+        assertThat(shipper.runRound()).isFalse();
+        assertThat(notes)
+                .anyMatch(note -> note.matches("warning: nothing is being shipped: .*check the credentials.*"));
+        server.run("mc", "admin", "user", "enable", "m", user);
+        writeAndShip();
+        assertThat(histories).as("%s", notes).hasSize(backups);
     }
 
     private void damageNewestSnapshot() throws IOException {

@@ -16,6 +16,8 @@ public final class BackupStoreException extends IOException {
         ALREADY_EXISTS,
         /** The credentials are missing, wrong, expired or insufficient. */
         DENIED,
+        /** The store works, but cannot deliver this object now, for example because it is in an archive storage class. */
+        UNREADABLE,
         /** The stored object is protected by an object lock or a retention rule. */
         RETAINED,
         /** The connection to the backup store failed or timed out, even after the last retry. */

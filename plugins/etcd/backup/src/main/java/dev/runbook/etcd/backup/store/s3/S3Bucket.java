@@ -10,12 +10,14 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
 import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
@@ -24,8 +26,17 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.S3Object;
 import software.amazon.awssdk.services.s3.model.ServerSideEncryption;
 
-/** The client and settings shared by all requests to one bucket. */
-record S3Bucket(S3Client client, S3Location location, S3RequestSettings limits, AwsCredentialsProvider credentials) {
+/**
+ * The client and settings shared by all requests to one bucket.
+ *
+ * @param hasReadMetadata whether a HEAD request has found an object, which shows that the credentials may read
+ */
+record S3Bucket(
+        S3Client client,
+        S3Location location,
+        S3RequestSettings limits,
+        AwsCredentialsProvider credentials,
+        AtomicBoolean hasReadMetadata) {
     String name() {
         return location.bucket();
     }
@@ -131,15 +142,21 @@ record S3Bucket(S3Client client, S3Location location, S3RequestSettings limits, 
     /** Returns a page of a listing, or fails if the rest of the listing cannot be requested. */
     static <T> T requireContinuation(T page, @Nullable Boolean truncated, @Nullable String marker) {
         if (Objects.equals(truncated, true) && (marker == null || marker.isEmpty())) {
-            throw S3Exception.builder()
-                    .statusCode(200)
-                    .awsErrorDetails(AwsErrorDetails.builder()
-                            .errorCode("IncompleteListing")
-                            .errorMessage("the server truncated the listing without a marker for the next page")
-                            .build())
-                    .build();
+            throw createInvalidResponseError(
+                    "IncompleteListing", "the server truncated the listing without a marker for the next page");
         }
         return page;
+    }
+
+    /** Returns the error for a response that reports success, but lacks a part. */
+    static AwsServiceException createInvalidResponseError(String code, String message) {
+        return S3Exception.builder()
+                .statusCode(200)
+                .awsErrorDetails(AwsErrorDetails.builder()
+                        .errorCode(code)
+                        .errorMessage(message)
+                        .build())
+                .build();
     }
 
     /** Returns an object's metadata, or empty if the object does not exist or the credentials may not read it. */
@@ -149,31 +166,48 @@ record S3Bucket(S3Client client, S3Location location, S3RequestSettings limits, 
 
     private Optional<HeadObjectResponse> headObject(String name, Optional<String> version) throws BackupStoreException {
         try {
-            return Optional.of(sendRequest(
+            var found = sendRequest(
                     "s3:GetObject",
                     name,
                     _ -> client.headObject(
-                            request -> request.bucket(name()).key(toKey(name)).versionId(version.orElse(null)))));
+                            request -> request.bucket(name()).key(toKey(name)).versionId(version.orElse(null))));
+            hasReadMetadata.set(true);
+            return Optional.of(found);
         } catch (BackupStoreException e) {
             return switch (e.kind()) {
                 case MISSING, DENIED -> Optional.empty();
-                case INVALID, ALREADY_EXISTS, RETAINED, UNREACHABLE, DAMAGED, OTHER -> throw e;
+                case INVALID, ALREADY_EXISTS, UNREADABLE, RETAINED, UNREACHABLE, DAMAGED, OTHER -> throw e;
             };
         }
     }
 
-    /**
-     * Fails if an S3 object with this name exists. The check uses a list request, because its error response explains
-     * problems with the bucket, region or credentials, whereas a HEAD response has no body. The check passes if the
-     * credentials permit only writes.
-     */
+    /** Fails if an S3 object with this name exists. The check passes if the credentials permit only writes. */
     void requireObjectAbsent(String name) throws BackupStoreException {
+        if (hasObject(name)) {
+            throw BackupStoreException.forExistingObject(formatUrl(name));
+        }
+    }
+
+    /**
+     * A listing costs as much as a write, but its error response explains problems with the bucket, region or
+     * credentials, whereas a HEAD response has no body. So a listing is used only while HEAD is not known to work.
+     */
+    private boolean hasObject(String name) throws BackupStoreException {
+        if (hasReadMetadata.get()) {
+            try {
+                return headObject(name).isPresent();
+            } catch (BackupStoreException e) {
+                if (e.kind() == BackupStoreException.FailureKind.UNREACHABLE) {
+                    throw e;
+                }
+            }
+        }
         var key = toKey(name);
         // Some servers do not list by name, so the key need not be the first one with this prefix.
         var listed = listKeysIfPermitted(key, 1000);
-        if (listed.isPresent() ? listed.get().contains(key) : headObject(name).isPresent()) {
-            throw BackupStoreException.forExistingObject(formatUrl(name));
-        }
+        return listed.isPresent()
+                ? listed.get().contains(key)
+                : headObject(name).isPresent();
     }
 
     Optional<List<String>> listKeysIfPermitted(String prefix, int limit) throws BackupStoreException {

@@ -11,6 +11,7 @@ import java.util.Set;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
 import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.ProfileCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
@@ -36,21 +37,6 @@ record S3Credentials(AwsCredentialsProvider source, String description, String h
     private static final Set<String> OTHER_SETTINGS =
             Set.of("aws_access_key_id", "role_arn", "credential_process", "login_session");
 
-    /** The failure of a source. It is not an IOException, for which the SDK would repeat the request. */
-    static final class UnavailableException extends Exception {
-        private static final long serialVersionUID = 1L;
-        private final String hint;
-
-        UnavailableException(String message, String hint) {
-            super(message);
-            this.hint = hint;
-        }
-
-        BackupStoreException toStoreException() {
-            return BackupStoreException.forAccessDenied(String.valueOf(getMessage()), hint);
-        }
-    }
-
     /**
      * Selects a source in the order of the default chain. A profile in the URL comes first, like --profile in the AWS CLI.
      *
@@ -61,7 +47,11 @@ record S3Credentials(AwsCredentialsProvider source, String description, String h
         var key = variables.getOrDefault(SdkSystemSetting.AWS_ACCESS_KEY_ID.environmentVariable(), "");
         var secret = variables.getOrDefault(SdkSystemSetting.AWS_SECRET_ACCESS_KEY.environmentVariable(), "");
         if (location.profile().isEmpty() && !key.isBlank() && !secret.isBlank()) {
-            return StaticCredentialsProvider.create(AwsBasicCredentials.create(key, secret));
+            var token = variables.getOrDefault(SdkSystemSetting.AWS_SESSION_TOKEN.environmentVariable(), "");
+            return StaticCredentialsProvider.create(
+                    token.isBlank()
+                            ? AwsBasicCredentials.create(key, secret)
+                            : AwsSessionCredentials.create(key, secret, token));
         }
 
         var name = location.profile().orElseGet(ProfileFileSystemSetting.AWS_PROFILE::getStringValueOrThrow);
@@ -110,14 +100,15 @@ record S3Credentials(AwsCredentialsProvider source, String description, String h
         }
     }
 
-    /** Returns the credentials, or throws an SDK exception whose cause is an {@link UnavailableException}. */
+    /** Returns the credentials, or throws an SDK exception whose cause is an {@link S3SetupException}. */
     @Override
     public AwsCredentials resolveCredentials() {
         try {
             return source.resolveCredentials();
         } catch (RuntimeException e) {
             var message = "cannot get credentials from " + description + ": " + describeFailure(e);
-            throw SdkClientException.create(message, new UnavailableException(message, hint));
+            throw SdkClientException.create(
+                    message, new S3SetupException(BackupStoreException.FailureKind.DENIED, message, hint));
         }
     }
 

@@ -26,6 +26,8 @@ record S3ErrorTranslator(S3Location location, AwsCredentialsProvider credentials
     static final String SSE_HINT =
             "enable that encryption on the server, or remove sse from the store URL and encrypt the backups with age";
 
+    static final String RETRY_HINT = "check the status of the storage server, then try again";
+
     private static final Pattern EXPECTED_REGION = Pattern.compile("expecting '([\\w.-]+)'");
 
     /** The messages of Garage for a wrong key. Its code is AccessDenied, as for a missing permission or a full quota. */
@@ -33,8 +35,10 @@ record S3ErrorTranslator(S3Location location, AwsCredentialsProvider credentials
 
     private static final Pattern FULL = Pattern.compile(
             "quota(exceeded| is reached| exceeded)|StorageFull|no space left", Pattern.CASE_INSENSITIVE);
+
+    /** R2 reports ObjectLockedByBucketPolicy, and Google Cloud Storage RetentionPolicyNotMet or ObjectUnderActiveHold. */
     private static final Pattern LOCKED =
-            Pattern.compile("object lock|worm|retention|retained|legal hold", Pattern.CASE_INSENSITIVE);
+            Pattern.compile("object ?lock|worm|retention|retained|legal hold|ActiveHold", Pattern.CASE_INSENSITIVE);
 
     private static final Map<String, String> CREDENTIAL_SOURCES = Map.of(
             BusinessMetricFeatureId.CREDENTIALS_JVM_SYSTEM_PROPERTIES.value(), " from the JVM system properties",
@@ -43,9 +47,9 @@ record S3ErrorTranslator(S3Location location, AwsCredentialsProvider credentials
             BusinessMetricFeatureId.CREDENTIALS_IMDS.value(), " from the IAM role of this machine");
 
     BackupStoreException translateSdkException(SdkException failure) {
-        var credentialFailure = findCause(failure, S3Credentials.UnavailableException.class);
-        if (credentialFailure.isPresent()) {
-            return credentialFailure.get().toStoreException();
+        var setupFailure = findCause(failure, S3SetupException.class);
+        if (setupFailure.isPresent()) {
+            return setupFailure.get().toStoreException();
         }
         return failure instanceof AwsServiceException error ? fromErrorResponse(error) : fromConnectionFailure(failure);
     }
@@ -100,7 +104,9 @@ record S3ErrorTranslator(S3Location location, AwsCredentialsProvider credentials
                     FailureKind.OTHER, message, "free up space on the storage server, or increase the quota");
         }
         if (code.startsWith("KMS.") || (error.statusCode() == 403 && text.contains("kms:"))) {
-            return BackupStoreException.forAccessDenied(
+            // Each object can have another key.
+            return new BackupStoreException(
+                    permission.startsWith("s3:GetObject") ? FailureKind.UNREADABLE : FailureKind.DENIED,
                     message,
                     "check that the KMS key is enabled, and that " + describeCredentials()
                             + " has kms:GenerateDataKey and kms:Decrypt for it");
@@ -108,9 +114,11 @@ record S3ErrorTranslator(S3Location location, AwsCredentialsProvider credentials
         return switch (code) {
             case "InvalidObjectState" ->
                 new BackupStoreException(
-                        FailureKind.OTHER,
+                        FailureKind.UNREADABLE,
                         message,
                         "the object is in an archive storage class; restore it with `aws s3api restore-object`, then try again");
+            // R2 checks its lock before the condition of a write.
+            case "ObjectLockedByBucketPolicy" -> BackupStoreException.forExistingObject(objectUrl);
             case "NoSuchBucket" ->
                 new BackupStoreException(
                         FailureKind.MISSING,
@@ -124,7 +132,10 @@ record S3ErrorTranslator(S3Location location, AwsCredentialsProvider credentials
                                 + findHeader(error, "Date").orElse("unknown") + ") is too large",
                         "correct the clock of this machine; run `timedatectl` to check whether it is synchronized");
             case "ExpiredToken", "TokenRefreshRequired", "InvalidToken" ->
-                BackupStoreException.forAccessDenied(message, "get new credentials, then try again");
+                BackupStoreException.forAccessDenied(
+                        message,
+                        "renew " + describeCredentials()
+                                + ". A running command can get new credentials from a profile or a role, but not from environment variables");
             case "InvalidAccessKeyId", "SignatureDoesNotMatch", "InvalidCredentials" ->
                 BackupStoreException.forAccessDenied(
                         message, "check the credentials; the server rejected " + describeCredentials());
@@ -168,10 +179,11 @@ record S3ErrorTranslator(S3Location location, AwsCredentialsProvider credentials
                             objectUrl + " was replaced while it was being read", "try again")
                     : BackupStoreException.forExistingObject(objectUrl);
         }
-        if ((error.statusCode() >= 500 && !isNotImplemented(error)) || error.isThrottlingException()) {
+        if ((error.statusCode() >= 500 && !isNotImplemented(error))
+                || error.isThrottlingException()
+                || (error.statusCode() == 200 && permission.equals(MULTIPART_UPLOAD))) {
             return BackupStoreException.forUnreachableStore(
-                    message + " (" + CountFormatter.format(countAttempts(error), "attempt") + ")",
-                    "check the status of the storage server, then try again");
+                    message + " (" + CountFormatter.format(countAttempts(error), "attempt") + ")", RETRY_HINT);
         }
         return new BackupStoreException(FailureKind.OTHER, message, "fix the error that the server reported");
     }
@@ -227,14 +239,19 @@ record S3ErrorTranslator(S3Location location, AwsCredentialsProvider credentials
                             : "if the server certificate is signed by a private CA, add ca=/path/ca.pem to the store"
                                     + " URL");
         }
-        if (findCause(failure, XMLStreamException.class)
-                .filter(cause -> cause.getNestedException() == null)
-                .isPresent()) {
+        // The reply to the completion of an upload can break off after its status.
+        if (!permission.equals(MULTIPART_UPLOAD)
+                && findCause(failure, XMLStreamException.class)
+                        .filter(cause -> cause.getNestedException() == null)
+                        .isPresent()) {
             return createWrongEndpointError("sends something that is not XML");
         }
-        if (findCause(failure, UnknownHostException.class).isPresent()) {
+        var unknown = findCause(failure, UnknownHostException.class);
+        if (unknown.isPresent()) {
             return BackupStoreException.forUnreachableStore(
-                    "cannot resolve the host name of " + server, "check the store URL and the DNS configuration");
+                    "cannot resolve a host name to reach " + server + ": "
+                            + unknown.get().getMessage(),
+                    "check the store URL, the proxy settings and the DNS configuration");
         }
         var refused = findCause(failure, ConnectException.class);
         if (refused.isPresent()) {

@@ -7,9 +7,11 @@ import dev.runbook.etcd.backup.store.StoredObject;
 import dev.runbook.etcd.backup.store.UnfinishedUpload;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -62,13 +64,24 @@ record S3Leftovers(S3Bucket bucket) {
     }
 
     private List<ListObjectVersionsResponse> listVersions(String prefix) throws BackupStoreException {
+        var markers = new HashSet<String>();
         return listIfImplemented(
                 "s3:ListBucketVersions",
                 s3 -> s3
                         .listObjectVersionsPaginator(
                                 request -> request.bucket(bucket.name()).prefix(bucket.toKey(prefix)))
                         .stream()
-                        .map(page -> S3Bucket.requireContinuation(page, page.isTruncated(), page.nextKeyMarker())));
+                        .map(page -> requireUsable(page, markers)));
+    }
+
+    /** A server that ignores the markers would send its first page for ever. */
+    private ListObjectVersionsResponse requireUsable(ListObjectVersionsResponse page, Set<String> markers) {
+        if (toEarlierVersions(List.of(page)).stream().anyMatch(version -> version.versionId() == null)) {
+            throw S3Bucket.createInvalidResponseError(
+                    "IncompleteListing", "the server lists versions without their IDs");
+        }
+        boolean advances = markers.add(page.nextKeyMarker() + " " + page.nextVersionIdMarker());
+        return S3Bucket.requireContinuation(page, page.isTruncated(), advances ? page.nextKeyMarker() : null);
     }
 
     void deleteEarlierVersions(List<String> names) throws BackupStoreException {

@@ -90,7 +90,7 @@ final class S3MultipartUpload implements AutoCloseable {
         while (!inFlight.isEmpty()) {
             sent.add(awaitPart(inFlight.remove()));
         }
-        bucket.sendRequest(
+        var response = bucket.sendRequest(
                 S3ErrorTranslator.MULTIPART_UPLOAD,
                 name,
                 s3 -> S3Bucket.sendConditionalWrite(
@@ -100,6 +100,11 @@ final class S3MultipartUpload implements AutoCloseable {
                                 .ifNoneMatch(condition)
                                 .overrideConfiguration(bucket::setTransferTimeout)
                                 .multipartUpload(parts -> parts.parts(sent)))));
+        // AWS sends the status 200 before it assembles the parts, so only the body shows the result.
+        if (response.eTag() == null) {
+            throw BackupStoreException.forUnreachableStore(
+                    bucket.formatUrl(name) + ": the server did not confirm the upload", S3ErrorTranslator.RETRY_HINT);
+        }
         completed = true;
     }
 

@@ -18,10 +18,13 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import javax.net.ssl.TrustManager;
+import java.util.concurrent.atomic.AtomicBoolean;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocketFactory;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
@@ -52,8 +55,8 @@ public final class S3Store implements BackupStore {
     }
 
     /**
-     * Opens the store at {@code s3://bucket/prefix}. An access key in the given environment variables takes precedence
-     * over that of this process.
+     * Opens the store at {@code s3://bucket/prefix}. An access key or a proxy in the given environment variables takes
+     * precedence over that of this process.
      */
     public static S3Store open(String url, Map<String, String> variables) throws BackupStoreException {
         return open(url, S3RequestSettings.DEFAULTS, variables);
@@ -62,9 +65,10 @@ public final class S3Store implements BackupStore {
     static S3Store open(String url, S3RequestSettings limits, Map<String, String> variables)
             throws BackupStoreException {
         var location = S3Location.parse(url);
+        S3Connections.useForCredentialServices();
         var provider = S3Credentials.select(location, variables);
-        var client = createClient(location, limits, provider);
-        return new S3Store(new S3Bucket(client, location, limits, provider));
+        var client = createClient(location, limits, provider, variables);
+        return new S3Store(new S3Bucket(client, location, limits, provider, new AtomicBoolean()));
     }
 
     S3Bucket bucket() {
@@ -220,17 +224,18 @@ public final class S3Store implements BackupStore {
     }
 
     private static S3Client createClient(
-            S3Location location, S3RequestSettings limits, AwsCredentialsProvider credentials)
+            S3Location location,
+            S3RequestSettings limits,
+            AwsCredentialsProvider credentials,
+            Map<String, String> variables)
             throws BackupStoreException {
-        var http = UrlConnectionHttpClient.builder()
-                .connectionTimeout(Duration.ofSeconds(10))
-                .socketTimeout(limits.readTimeout());
-        if (location.ca().isPresent()) {
-            var trusted = loadTrustManagers(location.ca().get());
-            http.tlsTrustManagersProvider(() -> trusted);
-        }
+        var environment = new HashMap<>(System.getenv());
+        environment.putAll(variables);
+        var tls = location.ca().isPresent()
+                ? Optional.of(createSocketFactory(location.ca().get()))
+                : Optional.<SSLSocketFactory>empty();
         var client = S3Client.builder()
-                .httpClientBuilder(http)
+                .httpClient(UrlConnectionHttpClient.create(new S3Connections(environment, limits.readTimeout(), tls)))
                 .credentialsProvider(credentials)
                 .overrideConfiguration(buildClientOverrideConfiguration(location, limits))
                 .forcePathStyle(location.pathStyle())
@@ -264,15 +269,19 @@ public final class S3Store implements BackupStore {
         var overrides =
                 ClientOverrideConfiguration.builder().retryStrategy(retries).apiCallTimeout(limits.callTimeout());
         overrides.addExecutionInterceptor(new ExpectedRegionInterceptor());
+        overrides.addExecutionInterceptor(new GenerationInterceptor());
         location.profile().ifPresent(overrides::defaultProfileName);
         return overrides.build();
     }
 
-    private static TrustManager[] loadTrustManagers(Path file) throws BackupStoreException {
+    private static SSLSocketFactory createSocketFactory(Path file) throws BackupStoreException {
         try {
-            return TunnelledHttpClient.createTrustManagers(
+            var trusted = TunnelledHttpClient.createTrustManagers(
                     PemCertificates.parse(Files.readString(file, StandardCharsets.ISO_8859_1))
                             .certificates());
+            var context = SSLContext.getInstance("TLS");
+            context.init(null, trusted, null);
+            return context.getSocketFactory();
         } catch (IOException | GeneralSecurityException e) {
             throw createInvalidCaFileException(file, String.valueOf(e.getMessage()));
         }

@@ -144,7 +144,9 @@ class S3FaultsTest {
     }
 
     @Test
-    void namesRegionThatGarageExpects() {
+    void namesRegionThatGarageExpects() throws IOException {
+        store.close();
+        store = openStore(Duration.ofMinutes(1));
         server.injectFault("GET", 1, exchange -> {
             FaultyS3.respond(
                     exchange,
@@ -198,6 +200,9 @@ class S3FaultsTest {
     @Test
     void acceptsUploadWhoseMetadataTheServerDrops() throws Exception {
         server.injectFault("HEAD", 99, exchange -> {
+            if (!server.objects.containsKey("prod/new")) {
+                return false;
+            }
             exchange.getResponseHeaders().set("Content-Length", String.valueOf(SMALL));
             FaultyS3.respond(exchange, 200, "");
             return true;
