@@ -8,6 +8,7 @@ hosts: etcd
 
 inputs:
   to: {type: string, description: 'Local file to create. If the path ends with /, each run creates a new file in that directory'}
+  allow: {type: list, default: [], description: 'Codes of problems to accept, as shown in the error messages'}
 
 steps:
   - include: parts/compare-members.yml
@@ -15,3 +16,4 @@ steps:
   - name: Take a snapshot
     snapshot:
       to: '{{ inputs.to + "etcd-" + run.id + ".db" if inputs.to.endswith("/") else inputs.to }}'
+      allow: '{{ inputs.allow }}'

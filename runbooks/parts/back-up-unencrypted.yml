@@ -11,5 +11,7 @@ steps:
   - include: compare-members.yml
   - name: Write a snapshot to the store
     snapshot:
-      to: '{{ inputs.to }}'
+      # Without encryption, a path would name a snapshot file.
+      to: '{{ inputs.to if "://" in inputs.to else "file://" + inputs.to }}'
       sign_with: '{{ inputs.sign_with }}'
+      allow: [backup-not-encrypted]

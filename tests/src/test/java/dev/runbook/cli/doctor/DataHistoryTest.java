@@ -102,7 +102,8 @@ class DataHistoryTest {
         var history = new DataHistory(cluster, cli, directory);
         history.diverge(1);
 
-        var backup = history.runOnCluster("apply", "backup", "--yes", "-e", "to=file://" + history.store());
+        var backup = history.runOnCluster(
+                "apply", "backup", "--yes", "-e", "to=file://" + history.store(), "-e", "allow=backup-not-encrypted");
 
         assertThat(backup.expect(ExitCode.ROLLED_BACK).toString()).contains("the members' KV hashes differ");
         assertThat(directory.resolve("prod"))

@@ -185,7 +185,8 @@ class RecoverySourceTest {
         run(etcd3, "systemctl stop etcd");
         writeKeys(11, 30);
         var store = directory.resolve("prod").toString();
-        runbook("apply", "backup", "to=file://" + store).expect(ExitCode.DONE);
+        runbook("apply", "backup", "to=file://" + store, "allow=backup-not-encrypted")
+                .expect(ExitCode.DONE);
         List.of(etcd1, etcd2).forEach(node -> run(node, ERASE_DATA));
 
         var report = operator.expectCause("quorum is lost.*", "--backups", store);
@@ -218,7 +219,8 @@ class RecoverySourceTest {
     void recommendsDataThatRestoreRetainedIfItIsNewerThanBackup() throws IOException {
         writeKeys(1, 10);
         var store = directory.resolve("prod").toString();
-        runbook("apply", "backup", "to=file://" + store).expect(ExitCode.DONE);
+        runbook("apply", "backup", "to=file://" + store, "allow=backup-not-encrypted")
+                .expect(ExitCode.DONE);
         writeKeys(11, 30);
         runbook("apply", "restore", "snapshot=file://" + store + "/latest").expect(ExitCode.DONE);
         nodes.forEach(node -> run(node, ERASE_DATA));

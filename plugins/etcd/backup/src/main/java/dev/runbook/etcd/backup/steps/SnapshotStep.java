@@ -54,6 +54,8 @@ public final class SnapshotStep extends ControlPlaneStep<SnapshotStep.Parameters
      */
     private static final String NO_SAFETY_SNAPSHOT = "no-safety-snapshot";
 
+    private static final String NOT_ENCRYPTED = "backup-not-encrypted";
+
     public enum SaveMethod {
         /** The snapshot is streamed through SSH to the machine that runs runbook, using the host's certificates. */
         TUNNEL,
@@ -69,7 +71,7 @@ public final class SnapshotStep extends ControlPlaneStep<SnapshotStep.Parameters
             Optional<String> to,
 
             @Doc("The age public keys of the recipients who can decrypt the backup. Applies only to a store."
-                    + " Without encryption, anyone who can read the store can read every Secret in the cluster.")
+                    + " A store gets an unencrypted backup only if `allow` lists backup-not-encrypted.")
             List<String> encryptTo,
 
             @Doc("Private SSH key on the controller that is used to sign the backup manifest. Applies only to a store.")
@@ -270,7 +272,7 @@ public final class SnapshotStep extends ControlPlaneStep<SnapshotStep.Parameters
         }
         Optional<Problem> unencrypted = Optional.empty();
         if (parameters.encryptTo().isEmpty()) {
-            unencrypted = Optional.of(createUnencryptedWarning(target));
+            unencrypted = Optional.of(describeUnencryptedBackup(store));
         }
         return planActions(parameters, context, actions, outputs, unencrypted);
     }
@@ -318,14 +320,18 @@ public final class SnapshotStep extends ControlPlaneStep<SnapshotStep.Parameters
                                 + SuggestedCommand.of("doctor").withInventory().inBackticks()));
     }
 
-    private static Problem createUnencryptedWarning(BackupTarget target) {
+    private static Problem describeUnencryptedBackup(String store) {
         return Problem.onCommandLine(
-                        "backup-not-encrypted",
-                        "the backup " + target.location()
-                                + " is not encrypted; anyone who can read the store can read every Secret in the"
-                                + " cluster",
-                        "set encrypt_to to an age public key; generate a key with `age-keygen -o FILE`")
-                .asWarning();
+                NOT_ENCRYPTED,
+                "the backup would not be encrypted, so anyone who can read " + store
+                        + " could read every Secret in the cluster",
+                "create a key with `age-keygen -o backup.key`, and pass the public key that it prints to "
+                        + SuggestedCommand.apply("backup-offsite")
+                                .withInputs("to=" + store, "encrypt_to=PUBLIC-KEY")
+                                .inBackticks()
+                        + ". To store the backup without encryption, run "
+                        + SuggestedCommand.repeatWith("allow=" + NOT_ENCRYPTED).inBackticks()
+                        + " (or set allow: on this step)");
     }
 
     private static StepPlan planSnapshotStreaming(
