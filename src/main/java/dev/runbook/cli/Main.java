@@ -308,9 +308,7 @@ public final class Main implements Runnable {
                 inventories.stream().map(Path::toString).toList(),
                 connectionArguments,
                 current.remainingArguments(),
-                command.findOption("--extra-vars") == null
-                        ? List.of()
-                        : RepeatedCommand.listArguments(environment, command)));
+                RepeatedCommand.listArguments(environment, command)));
     }
 
     /** Prints the reason why a command was rejected as a JSON Lines event, if {@code --json} was passed. */

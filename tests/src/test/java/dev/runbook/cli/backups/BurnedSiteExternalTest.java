@@ -80,6 +80,11 @@ class BurnedSiteExternalTest {
             assertThat(shell.run("runbook backups verify --drill " + store + " HOSTS KEYS -e members=1")
                             .stdout())
                     .contains("the shipped log was replayed");
+            // The members have the writes after the backup, although the store is ahead of the gathered facts.
+            shell.run("runbook plan restore HOSTS KEYS -e snapshot=" + store + "/latest");
+            var unencrypted = shell.run("runbook plan backup HOSTS -e to=file://" + store, ExitCode.PREFLIGHT);
+            assertThat(unencrypted.stderr()).contains("[backup-not-encrypted]");
+            shell.follow(unencrypted, "allow=backup-not-encrypted");
             cluster.mapNodes(node -> node.exec("touch /run/burned; systemctl kill -s KILL etcd; systemctl stop etcd;"
                             + " pkill -x etcdctl; rm -r /var/lib/etcd/default/member")
                     .requireSuccess("destroy the data"));
@@ -101,7 +106,14 @@ class BurnedSiteExternalTest {
                         .getLast());
         long end = Instant.parse(period.path("end").asString()).toEpochMilli();
 
-        var diagnosis = shell.run("runbook doctor HOSTS KEYS --backups " + store, ExitCode.CHANGES);
+        var refused = shell.run("runbook plan restore HOSTS KEYS -e snapshot=" + store + "/latest", ExitCode.PREFLIGHT);
+        assertThat(refused.stderr()).contains("[log-has-later-writes]");
+        assertThat(shell.follow(refused, "until=latest").toString()).contains("has the writes up to");
+        shell.follow(refused, "/prod/prod-");
+        // The recovery uses only a copy of the store.
+        var copy = Files.createDirectory(directory.resolve("second")).resolve("prod");
+        shell.run("runbook backups copy --all-missing " + store + " " + copy);
+        var diagnosis = shell.run("runbook doctor HOSTS KEYS --backups " + copy, ExitCode.CHANGES);
         assertThat(diagnosis.stdout()).contains("The shipped log can recover revisions");
         var restored = shell.follow(diagnosis, "runbook apply restore");
 

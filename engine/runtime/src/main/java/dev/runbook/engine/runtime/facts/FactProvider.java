@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An extension that supplies one type of {@link PluginFacts}. The facts are gathered only if a step needs them. No
@@ -54,7 +55,7 @@ public interface FactProvider {
     final class UnfulfilledRequestException extends Exception {
         private final transient Problem problem;
 
-        public UnfulfilledRequestException(Problem problem, Throwable cause) {
+        public UnfulfilledRequestException(Problem problem, @Nullable Throwable cause) {
             super(problem.summary(), cause);
             this.problem = problem;
         }

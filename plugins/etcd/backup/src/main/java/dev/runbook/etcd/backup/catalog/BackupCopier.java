@@ -55,9 +55,7 @@ public final class BackupCopier {
                             + backup.findProblem().get(),
                     "copy a different backup; run `runbook backups list STORE` to list the backups");
         }
-        if (!backup.isHidden()
-                && backup.objects().stream()
-                        .allMatch(object -> destinationSizes.getOrDefault(object.name(), -1L) == object.size())) {
+        if (!backup.isHidden() && isInDestination(backup)) {
             return new CopyResult(0, 0);
         }
         int objects = 0;
@@ -75,6 +73,38 @@ public final class BackupCopier {
             }
         }
         return new CopyResult(objects, bytes);
+    }
+
+    /** Returns a backup without the host files that are missing or still being uploaded. Its snapshot may be the only base of a log. */
+    public static Backup selectCompleteParts(Backup backup) {
+        var complete = backup.parts().stream()
+                .filter(part -> part.findProblem().isEmpty())
+                .toList();
+        var objects = backup.objects().stream()
+                .filter(stored -> BackupStoreObject.fromStoredObject(stored)
+                        .filter(object -> object.role() == ObjectType.CHECK
+                                || complete.stream()
+                                        .anyMatch(part -> part.name().equals(object.part())))
+                        .isPresent())
+                .toList();
+        return backup.hasCompleteSnapshot() && !backup.isUnreadable()
+                ? new Backup(
+                        backup.directory(), backup.name(), complete, backup.checks(), objects, backup.futureDated())
+                : backup;
+    }
+
+    /** Returns whether a copy would put a part without encryption into the destination. */
+    public boolean addsUnencryptedPart(Backup backup) {
+        return backup.findProblem().isEmpty()
+                && (backup.isHidden() || !isInDestination(backup))
+                && backup.parts().stream()
+                        .flatMap(part -> part.parsedManifest().stream())
+                        .anyMatch(manifest -> manifest.stored().recipients().isEmpty());
+    }
+
+    private boolean isInDestination(Backup backup) {
+        return backup.objects().stream()
+                .allMatch(object -> destinationSizes.getOrDefault(object.name(), -1L) == object.size());
     }
 
     private static int getCopyPriority(BackupStoreObject object) {

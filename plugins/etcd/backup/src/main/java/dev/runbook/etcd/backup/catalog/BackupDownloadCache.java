@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -251,6 +252,35 @@ public final class BackupDownloadCache implements RemoteFileResolver, BackupReso
             logs.put(url, log);
         }
         return log.isEmpty() ? Optional.empty() : Optional.of(new ShippedLogReader(access, url, log, backup, target));
+    }
+
+    @Override
+    public synchronized Optional<String> findNameOfLatest(Path local) {
+        return Optional.ofNullable(backupUrls.get(local))
+                .map(BackupLocation::parse)
+                .filter(location -> location.choice() instanceof BackupLocation.BackupSelector.LatestBackupSelector)
+                .flatMap(location -> Optional.ofNullable(backups.get(local))
+                        .map(backup -> backup.formatLocationIn(location.store())));
+    }
+
+    @Override
+    public synchronized Optional<EndOfLog> findEndOfLogAfter(Path local) throws IOException {
+        var backup = Objects.requireNonNull(backups.get(local));
+        try (var store =
+                access.openStore(BackupLocation.parse(describeOrigin(local)).store())) {
+            var signers = access.readAllowedSigners();
+            var log = StoredLog.read(store, backup, signers, Instant.now());
+            if (log.findHistoryAfter(backup).isPresent()) {
+                // Only the other manifests show whether that history is of an obsolete side.
+                log = StoredLog.read(store, signers, Instant.now());
+            }
+            return log.findLastPieceAfter(backup)
+                    .map(piece -> new EndOfLog(
+                            piece.history().clusterId(),
+                            piece.end().index(),
+                            piece.revision(),
+                            piece.time().truncatedTo(ChronoUnit.SECONDS)));
+        }
     }
 
     /** Makes replays ignore the logs on the hosts. */

@@ -208,6 +208,20 @@ public sealed interface BackupJsonOutput extends JsonOutputRecord.PluginJsonOutp
             long bytes)
             implements BackupJsonOutput {}
 
+    @Doc("The shipped log of a cluster was copied to another store.")
+    record LogCopied(
+            String cluster,
+            @Doc("The destination store.") String store,
+
+            @Doc("The number of pieces that were missing from the destination, and were copied.")
+            int pieces,
+
+            long bytes,
+
+            @Doc("The number of pieces that could not be copied.")
+            int failed)
+            implements BackupJsonOutput {}
+
     @Doc("The plan and the outcome of `runbook undelete`.")
     record UndeleteResult(
             @Doc("The objects that the plan creates or changes, each in the form KIND.GROUP NAMESPACE/NAME.")

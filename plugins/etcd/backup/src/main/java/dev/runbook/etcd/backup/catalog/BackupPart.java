@@ -51,7 +51,7 @@ public record BackupPart(String name, Optional<StoredObject> data, ManifestState
         return manifest instanceof ManifestState.ParsedManifest(var parsed) ? Optional.of(parsed) : Optional.empty();
     }
 
-    boolean isUntrusted() {
+    public boolean isUntrusted() {
         return manifest instanceof ManifestState.UntrustedManifest;
     }
 

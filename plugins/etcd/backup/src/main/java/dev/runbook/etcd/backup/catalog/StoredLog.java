@@ -13,6 +13,7 @@ import dev.runbook.etcd.cluster.archive.RecoverableWindow;
 import dev.runbook.etcd.cluster.archive.Timeline;
 import dev.runbook.etcd.core.wal.LogGapException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.time.Instant;
@@ -33,6 +34,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.apache.commons.io.input.TeeInputStream;
 
 /**
  * The shipped log of one cluster, as one listing of the store shows it. The periods that are reported, the restores and
@@ -111,6 +113,12 @@ public final class StoredLog {
         return log;
     }
 
+    /** Lists the log in the directory of a backup, without reading the other backups. */
+    public static StoredLog read(BackupStore store, Backup backup, Optional<AllowedSigners> signers, Instant now)
+            throws IOException {
+        return read(store, new ClusterBackupCatalog(backup.name().cluster(), List.of(backup), List.of()), signers, now);
+    }
+
     /** Adds the pieces that are in the store now. A piece that has gone still shows how far its history went. */
     private void list(BackupStore store) throws IOException {
         var gone = new HashSet<LogPiece>();
@@ -183,7 +191,33 @@ public final class StoredLog {
     }
 
     String resolveName(LogPiece piece) {
-        return directory + piece.name();
+        return resolveName(piece.name());
+    }
+
+    String resolveName(String name) {
+        return directory + name;
+    }
+
+    /** Returns the names of the objects behind {@link #findMissingKeys}. */
+    List<String> listMissingKeyRecords() {
+        return missingKeys.stream()
+                .map(time -> directory + MISSING_KEYS + time.getEpochSecond())
+                .toList();
+    }
+
+    /** Returns the last piece, usable or not, if it has entries that a backup lacks. */
+    Optional<LogPiece> findLastPieceAfter(Backup backup) {
+        var later = findHistoryAfter(backup);
+        var pieces = histories.entrySet().stream()
+                .filter(history -> later.equals(Optional.of(history.getKey().start())))
+                .flatMap(history -> history.getValue().stream())
+                .toList();
+        if (later.isEmpty()) {
+            pieces = listPiecesOf(backup).stream()
+                    .filter(piece -> piece.end().index() > findIndex(backup).orElse(0L))
+                    .toList();
+        }
+        return pieces.isEmpty() ? Optional.empty() : Optional.of(findLast(pieces));
     }
 
     /** Returns the piece of the last history that reaches furthest, which a shipper continues. */
@@ -452,10 +486,21 @@ public final class StoredLog {
 
     /** Copies the content of a piece, and throws unless the piece is intact and authentic. */
     void download(BackupStore store, LogPiece piece, OutputStream content) throws IOException {
-        var version = earlierVersions.get(piece);
-        try (var stored = version == null ? store.read(resolveName(piece)) : store.readVersion(version)) {
+        try (var stored = open(store, piece)) {
             piece.verify(stored, signers, content);
         }
+    }
+
+    /** Like {@link #download}, but also copies the signature. */
+    void copyObject(BackupStore store, LogPiece piece, OutputStream target) throws IOException {
+        try (var stored = new TeeInputStream(open(store, piece), target)) {
+            piece.verify(stored, signers, OutputStream.nullOutputStream());
+        }
+    }
+
+    private InputStream open(BackupStore store, LogPiece piece) throws IOException {
+        var version = earlierVersions.get(piece);
+        return version == null ? store.read(resolveName(piece)) : store.readVersion(version);
     }
 
     /** Stops using a piece that is damaged or gone. Throws any other failure, which says nothing about the piece. */

@@ -143,4 +143,17 @@ class BackupCopierTest {
         Files.delete(directory.resolve("one/prod").resolve(NAME.baseName() + ".cp1.json"));
         assertThatThrownBy(() -> copy(from, backup(), to)).hasMessageContaining("because it is incomplete");
     }
+
+    @Test
+    void copiesSnapshotWhoseHostFilesAreIncompleteAndAddsThemLater() throws Exception {
+        var to = new FileSystemBackupStore(Files.createDirectories(directory.resolve("two")));
+        var manifest = directory.resolve("one/prod").resolve(NAME.baseName() + ".cp1.json");
+        var aside = Files.move(manifest, directory.resolve("aside"));
+
+        assertThat(copy(from, BackupCopier.selectCompleteParts(backup()), to).objects())
+                .isEqualTo(OBJECT_COUNT - 2);
+        Files.move(aside, manifest);
+        assertThat(copy(from, BackupCopier.selectCompleteParts(backup()), to).objects())
+                .isEqualTo(2);
+    }
 }

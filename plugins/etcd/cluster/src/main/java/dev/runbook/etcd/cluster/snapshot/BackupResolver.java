@@ -90,6 +90,19 @@ public interface BackupResolver {
         return Optional.empty();
     }
 
+    /** Returns the location that selects a backup by its name, if the user has selected that backup as the newest one. */
+    default Optional<String> findNameOfLatest(Path local) {
+        return Optional.empty();
+    }
+
+    /** The last entry of a shipped log, with a revision and a time that it has reached. */
+    record EndOfLog(String clusterId, long index, long revision, Instant time) {}
+
+    /** Returns how far the names in the store show its log to go, or empty if the log has no entry after the backup. */
+    default Optional<EndOfLog> findEndOfLogAfter(Path local) throws IOException {
+        return Optional.empty();
+    }
+
     /** Returns whether a replay must ignore the logs on the hosts, because it is to test the store. */
     default boolean shouldUseOnlyShippedLog() {
         return false;

@@ -47,6 +47,7 @@ public final class RestoreCapability implements Capability {
         var facts = RestoreTargets.gather(gathered, requests, sources);
         for (var bump : bumps) {
             facts = facts.with(RevisionBump.compareWithCluster(bump, ClusterFacts.from(facts), sources));
+            new LaterWritesCheck(ClusterFacts.from(facts), sources, bump.snapshot()).run();
         }
         if (replays.isEmpty()) {
             return facts;
