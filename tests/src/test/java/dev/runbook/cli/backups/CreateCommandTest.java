@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -37,6 +38,12 @@ class CreateCommandTest {
     void startEtcd() throws Exception {
         store = SampleStore.create(directory);
         endpoint = "https://127.0.0.1:" + freePort();
+        launchEtcd();
+        etcdctl("put", "/registry/pods/shop/web", "a");
+        etcdctl("put", "/registry/pods/shop/db", "b");
+    }
+
+    private void launchEtcd() throws Exception {
         var peer = "http://127.0.0.1:" + freePort();
         etcd = Optional.of(new ProcessBuilder(
                         "etcd",
@@ -54,8 +61,6 @@ class CreateCommandTest {
                 .start());
         // Poll etcd with a read until it is ready, because a retried write could add a revision.
         etcdctl("get", "ready");
-        etcdctl("put", "/registry/pods/shop/web", "a");
-        etcdctl("put", "/registry/pods/shop/db", "b");
     }
 
     @AfterEach
@@ -125,6 +130,26 @@ class CreateCommandTest {
                         .expect(ExitCode.DONE)
                         .stdout())
                 .contains("at revision 3");
+    }
+
+    @Test
+    void exitsWithStatus3AfterLossOfDataUntilItIsAccepted() throws Exception {
+        create(endpoint, "--encrypt-to", store.recipient()).expect(ExitCode.DONE);
+        stopEtcd();
+        Files.move(directory.resolve("data"), directory.resolve("lost"));
+        launchEtcd();
+        // The names of backups have a resolution of one second.
+        Thread.sleep(1000);
+
+        var failed = create(endpoint, "--encrypt-to", store.recipient()).expect(ExitCode.STUCK);
+        var hint = Pattern.compile("`runbook backups (accept \\S+)`").matcher(failed.stderr());
+        assertThat(hint.find()).as(failed.stderr()).isTrue();
+        run(hint.group(1).split(" ")).expect(ExitCode.DONE);
+
+        assertThat(create(endpoint, "--encrypt-to", store.recipient())
+                        .expect(ExitCode.DONE)
+                        .stderr())
+                .isEmpty();
     }
 
     @Test

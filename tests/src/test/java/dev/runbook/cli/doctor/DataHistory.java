@@ -231,20 +231,21 @@ final class DataHistory {
             var inventory = Path.of(options.get(options.indexOf("-i") + 1));
             // The names of backups have a resolution of one second.
             LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
-            run(List.of(
-                            "backups",
-                            "create",
-                            store.toString(),
-                            "--allow-unencrypted",
-                            "--endpoints="
-                                    + select(index -> running[index]).stream()
-                                            .map(index -> "https://"
-                                                    + nodes.get(index).address() + ":2379")
-                                            .collect(Collectors.joining(",")),
-                            "--cacert=" + inventory.resolveSibling("etcd-ca.crt"),
-                            "--cert=" + inventory.resolveSibling("etcd-client.crt"),
-                            "--key=" + inventory.resolveSibling("etcd-client.key")))
-                    .expect(ExitCode.DONE);
+            var result = run(List.of(
+                    "backups",
+                    "create",
+                    store.toString(),
+                    "--allow-unencrypted",
+                    "--endpoints="
+                            + select(index -> running[index]).stream()
+                                    .map(index -> "https://" + nodes.get(index).address() + ":2379")
+                                    .collect(Collectors.joining(",")),
+                    "--cacert=" + inventory.resolveSibling("etcd-ca.crt"),
+                    "--cert=" + inventory.resolveSibling("etcd-client.crt"),
+                    "--key=" + inventory.resolveSibling("etcd-client.key")));
+            // A history may lose data. The store must then report the same loss as the backup.
+            var status = run(List.of("backups", "status", store.toString(), "--json"));
+            result.expect(status.stdout().contains("\"dataLost\":true") ? ExitCode.STUCK : ExitCode.DONE);
         }
     }
 

@@ -156,13 +156,16 @@ public record BackupManifest(
      * @param open the backups whose writes the cluster is shown to lack, newest first
      * @param ended the backups whose loss a restore or the operator has ended
      * @param successor the ID of the cluster with which a restore has replaced the site of the snapshot
+     * @param logged for each open backup whose shipped log has later writes, the last revision in that log
      */
-    public record Loss(List<String> open, List<String> ended, Optional<String> successor) {
-        public static final Loss NONE = new Loss(List.of(), List.of(), Optional.empty());
+    public record Loss(
+            List<String> open, List<String> ended, Optional<String> successor, SortedMap<String, Long> logged) {
+        public static final Loss NONE = new Loss(List.of(), List.of(), Optional.empty(), new TreeMap<>());
 
         public Loss {
             open = List.copyOf(open);
             ended = List.copyOf(ended);
+            logged = new TreeMap<>(logged);
         }
     }
 

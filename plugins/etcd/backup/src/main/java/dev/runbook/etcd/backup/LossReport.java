@@ -4,6 +4,8 @@ import dev.runbook.api.model.SuggestedCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * Describes a backup that lacks the writes of earlier backups, and the operator's choices.
@@ -11,10 +13,13 @@ import java.util.Optional;
  * @param store the URL or the path of the cluster's directory
  * @param earlier the names of the earlier backups, newest first
  * @param successor the ID of the current cluster, if the backup is of a site that a restore has replaced
+ * @param logged the last revision in the shipped log after each earlier backup that has such a log
  */
-public record LossReport(String store, String backup, List<String> earlier, Optional<String> successor) {
+public record LossReport(
+        String store, String backup, List<String> earlier, Optional<String> successor, SortedMap<String, Long> logged) {
     public LossReport {
         earlier = List.copyOf(earlier);
+        logged = new TreeMap<>(logged);
     }
 
     /** Returns the report for a backup that has just been written, or empty if the backup has no open loss. */
@@ -22,7 +27,8 @@ public record LossReport(String store, String backup, List<String> earlier, Opti
         return manifest.content() instanceof BackupManifest.Snapshot snapshot
                 ? snapshot.loss()
                         .filter(loss -> !loss.open().isEmpty())
-                        .map(loss -> new LossReport(store, manifest.backup(), loss.open(), loss.successor()))
+                        .map(loss ->
+                                new LossReport(store, manifest.backup(), loss.open(), loss.successor(), loss.logged()))
                 : Optional.empty();
     }
 
@@ -32,7 +38,8 @@ public record LossReport(String store, String backup, List<String> earlier, Opti
         return successor
                 .map(id -> "the backup " + backup + " is of a site that a restore has replaced with cluster " + id
                         + ", so `latest` stays with " + names)
-                .orElse("the cluster has lost data, and the backup " + backup + " lacks writes that are in " + names);
+                .orElse("the cluster has lost data, and the backup " + backup + " lacks writes that are in " + names
+                        + (logged.isEmpty() ? "" : " or in the log after it"));
     }
 
     /** Returns one line with a command for each choice. */
@@ -45,6 +52,7 @@ public record LossReport(String store, String backup, List<String> earlier, Opti
                 lines.add("to return to the earlier data, run "
                         + SuggestedCommand.apply("restore")
                                 .withInputs("snapshot=" + locate(name))
+                                .withInputs(logged.containsKey(name) ? List.of("until=" + logged.get(name)) : List.of())
                                 .inBackticks());
             }
         }

@@ -14,6 +14,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -41,7 +42,8 @@ public final class BackupLosses {
             var snapshot = getSnapshot(chain.get(index));
             if (snapshot.loss().isEmpty() && !snapshot.lacksWritesOf().equals(Optional.of(List.of()))) {
                 derived.put(
-                        chain.get(index).name(), assess(snapshot, chain.get(index + 1), _ -> snapshot.fingerprint()));
+                        chain.get(index).name(),
+                        assess(snapshot, chain.get(index + 1), 0, _ -> snapshot.fingerprint()));
             }
         }
     }
@@ -50,7 +52,7 @@ public final class BackupLosses {
         return backup.findSnapshotContent().orElseThrow();
     }
 
-    private Loss findLoss(Backup backup) {
+    Loss findLoss(Backup backup) {
         return backup.findSnapshotContent()
                 .flatMap(Snapshot::loss)
                 .orElseGet(() -> derived.getOrDefault(backup.name(), Loss.NONE));
@@ -103,14 +105,21 @@ public final class BackupLosses {
      * Returns the record for a snapshot.
      *
      * @param previous the backup that the snapshot must continue
+     * @param loggedRevision the last revision in the shipped log after that backup, or 0 without a log
      * @param member returns the evidence about the snapshot's data that is comparable with an earlier backup
      */
-    Loss assess(Snapshot later, Backup previous, UnaryOperator<DataFingerprint> member) {
+    Loss assess(Snapshot later, Backup previous, long loggedRevision, UnaryOperator<DataFingerprint> member) {
+        var known = findLoss(previous);
         var before = listOpen(previous);
         var open = new ArrayList<>(before);
         open.removeIf(backup -> backup.findSnapshotContent()
                 .map(Snapshot::fingerprint)
                 .filter(data -> member.apply(data).hasLastWriteOf(data))
+                // Only the original cluster has the logged writes. A cluster with reverted disks has just the backup.
+                .filter(data -> !known.logged().containsKey(backup.name().baseName())
+                        || (later.clusterId().equals(data.clusterId())
+                                && !later.clusterId()
+                                        .equals(getSnapshot(previous).clusterId())))
                 .isPresent());
         var earlier = getSnapshot(previous);
         var data = member.apply(earlier.fingerprint());
@@ -120,14 +129,19 @@ public final class BackupLosses {
         } else if (before.isEmpty() && isReplacedBy(previous, later, data)) {
             open.add(previous);
             successor = Optional.of(earlier.clusterId());
-        } else if (open.size() == before.size() && isCertainlyLost(earlier.fingerprint(), data)) {
+        } else if (open.size() == before.size()
+                && (isCertainlyLost(earlier.fingerprint(), data) || loggedRevision > data.revision())) {
             // A cluster that has returned to the data from before a loss is expected to lack the writes since then.
             open.addFirst(previous);
         }
-        var known = findLoss(previous);
+        var logged = new TreeMap<>(known.logged());
+        if (loggedRevision > Math.max(1, earlier.revision())) {
+            logged.put(previous.name().baseName(), loggedRevision);
+        }
+        logged.keySet().retainAll(listNames(open.stream()));
         var ended = Stream.concat(select(all, known.open()), select(all, known.ended()))
                 .filter(backup -> !open.contains(backup));
-        return new Loss(listNames(open.stream()), listNames(ended), successor);
+        return new Loss(listNames(open.stream()), listNames(ended), successor, logged);
     }
 
     /** Within one cluster, a compaction alone can make the relation unknown, which is no evidence of a loss. */

@@ -1,7 +1,6 @@
 package dev.runbook.etcd.backup.catalog;
 
 import dev.runbook.etcd.backup.BackupCheckResult;
-import dev.runbook.etcd.backup.BackupManifest;
 import dev.runbook.etcd.backup.BackupName;
 import dev.runbook.etcd.backup.LossReport;
 import dev.runbook.etcd.backup.retention.StoredBackup.IntegrityStatus;
@@ -70,16 +69,18 @@ public record ClusterBackupCatalog(String name, List<Backup> backups, List<Backu
     /** Returns the open loss of a backup, as listed in the store with the given URL or path. */
     public Optional<LossReport> describeLoss(Backup backup, String store) {
         var losses = losses();
-        var successor = backup.findSnapshotContent()
-                .flatMap(BackupManifest.Snapshot::loss)
-                .flatMap(BackupManifest.Loss::successor);
+        var loss = losses.findLoss(backup);
         var earlier = losses.listChoices(backup).reversed().stream()
                 .skip(1)
                 .map(it -> it.name().baseName())
                 .toList();
         var name = backup.name().baseName();
         return Optional.of(new LossReport(
-                        backup.formatLocationIn(store).replace("/" + name, ""), name, earlier, successor))
+                        backup.formatLocationIn(store).replace("/" + name, ""),
+                        name,
+                        earlier,
+                        loss.successor(),
+                        loss.logged()))
                 .filter(_ -> !earlier.isEmpty());
     }
 

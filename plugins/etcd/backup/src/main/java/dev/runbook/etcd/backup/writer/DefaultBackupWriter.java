@@ -13,7 +13,6 @@ import dev.runbook.etcd.backup.BackupJsonCodec;
 import dev.runbook.etcd.backup.BackupManifest;
 import dev.runbook.etcd.backup.BackupManifest.StoredObjectInfo;
 import dev.runbook.etcd.backup.BackupName;
-import dev.runbook.etcd.backup.BackupSide;
 import dev.runbook.etcd.backup.LossReport;
 import dev.runbook.etcd.backup.StreamDigest;
 import dev.runbook.etcd.backup.actions.BackUpFiles;
@@ -21,9 +20,8 @@ import dev.runbook.etcd.backup.actions.BackUpSnapshot;
 import dev.runbook.etcd.backup.actions.BackupTarget;
 import dev.runbook.etcd.backup.actions.BackupWriter;
 import dev.runbook.etcd.backup.bundle.HostFileTarArchive;
-import dev.runbook.etcd.backup.catalog.BackupContinuity;
 import dev.runbook.etcd.backup.catalog.BackupException;
-import dev.runbook.etcd.backup.catalog.BackupSides;
+import dev.runbook.etcd.backup.catalog.StoredLog;
 import dev.runbook.etcd.backup.store.BackupStore;
 import dev.runbook.etcd.backup.store.BackupStoreException;
 import dev.runbook.etcd.backup.store.BackupStoreFactory;
@@ -85,7 +83,7 @@ public record DefaultBackupWriter(BackupStoreFactory stores, Clock clock, String
             throws IOException, NodeUnreachableException, MemberUnreachableException {
         var revision = new StreamingRevisionScanner();
         try (var store = stores.open(target.store());
-                var metadata = new SnapshotMetadataCollector(source, readEarlierBackups(store, source.side()))) {
+                var metadata = new SnapshotMetadataCollector(source, readEarlierBackups(store))) {
             var stored = writeBackupPart(store, target, "", plain -> {
                 var streamed = source.stream(new RevisionScanningOutputStream(plain, revision));
                 long latest = findLatestRevision(revision, target);
@@ -114,10 +112,9 @@ public record DefaultBackupWriter(BackupStoreFactory stores, Clock clock, String
         }
     }
 
-    private Optional<BackupContinuity> readEarlierBackups(BackupStore store, Optional<BackupSide> side) {
+    private Optional<StoredLog> readEarlierBackups(BackupStore store) {
         try {
-            return Optional.of(
-                    new BackupContinuity(BackupSides.readBackups(store, Optional.empty(), clock.instant()), side));
+            return Optional.of(StoredLog.read(store, Optional.empty(), clock.instant()));
         } catch (IOException e) {
             // Credentials that may not list the store must still be able to back up. The result has a warning.
             return Optional.empty();

@@ -4,6 +4,7 @@ import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.etcd.backup.BackupManifest;
 import dev.runbook.etcd.backup.actions.BackupWriter;
 import dev.runbook.etcd.backup.catalog.BackupContinuity;
+import dev.runbook.etcd.backup.catalog.StoredLog;
 import dev.runbook.etcd.cluster.client.EtcdMemberClient;
 import dev.runbook.etcd.cluster.client.MemberComparison;
 import dev.runbook.etcd.cluster.client.MemberUnreachableException;
@@ -28,7 +29,7 @@ final class SnapshotMetadataCollector implements AutoCloseable {
     private volatile long snapshotRevision;
     private volatile long snapshotIndex;
 
-    SnapshotMetadataCollector(BackupWriter.SnapshotStreamSource source, Optional<BackupContinuity> earlier)
+    SnapshotMetadataCollector(BackupWriter.SnapshotStreamSource source, Optional<StoredLog> earlier)
             throws NodeUnreachableException, MemberUnreachableException {
         try (var member = source.openMember()) {
             var status = member.readStatus();
@@ -70,7 +71,7 @@ final class SnapshotMetadataCollector implements AutoCloseable {
 
     private BackupManifest.Snapshot collectMetadata(
             BackupWriter.SnapshotStreamSource source,
-            Optional<BackupContinuity> earlier,
+            Optional<StoredLog> earlier,
             EtcdMemberClient.MemberStatusReport status,
             List<EtcdMemberClient.MemberListEntry> members,
             long revision) {
@@ -95,11 +96,16 @@ final class SnapshotMetadataCollector implements AutoCloseable {
                 Optional.empty(),
                 source.side(),
                 Optional.of(snapshotIndex));
-        return earlier.map(backups -> backups.compare(
-                        snapshot,
-                        other -> tryQueryMember(source, member -> MemberComparison.readFingerprint(member, other))
-                                .orElseGet(
-                                        () -> DataFingerprint.ofRevision(status.clusterId(), Math.max(1, revision)))))
+        return earlier.map(log -> new BackupContinuity(log.backups(), source.side())
+                        .compare(
+                                snapshot,
+                                backup -> log.findPeriod(backup)
+                                        .map(period -> period.window().lastRevision())
+                                        .orElse(0L),
+                                other -> tryQueryMember(
+                                                source, member -> MemberComparison.readFingerprint(member, other))
+                                        .orElseGet(() ->
+                                                DataFingerprint.ofRevision(status.clusterId(), Math.max(1, revision)))))
                 .orElse(snapshot);
     }
 

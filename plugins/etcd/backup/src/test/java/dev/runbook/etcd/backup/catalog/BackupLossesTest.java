@@ -38,6 +38,7 @@ class BackupLossesTest {
     private final SampleBackups samples;
     private Instant time = SampleBackups.NOW.minus(Duration.ofDays(2));
     private boolean canList = true;
+    private long loggedRevision;
 
     BackupLossesTest(@TempDir Path directory) throws Exception {
         store = new FileSystemBackupStore(directory.resolve("prod"));
@@ -101,7 +102,7 @@ class BackupLossesTest {
         samples.publish(SampleBackups.manifest(
                 name,
                 samples.put(name.baseName() + ".db.zst", new byte[1], List.of()),
-                canList ? continuity.compare(snapshot, _ -> snapshot.fingerprint()) : snapshot));
+                canList ? continuity.compare(snapshot, _ -> loggedRevision, _ -> snapshot.fingerprint()) : snapshot));
         for (var host : hosts) {
             samples.publish(samples.putFiles(name, host, "the CA", true));
         }
@@ -234,6 +235,26 @@ class BackupLossesTest {
         var last = backUp(restored);
         backUp(new Cluster(emptyId, "cp1", 1, List.of(), restored.records));
         assertThatThrownBy(() -> findLatest(SideEvidence.NONE)).hasMessageContaining(last.baseName());
+    }
+
+    @Test
+    void findsLossOfWritesThatOnlyTheShippedLogHas() throws Exception {
+        backUp(GOOD);
+        loggedRevision = 55;
+        var good = backUp(GOOD.at(55, 10L, 50L, 55L));
+        assertIsLatest(good);
+        loggedRevision = 60;
+        backUp(GOOD.at(55, 10L, 50L, 55L));
+        loggedRevision = 0;
+        var later = backUp(GOOD.at(70, 10L, 50L, 55L, 70L));
+
+        assertThat(prune()).containsExactly(later, good);
+        assertThat(readCluster()
+                        .findLossOfNewestBackup("/prod")
+                        .orElseThrow()
+                        .listChoices()
+                        .getFirst())
+                .contains("-e snapshot=/prod/" + good.baseName() + " -e until=60");
     }
 
     @Test
