@@ -15,12 +15,14 @@ import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.formats.text.Durations;
 import dev.runbook.engine.formats.text.OutputStyle;
 import dev.runbook.engine.transport.Node;
+import dev.runbook.engine.transport.SudoLogException;
 import dev.runbook.etcd.backup.catalog.BackupLocation;
 import dev.runbook.etcd.backup.catalog.UnknownLatestException;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
 import dev.runbook.etcd.cluster.health.EarlySamples;
 import dev.runbook.etcd.cluster.lineage.Lineage;
 import dev.runbook.etcd.doctor.diagnosis.Diagnosis;
+import dev.runbook.etcd.doctor.diagnosis.HostSummary;
 import dev.runbook.etcd.doctor.evidence.Evidence;
 import dev.runbook.etcd.doctor.evidence.LatestBackup;
 import dev.runbook.etcd.doctor.reports.DiagnosisJsonMapper;
@@ -93,6 +95,12 @@ public final class DoctorCommand extends AbstractBackupReadingCommand implements
     @Nullable
     Path metrics;
 
+    @Option(
+            names = {"-e", "--extra-vars"},
+            paramLabel = "allow=sudo-io-log",
+            description = "Run all checks although sudo's I/O log then receives keys and Secrets.")
+    List<String> accepted = new ArrayList<>();
+
     @Mixin
     final InventoryOptions inventory = new InventoryOptions(environment);
 
@@ -111,6 +119,9 @@ public final class DoctorCommand extends AbstractBackupReadingCommand implements
     private DoctorRounds prepare() throws UsageException, IOException {
         if (rounds != null) {
             return rounds;
+        }
+        if (!accepted.stream().allMatch(("allow=" + SudoLogException.CODE)::equals)) {
+            throw new UsageException("doctor has no inputs; the only value of -e is allow=" + SudoLogException.CODE);
         }
         long intervals = Durations.parse(duration)
                 .filter(time ->
@@ -159,7 +170,7 @@ public final class DoctorCommand extends AbstractBackupReadingCommand implements
             if (storeFailure != null) {
                 throw storeFailure;
             }
-            if (last.observations().latest().hosts().isEmpty()) {
+            if (last.diagnosis().hosts().stream().noneMatch(host -> host.ssh().equals(HostSummary.OK))) {
                 return ExitCode.PREFLIGHT;
             }
             return last.diagnosis().causes().isEmpty() ? ExitCode.DONE : ExitCode.CHANGES;

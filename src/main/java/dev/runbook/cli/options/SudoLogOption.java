@@ -4,13 +4,10 @@ import dev.runbook.cli.environment.CommandEnvironment;
 import dev.runbook.engine.language.AllowedProblems;
 import dev.runbook.engine.transport.SudoLogPolicy;
 import java.util.List;
-import java.util.Set;
 import picocli.CommandLine.Model.CommandSpec;
 
 /** Reads from a command line whether confidential data may enter sudo's I/O log. */
 public final class SudoLogOption {
-    private static final Set<String> NEVER_REFUSED = Set.of("doctor", "rollback");
-
     private SudoLogOption() {}
 
     public static SudoLogPolicy choosePolicy(CommandEnvironment environment, CommandSpec command) {
@@ -27,6 +24,6 @@ public final class SudoLogOption {
                 return SudoLogPolicy.ACCEPT;
             }
         }
-        return NEVER_REFUSED.contains(command.name()) ? SudoLogPolicy.REPORT : SudoLogPolicy.REFUSE;
+        return command.name().equals("rollback") ? SudoLogPolicy.REPORT : SudoLogPolicy.REFUSE;
     }
 }

@@ -130,7 +130,35 @@ public class FaultsExternalTest {
             doctor.addAll(hosts.connectionArguments());
             assertThat(program.run(doctor).expect(ExitCode.CHANGES).stdout())
                     .contains("log_input", "restores are refused");
+
+            assertDoctorKeepsKeysOutOfOutputLog(program, doctor);
         }
+    }
+
+    private void assertDoctorKeepsKeysOutOfOutputLog(CliRunner program, List<String> doctor) {
+        var nodes = harness.controlPlane().fleet().nodes();
+        var search = "find /var/log/sudo-io -name stdout -exec zcat -f {} + | grep -ac 'PRIVATE KEY-----' || :";
+        for (var node : nodes) {
+            node.exec("rm -r /var/log/sudo-io; sed -i s/log_input/log_output/ /etc/sudoers.d/hardened")
+                    .requireSuccess("record the output");
+
+            // The first round has one such host among hosts that are examined completely.
+            if (node.equals(nodes.getFirst()) || node.equals(nodes.getLast())) {
+                var skipped = program.run(doctor).expect(ExitCode.CHANGES).stdout();
+
+                assertThat(node.exec(search).stdout()).as("keys in the log").isEqualTo("0\n");
+                assertThat(skipped)
+                        .startsWith("Unknown: most checks were skipped on "
+                                + nodes.getFirst().name())
+                        .contains("Running: etcd.", "Not checked", "-e allow=sudo-io-log")
+                        .doesNotContain("Cause 1", "Warning 2");
+            }
+        }
+        var accepted = new ArrayList<>(doctor);
+        accepted.addAll(List.of("-e", "allow=sudo-io-log"));
+
+        assertThat(program.run(accepted).expect(ExitCode.DONE).stdout()).startsWith("Healthy");
+        assertThat(nodes.getFirst().exec(search).stdout()).as("keys in the log").isNotEqualTo("0\n");
     }
 
     @Test

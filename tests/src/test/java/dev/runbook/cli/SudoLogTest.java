@@ -190,14 +190,15 @@ class SudoLogTest {
     }
 
     @Test
-    void keepsKeyOfCaOutOfLogAndNamesKeysThatDoctorHasWritten() throws IOException {
+    void doctorKeepsKeysOutOfLogAndNamesSkippedChecks() throws IOException {
         var log = startLogging("stdout");
         Files.createDirectories(directory.resolve("disk/kubelet"));
         Files.createDirectory(directory.resolve("manifests"));
         write("disk/kubelet/config.yaml", "staticPodPath: " + directory + "/manifests", "rw-------");
         write(
                 "encryption.yaml",
-                "kind: EncryptionConfiguration\nresources: [{providers: [{aesgcm: {keys: [{secret: x}]}}]}]",
+                "kind: EncryptionConfiguration\nresources: [{providers: [{aesgcm: {keys: [{secret: " + CANARY
+                        + "}]}}]}]",
                 "rw-------");
         write("manifests/kube-apiserver.yaml", """
             apiVersion: v1
@@ -224,10 +225,13 @@ class SudoLogTest {
 
         var result = program.run("doctor", "--duration", "0s", "-i", directory + "/hosts.ini");
 
-        assertThat(Files.readString(log, StandardCharsets.ISO_8859_1)).doesNotContain(CANARY);
-        assertThat(result.stdout().replaceAll("\\s+", " "))
-                .contains("Rotate them", "the credentials in " + directory + "/encryption.yaml", "keys of the CAs")
-                .doesNotContain(CANARY, "the credentials in " + files + "/");
+        assertHasNoCanary(log);
+        assertThat(result.expect(ExitCode.CHANGES).stdout().replaceAll("\\s+", " "))
+                .contains("Unknown: most checks were skipped on a", "Not checked", "-e allow=sudo-io-log");
+        assertThat(program.run("doctor", "-e", "allow=other", "-i", directory + "/hosts.ini")
+                        .expect(ExitCode.BAD_INPUT)
+                        .stderr())
+                .contains("allow=sudo-io-log");
     }
 
     @Test

@@ -248,11 +248,6 @@ public interface Node extends HostConnection, AutoCloseable {
         return sessionLimits().logsOutput() && sudoLogPolicy() != SudoLogPolicy.ACCEPT;
     }
 
-    /** Returns the sorted paths that queries have printed to sudo's log under {@link SudoLogPolicy#REPORT}. */
-    default List<String> listLoggedFiles() {
-        return List.of();
-    }
-
     /** Sets the policy for sudo's I/O log, unless the current policy is less strict. */
     default void relaxSudoLogPolicy(SudoLogPolicy policy) {}
 

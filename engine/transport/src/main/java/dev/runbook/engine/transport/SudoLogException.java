@@ -9,7 +9,7 @@ public final class SudoLogException extends ShellRefusedException {
     public static final String ADVICE = "ask the administrator of the host whether sudo must record the streams of this"
             + " login user. To accept that the log receives such data, set `runbook_allow: " + CODE
             + "` in the inventory, or pass `-e allow=" + CODE
-            + "` to plan, apply, resume or revert. Without an inventory, pass `-e runbook_allow=" + CODE
+            + "` to plan, apply, resume, revert or doctor. Without an inventory, pass `-e runbook_allow=" + CODE
             + "` to `runbook inventory discover`";
 
     /** Creates the exception. {@code data} is a noun phrase, and contains no confidential value. */

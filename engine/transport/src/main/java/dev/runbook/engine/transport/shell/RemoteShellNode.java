@@ -173,7 +173,6 @@ public final class RemoteShellNode implements Node {
 
     private List<HostQueryResult> runQueries(RemoteShellSession shell, List<HostQuery> queries, Duration deadline)
             throws ShellDisconnectedException {
-        sudoLog.recordQueries(shell, queries);
         var refusals = sudoLog.checkQueries(shell, queries);
         if (refusals.isEmpty()) {
             return new QueryExecution(shell, secrets, deadline, queries).run();
@@ -199,11 +198,6 @@ public final class RemoteShellNode implements Node {
     @Override
     public SudoLogPolicy sudoLogPolicy() {
         return sudoLog.policy();
-    }
-
-    @Override
-    public List<String> listLoggedFiles() {
-        return sudoLog.listLoggedFiles();
     }
 
     @Override

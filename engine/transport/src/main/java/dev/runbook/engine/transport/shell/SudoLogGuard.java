@@ -28,8 +28,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.regex.Pattern;
 
 /**
@@ -54,7 +52,6 @@ final class SudoLogGuard {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-    private final Set<String> loggedFiles = new ConcurrentSkipListSet<>();
     private volatile SudoLogPolicy policy = SudoLogPolicy.REFUSE;
 
     SudoLogPolicy policy() {
@@ -67,17 +64,6 @@ final class SudoLogGuard {
 
     boolean appliesTo(RemoteShellSession shell) {
         return policy == SudoLogPolicy.REFUSE && shell.limits().hasSudoLog();
-    }
-
-    /** Remembers the files that the queries print to a log that the operator has not accepted. */
-    void recordQueries(RemoteShellSession shell, List<HostQuery> queries) {
-        if (policy == SudoLogPolicy.REPORT && shell.limits().logsOutput()) {
-            queries.forEach(query -> loggedFiles.addAll(listPrintedFiles(query)));
-        }
-    }
-
-    List<String> listLoggedFiles() {
-        return List.copyOf(loggedFiles);
     }
 
     /** Throws if the output of the shell must not carry the given data. */

@@ -4,6 +4,7 @@ import dev.runbook.api.action.ProbeResult;
 import dev.runbook.api.model.MissingMount;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.Problem.ProblemSubject.ConnectionSubject;
+import dev.runbook.engine.transport.SudoLogException;
 import dev.runbook.etcd.cluster.configcheck.HostConfiguration;
 import dev.runbook.etcd.cluster.datadir.RecoverySource;
 import dev.runbook.etcd.cluster.facts.ApiServerFacts;
@@ -130,6 +131,13 @@ final class ClusterView {
     List<String> failedHosts() {
         return evidence.addresses().keySet().stream()
                 .filter(evidence.connectionFailures()::containsKey)
+                .toList();
+    }
+
+    /** Returns the hosts on which most checks were skipped, because sudo would have recorded their keys. */
+    List<String> hostsWithOutputLog() {
+        return failedHosts().stream()
+                .filter(host -> connectionFailureOf(host).code().equals(SudoLogException.CODE))
                 .toList();
     }
 
@@ -527,7 +535,10 @@ final class ClusterView {
     }
 
     private static boolean hasUnreadData(HostFacts host) {
-        return findDataOnDisk(host, MemberDataOnDisk.UnreadData.class).isPresent();
+        return host.surviving().orElse(List.of()).stream()
+                .anyMatch(data -> data instanceof MemberDataOnDisk.UnreadData
+                        && data.folder()
+                                .equals(host.member().orElseThrow().data().path()));
     }
 
     /** Describes why a member that has exited cannot start with its data. Returns empty if there is no such evidence. */

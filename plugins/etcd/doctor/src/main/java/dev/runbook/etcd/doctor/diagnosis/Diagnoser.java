@@ -212,6 +212,10 @@ public final class Diagnoser {
     /** Returns the symptoms that are normally suppressed. They are reported only if no check has found a root cause. */
     private List<Cause> listUnexplainedSymptoms() {
         if (!cluster.hasQuorum()) {
+            if (cluster.respondingHosts().isEmpty()
+                    && !cluster.hostsWithOutputLog().isEmpty()) {
+                return List.of();
+            }
             return List.of(new QuorumChecks(cluster, commands).describeUnexplainedOutage());
         }
         return cluster.reachableHosts().stream()
@@ -400,6 +404,9 @@ public final class Diagnoser {
         if (causes.stream().anyMatch(Cause::isError)) {
             return Diagnosis.ClusterStatus.DEGRADED;
         }
+        if (!cluster.hostsWithOutputLog().isEmpty()) {
+            return Diagnosis.ClusterStatus.UNKNOWN;
+        }
         return causes.isEmpty() ? Diagnosis.ClusterStatus.HEALTHY : Diagnosis.ClusterStatus.AT_RISK;
     }
 
@@ -446,7 +453,11 @@ public final class Diagnoser {
                         ? "Degraded: etcd has split, and each cluster accepts its own writes. " + counts
                         : "Degraded: etcd has quorum, but a part of the cluster is broken. " + counts;
             case OUTAGE -> "Outage: " + describeOutage() + ". " + counts;
-            case UNKNOWN -> "Unknown: no etcd member could be queried.";
+            case UNKNOWN ->
+                cluster.hostsWithOutputLog().isEmpty()
+                        ? "Unknown: no etcd member could be queried."
+                        : "Unknown: most checks were skipped on " + String.join(", ", cluster.hostsWithOutputLog())
+                                + ", because sudo would record keys and Secrets.";
         };
     }
 

@@ -19,7 +19,7 @@ public record Diagnosis(
         DEGRADED,
         /** The cluster rejects writes or serves no requests. */
         OUTAGE,
-        /** No member could be queried, although the members may be working. */
+        /** No member could be queried, although the members may be working, or a host was examined only in part. */
         UNKNOWN
     }
 

@@ -54,15 +54,26 @@ record HostChecks(ClusterView cluster, ShellCommandBuilder commands, HostFacts h
         host.problems().stream()
                 .filter(problem ->
                         problem.code().equals(SudoLogException.CODE) && problem.severity() == Severity.WARNING)
-                .forEach(problem -> causes.add(describeSudoLog(problem)));
+                .forEach(problem -> causes.add(describeSudoLog(host.host(), problem, commands)));
         return List.copyOf(causes);
     }
 
-    private Cause describeSudoLog(Problem problem) {
+    static Cause describeSudoLog(String host, Problem problem, ShellCommandBuilder commands) {
         var lines = problem.summary().lines().toList();
-        var evidence = lines.subList(1, lines.size());
-        return Cause.onHost(CauseKind.SUDO_IO_LOG, host, lines.getFirst(), evidence, NextStep.fromHint(problem.next()))
-                .asWarning();
+        var cause = Cause.onHosts(
+                CauseKind.SUDO_IO_LOG,
+                List.of(host),
+                lines.getFirst(),
+                lines.subList(1, lines.size()),
+                NextStep.createManualStep(
+                        "Ask the administrator of the host whether sudo must record the streams of this login user."),
+                new NextStep(
+                        "Accept the log for one command, or set `runbook_allow: " + SudoLogException.CODE
+                                + "` in the inventory for all commands.",
+                        List.of(commands.formatSubcommand(
+                                List.of("doctor"), List.of("-e", "allow=" + SudoLogException.CODE))),
+                        "a log of the output receives private keys and Secrets"));
+        return problem.isError() ? cause : cause.asWarning();
     }
 
     List<String> listNotes() {

@@ -44,7 +44,7 @@ public record HostSummary(
     static HostSummary of(ClusterView cluster, String name) {
         var host = cluster.facts().hosts().get(name);
         if (host == null) {
-            return ofSshState(name, FAILED);
+            return ofSshState(name, cluster.hostsWithOutputLog().contains(name) ? OK : FAILED);
         }
         var evidence = cluster.evidenceOf(host);
         Optional<String> runtime = Optional.empty();

@@ -3,6 +3,7 @@ package dev.runbook.etcd.doctor.diagnosis;
 import dev.runbook.api.action.ProbeResult;
 import dev.runbook.api.model.Problem;
 import dev.runbook.engine.runtime.facts.FactCollector;
+import dev.runbook.engine.transport.SudoLogException;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
 import dev.runbook.etcd.cluster.facts.MemberStatusResult;
@@ -64,6 +65,9 @@ record NetworkChecks(ClusterView cluster, ShellCommandBuilder commands) {
 
     private Cause describeFailedHost(String host) {
         var failure = cluster.connectionFailureOf(host);
+        if (failure.code().equals(SudoLogException.CODE)) {
+            return HostChecks.describeSudoLog(host, failure, commands);
+        }
         var entry = cluster.findEntryOfFailedHost(host);
         var evidence = new ArrayList<>(List.of(failure.summary()));
         entry.ifPresent(member ->

@@ -1,5 +1,6 @@
 package dev.runbook.etcd.doctor.evidence;
 
+import com.google.common.collect.Maps;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.action.ProbeResult;
 import dev.runbook.api.model.Problem;
@@ -90,6 +91,7 @@ public record EvidenceCollector(
         var failures = new ConcurrentHashMap<>(findConnectionFailures(known));
         var facts = collectFacts(failures, onHostFinished);
         onFacts.accept(facts);
+        examineHostsWithOutputLog(failures);
         var storedLists = readStoredMemberLists(facts, failures);
         var peerUrls = listPeerUrls(facts, storedLists.values());
         var reached = new LinkedHashMap<>(facts.hosts());
@@ -133,7 +135,7 @@ public record EvidenceCollector(
         return new Evidence(
                 clock.instant(),
                 addresses,
-                addSudoLogs(complete, storage),
+                addSudoLogs(complete),
                 hosts,
                 storage,
                 failures,
@@ -282,15 +284,25 @@ public record EvidenceCollector(
         return result.facts();
     }
 
-    private ClusterFacts addSudoLogs(ClusterFacts facts, Map<String, MemberStorage> storage) {
+    /** The facts of such a host include keys, so it counts as a host that could not be examined. */
+    private void examineHostsWithOutputLog(Map<String, Problem> failures) {
+        var refused = Maps.filterValues(failures, problem -> problem.code().equals(SudoLogException.CODE));
+        failures.putAll(NodeSet.runInParallel(List.copyOf(refused.keySet()), name -> {
+            try {
+                return new SudoLogReport(nodes.node(name)).examineWithoutKeys(groups);
+            } catch (NodeUnreachableException e) {
+                return describeLostHost(name, e);
+            }
+        }));
+    }
+
+    private ClusterFacts addSudoLogs(ClusterFacts facts) {
         var result = facts;
         for (var host : facts.hosts().values()) {
             var node = nodes.node(host.host());
             if (node.sessionLimits().hasSudoLog()) {
                 var problems = new ArrayList<>(host.problems());
-                problems.add(new SudoLogReport(node, facts)
-                        .describe(storage.getOrDefault(host.host(), MemberStorage.EMPTY)
-                                .search()));
+                problems.add(new SudoLogReport(node).describe());
                 result = result.withHost(host.withProblems(problems));
             }
         }

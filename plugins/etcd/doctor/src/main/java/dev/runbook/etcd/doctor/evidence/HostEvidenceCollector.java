@@ -69,7 +69,7 @@ record HostEvidenceCollector(NodeSet nodes, HostFacts host, Clock clock) {
         boolean lacksLeader = ServiceCollector.lacksLeader(cluster);
         var apiServerFailure = lacksLeader ? Optional.<String>empty() : probeApiServer();
         boolean apiServerMayFail = lacksLeader ? ApiServerAddress.of(host).isPresent() : apiServerFailure.isPresent();
-        var configuration = host.identity().uid() == 0 && !node().hasUnacceptedOutputLog()
+        var configuration = host.identity().uid() == 0
                 ? HostConfiguration.collect(host, queries -> node().query(queries, QUERY_TIMEOUT))
                 : HostConfiguration.UNKNOWN;
         return new HostEvidence(
@@ -83,7 +83,7 @@ record HostEvidenceCollector(NodeSet nodes, HostFacts host, Clock clock) {
                 findStrayManifests(),
                 findMovedManifests(),
                 host.identity().uid() == 0 ? readLock(localRuns) : Optional.empty(),
-                host.member().isPresent() && !nodes.isSimulated() && !new SudoLogReport(node(), cluster).skipsWal()
+                host.member().isPresent() && !nodes.isSimulated()
                         ? new RemoteWal(node(), host.member().get().walPath()).readReach()
                         : Optional.empty(),
                 findCaKeys(configuration),

@@ -62,9 +62,7 @@ record MemberStorageCollector(NodeSet nodes, ClusterFacts cluster, HostFacts hos
             var collector = new MislaidDataCollector(nodes, cluster, host, member);
             boolean hasLeader = cluster.memberStatuses()
                     .anyMatch(status -> status.leaderId().isPresent());
-            Map<String, DataCopy> copies = new SudoLogReport(nodes.node(host.host()), cluster).skipsCopies(search.get())
-                    ? Map.of()
-                    : collector.readCopies(search.get());
+            var copies = collector.readCopies(search.get());
             for (var found : copies.entrySet()) {
                 var copy = found.getValue();
                 // Without a leader, any copy may be the best source for a restore.

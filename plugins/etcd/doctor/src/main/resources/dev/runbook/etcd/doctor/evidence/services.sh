@@ -186,12 +186,3 @@ doctor_send_request() { # body seconds argument...
     { error=$(printf '%s' "$body" | doctor_run_kubectl "$@" 2>&1 >&5) || status=$?; } 5>&1
     printf '\000%s\000%s' "$status" "$error"
 }
-
-# Prints the names of the files that have a private key, an encryption key, a token or a password.
-doctor_list_files_with_keys() { # path...
-    local item
-    for item; do
-        [ ! -f "$item" ] ||
-            grep -lsE 'PRIVATE KEY-----|client-key-data|(^|[ "{])(secret|token|password)"? *[:=]' -- "$item" || :
-    done
-}

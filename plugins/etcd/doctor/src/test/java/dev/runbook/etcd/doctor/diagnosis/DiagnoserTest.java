@@ -295,9 +295,11 @@ class DiagnoserTest {
 
     @Test
     void doesNotReportDataAsCorruptAfterReadTimeout() {
-        var timedOut = new MemberDataOnDisk.UnreadData("/var/lib/etcd", "timed out");
         var cluster = external().eraseData("etcd2").eraseData("etcd3").stopMember("etcd1");
-        assertThat(listKinds(cluster.editFacts("etcd1", host -> host.withMemberDataOnDisk(List.of(timedOut)))))
+        assertThat(listKinds(cluster.editFacts(
+                        "etcd1",
+                        host -> host.withMemberDataOnDisk(List.of(new MemberDataOnDisk.UnreadData(
+                                host.member().orElseThrow().data().path(), "timed out"))))))
                 .containsExactly(CauseKind.COMPONENT_STOPPED, CauseKind.MEMBER_DATA_LOST);
     }
 
