@@ -350,6 +350,9 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
         terminal.printProblems(heldByOtherRuns);
         terminal.printProblems(result.logins().problems());
         var code = leavesWorkToUser(result, next) ? ExitCode.STUCK : ExitCode.of(outcome);
+        if (code == ExitCode.DONE && verification.hasFailedDrill()) {
+            code = ExitCode.CHANGES;
+        }
         var label = "  next: ";
         for (var step : next.suggestCommandsFor(outcome)) {
             terminal.println(label + (step.condition().isEmpty() ? "" : step.condition() + ": ") + step.command()
@@ -527,6 +530,10 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
                                         + " shows the evidence for each side"))
                         .forEach(choice -> terminal.println("  next: " + choice));
             }
+            case RunOutcome.SuccessOutcome _
+            when verification.hasFailedDrill() ->
+                terminal.println(style.red("Errors found.") + " Run " + run
+                        + " has restored the snapshot, but Kubernetes cannot read all of its data.");
             case RunOutcome.SuccessOutcome _ -> {
                 terminal.println(style.green("Done.") + " Run " + run + " succeeded.");
                 terminal.printWrapped(EtcdRunSummary.describe(next).stream()

@@ -138,7 +138,8 @@ final class StoredBackupDrill {
                                     environment, runbook, inventory.requireInventories(), inputs),
                             command.connections,
                             new ApplyWorkflow.ApplySettings(true, false, false));
-            if (code != ExitCode.DONE) {
+            // Unreadable objects were in the cluster too, and the backup may still be the best one to restore.
+            if (code != ExitCode.DONE && code != ExitCode.CHANGES) {
                 terminal.printNote(
                         "The backup was not marked as failed, because a problem on the host may have caused the drill"
                                 + " to fail. To check only the backup, run `runbook backups verify "
@@ -168,7 +169,7 @@ final class StoredBackupDrill {
                             Optional.of(verification.trialResult())));
             terminal.println(backup.name().baseName() + ": downloaded, restored and verified in " + elapsed.toSeconds()
                     + " s" + remark);
-            return recorded;
+            return recorded == ExitCode.DONE ? code : recorded;
         }
     }
 }

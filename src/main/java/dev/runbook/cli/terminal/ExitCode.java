@@ -18,7 +18,7 @@ public enum ExitCode {
     INTERRUPTED(4),
     /** Hosts are unreachable, pre-flight checks failed, or a backup store failed. Nothing was changed. */
     PREFLIGHT(5),
-    /** {@code plan --detailed-exitcode} found pending changes. */
+    /** A check has found something, such as pending changes in a plan or unreadable objects in a drill. */
     CHANGES(6),
     /** An internal error occurred before anything was changed (EX_SOFTWARE in sysexits.h). */
     INTERNAL(70);

@@ -106,17 +106,18 @@ class TrialApiServerTest {
             """.formatted(CANARY)));
         host.run("{ list_files; " + PROCESSES + "; } >/dev/shm/before");
 
-        var result = drill(snapshot).expect(ExitCode.DONE).toString();
+        var result = drill(snapshot).expect(ExitCode.CHANGES).toString();
 
         assertThat(result)
                 .contains(
-                        "trial-found-errors",
+                        "-e allow=trial-found-errors",
                         "/registry/deployments/default/first",
                         "/registry/deployments/other/second")
                 .contains("/registry/example.com/widgets/two")
                 .doesNotContain("widgets/one", "secrets", CANARY, PASSED, "only etcd");
         assertThat(host.run("{ list_files; " + PROCESSES + "; } | diff /dev/shm/before - || :"))
                 .isEmpty();
+        host.apply("drill", snapshot, "members=1", "allow=trial-found-errors").expect(ExitCode.DONE);
     }
 
     @Test
@@ -128,7 +129,7 @@ class TrialApiServerTest {
                 host.apply("restore", snapshot, "allow=encryption-key-missing").expect(ExitCode.ROLLED_BACK);
 
         assertThat(result.toString())
-                .contains("/registry/secrets/default/bad", "-e allow=trial-failed")
+                .contains("/registry/secrets/default/bad", "-e allow=encryption-key-missing,trial-failed")
                 .doesNotContain("default/good");
         assertThat(host.run(PROCESSES)).isEqualTo(before);
     }
@@ -138,7 +139,7 @@ class TrialApiServerTest {
     void acceptsAFailedTrialByItsCode() throws IOException, InterruptedException {
         var snapshot = host.createSnapshot(BUSY.withKeys(UNDECRYPTABLE_SECRET));
 
-        assertThat(drill(snapshot).expect(ExitCode.ROLLED_BACK).toString()).contains("trial-failed");
+        assertThat(drill(snapshot).expect(ExitCode.CHANGES).toString()).contains("trial-failed");
         assertThat(host.apply("drill", snapshot, "members=1", "allow=trial-failed")
                         .expect(ExitCode.DONE)
                         .toString())
@@ -174,6 +175,59 @@ class TrialApiServerTest {
                 .content()
                 .contains("api_server_tested{cluster=\"prod\"} 0")
                 .doesNotContain("api_server_passed");
+
+        host.run("printf garbage | put /registry/deployments/default/bad");
+        try {
+            host.cli()
+                    .run(host.addEndpointArguments(
+                            List.of("backups", "create", store + "/prod", "--allow-unencrypted")))
+                    .expect(ExitCode.DONE);
+        } finally {
+            host.run("ctl del /registry/deployments/default/bad");
+        }
+        assertThat(host.runCli(verify).expect(ExitCode.CHANGES).toString())
+                .contains("/registry/deployments/default/bad");
+        host.cli().run(status).expect(ExitCode.DONE);
+        assertThat(metrics).content().contains("api_server_passed{cluster=\"prod\"} 0");
+    }
+
+    /** No kubelet runs on this host, so a pod is only an object. The stop of a real pod ends with the same deletion. */
+    @Test
+    void refusesARestoreThatLetsAPodRunTwiceUnlessTheApiIsReadOnly() throws IOException, InterruptedException {
+        var pod = """
+            create /api/v1/namespaces/default/pods '{"metadata": {"name": "db-0"}, "spec": {"nodeName": "%s",
+              "automountServiceAccountToken": false, "containers": [{"name": "c", "image": "i"}],
+              "volumes": [{"name": "v", "persistentVolumeClaim": {"claimName": "data"}}]}}'
+            """;
+        var deletion = "api '/api/v1/namespaces/default/pods/db-0?gracePeriodSeconds=0' -X DELETE\n";
+        var snapshot = host.createSnapshot(Case.named("a database").withObjects("""
+            create /api/v1/namespaces/default/serviceaccounts '{"metadata": {"name": "default"}}'
+            create /api/v1/namespaces/default/persistentvolumeclaims '{"metadata": {"name": "data"}, "spec": {
+              "accessModes": ["ReadWriteOnce"], "volumeName": "pv", "resources": {"requests": {"storage": "1Gi"}}}}'
+            """ + pod.formatted("first")));
+        var plan = directory.resolve("restore.plan").toString();
+        host.runCli(List.of("plan", "restore", "-e", "snapshot=" + snapshot, "-o", plan))
+                .expect(ExitCode.DONE);
+        var before = host.run(PROCESSES);
+        host.run(deletion + pod.formatted("second"));
+
+        var refused = host.apply("restore", snapshot).expect(ExitCode.PREFLIGHT);
+        var late = host.runCli(List.of("apply", plan, "-y")).expect(ExitCode.ROLLED_BACK);
+
+        assertThat(List.of(refused.stderr(), late.stdout()))
+                .allSatisfy(output -> assertThat(output)
+                        .contains("default/db-0", "kubectl -n default delete pod/db-0", "-e allow=pod-runs-twice"));
+        assertThat(host.run(PROCESSES)).isEqualTo(before);
+        var preview = List.of("plan", "restore", "-e", "snapshot=" + snapshot, "-e");
+        var accepted = Stream.concat(preview.stream(), Stream.of("allow=pod-runs-twice"));
+        assertThat(host.runCli(accepted.toList()).expect(ExitCode.DONE).stderr())
+                .contains("warning[pod-runs-twice]", "default/db-0");
+
+        host.run("raise_no_space_alarm");
+
+        assertThat(host.apply("restore", snapshot).expect(ExitCode.DONE).stderr())
+                .contains("warning[pod-runs-twice]", "default/db-0");
+        assertThat(host.run("api /api/v1/namespaces/default/pods/db-0")).contains("first");
     }
 
     /** The restore fails after its commit, while it holds the API server. Its trial cannot run, which is only a warning. */
@@ -352,7 +406,7 @@ class TrialApiServerTest {
                 .doesNotContain("warning");
     }
 
-    /** The drill must fail or warn. If the drill fails, a restore must leave the running cluster alone. */
+    /** The drill must fail, and a restore must leave the running cluster alone. */
     @ParameterizedTest
     @Tag("thorough")
     @MethodSource({"listSpoiledSnapshots", "listIndependentlySpoiledSnapshots"})
@@ -365,10 +419,10 @@ class TrialApiServerTest {
         assertThat(drilled.toString())
                 .containsPattern("trial-(failed|found-errors)")
                 .doesNotContain(PASSED, CANARY);
-        // The plan of a restore may already refuse data for which the drill only warns.
-        if (restored.exitCode() != ExitCode.PREFLIGHT.number()) {
-            assertThat(restored.exitCode() == 0).as("%s", restored).isEqualTo(drilled.exitCode() == 0);
-        }
+        drilled.expect(ExitCode.CHANGES);
+        assertThat(restored.exitCode())
+                .as("%s", restored)
+                .isIn(ExitCode.PREFLIGHT.number(), ExitCode.ROLLED_BACK.number());
         host.run("api /readyz");
     }
 

@@ -27,6 +27,14 @@ put() { ctl put -- "$1" >/dev/null; }
 # Prints the exact value of a key.
 get() { ctl get --print-value-only -- "$1" | head -c -1; }
 
+# etcdctl has no command that raises an alarm. The gateway takes the member's ID in decimal.
+raise_no_space_alarm() {
+    member=$(ctl member list -w fields | sed -n 's/^"ID" : //p')
+    curl -sS --fail-with-body --cacert /etc/etcd/pki/ca.crt --cert /etc/etcd/pki/healthcheck-client.crt \
+        --key /etc/etcd/pki/healthcheck-client.key "$endpoint/v3/maintenance/alarm" \
+        -d "{\"action\": \"ACTIVATE\", \"memberID\": \"$member\", \"alarm\": \"NOSPACE\"}"
+}
+
 install_unit() {
     cat >/etc/systemd/system/kube-apiserver.service <<END
 [Service]

@@ -55,6 +55,7 @@ public final class VerificationSummary {
     private final List<String> retained = new ArrayList<>();
     private Optional<String> remainingAlarm = Optional.empty();
     private TrialResult trialResult = TrialResult.NOT_TESTED;
+    private boolean hasFailedDrill;
     private final RestoreDrillTimer drillTimer = new RestoreDrillTimer();
 
     public void processEvent(RunEvent event) {
@@ -123,6 +124,11 @@ public final class VerificationSummary {
         return trialResult;
     }
 
+    /** Returns whether a drill has found errors in the data that the operator has not accepted. */
+    public boolean hasFailedDrill() {
+        return hasFailedDrill;
+    }
+
     /** Returns advice about a tolerated etcd alarm that was still active during the last test write, if any. */
     public Optional<String> activeAlarmHint() {
         return remainingAlarm;
@@ -131,6 +137,7 @@ public final class VerificationSummary {
     private void recordTrial(RunEvent.ActionEnded ended) {
         boolean passed =
                 VerifyTrialApiServer.findWarning(ended.host(), ended.result()).isEmpty();
+        hasFailedDrill |= ended.result().isIgnoredFailure();
         trialResult = passed ? TrialResult.PASSED : TrialResult.FOUND_ERRORS;
         if (passed) {
             recordPassedCheck(ended.host(), VerifyTrialApiServer.PASSED, VerifyTrialApiServer.PASSED);

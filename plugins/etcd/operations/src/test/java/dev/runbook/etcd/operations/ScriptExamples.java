@@ -222,7 +222,15 @@ public final class ScriptExamples {
                         Map.of("/etc/kms", "/opt/kms"),
                         1L << 30,
                         MINUTE),
-                new VerifyTrialApiServer(SCRATCH, "/snapshot.db", "0".repeat(64), "/registry/", MINUTE, false),
+                new VerifyTrialApiServer(
+                        SCRATCH,
+                        "/snapshot.db",
+                        "0".repeat(64),
+                        "/registry/",
+                        MINUTE,
+                        false,
+                        Optional.empty(),
+                        Optional.empty()),
                 new SaveTemporaryMemberData(
                         SCRATCH,
                         "salvage",

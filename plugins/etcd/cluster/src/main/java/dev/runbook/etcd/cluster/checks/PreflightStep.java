@@ -112,9 +112,6 @@ public final class PreflightStep extends ControlPlaneStep<PreflightStep.Paramete
                 .anyMatch(code -> code.hasValue(UnreachableMemberCheck.RUNNING_CODE))) {
             flags.add(ControlPlaneFlag.EXCLUDED_MEMBERS_ACCEPTED);
         }
-        if (parameters.field("allow").items().stream().anyMatch(code -> code.hasValue(TRIAL_FAILED))) {
-            flags.add(ControlPlaneFlag.TRIAL_FAILURE_ACCEPTED);
-        }
         parameters
                 .field("allow")
                 .items()

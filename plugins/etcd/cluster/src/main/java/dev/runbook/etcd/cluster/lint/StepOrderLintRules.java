@@ -182,12 +182,7 @@ final class StepOrderLintRules {
                 new Violation(
                         ControlPlaneLintRules.NOT_VERIFIED,
                         step.type() + " runs before the restored members are verified" + hosts);
-            case CHECKED,
-                    ALARMS_ACCEPTED,
-                    RESTART_FAULTS_ACCEPTED,
-                    DELETED_DATABASE_ACCEPTED,
-                    EXCLUDED_MEMBERS_ACCEPTED,
-                    TRIAL_FAILURE_ACCEPTED ->
+            case CHECKED, ALARMS_ACCEPTED, RESTART_FAULTS_ACCEPTED, EXCLUDED_MEMBERS_ACCEPTED ->
                 new Violation(
                         ControlPlaneLintRules.NO_PREFLIGHT,
                         step.type() + " starts before pre-flight checks have run on every member" + hosts);

@@ -22,12 +22,8 @@ public enum ControlPlaneFlag implements HostStateFlag {
     ALARMS_ACCEPTED(HostScope.CLUSTER),
     /** The user has accepted that a member or an API server may be unable to start. */
     RESTART_FAULTS_ACCEPTED(HostScope.CLUSTER),
-    /** The user has accepted that a member which runs on a deleted database loses its data. */
-    DELETED_DATABASE_ACCEPTED(HostScope.CLUSTER),
     /** The user has accepted that the members which the run excludes may be running. */
     EXCLUDED_MEMBERS_ACCEPTED(HostScope.CLUSTER),
-    /** The user has accepted that the snapshot may keep a trial API server from becoming ready. */
-    TRIAL_FAILURE_ACCEPTED(HostScope.CLUSTER),
     /** The cluster has been verified to have no alarms and to accept writes. */
     WRITES_VERIFIED(HostScope.CLUSTER),
     /** Every API server can decrypt with the run's new encryption key. */

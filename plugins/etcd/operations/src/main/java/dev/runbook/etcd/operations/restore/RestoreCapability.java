@@ -7,6 +7,8 @@ import dev.runbook.engine.runtime.facts.FactProvider.HostFactRequest;
 import dev.runbook.engine.runtime.facts.FactProvider.UnfulfilledRequestException;
 import dev.runbook.etcd.cluster.Capability;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
+import dev.runbook.etcd.cluster.kms.KmsKeyCheck;
+import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
 
@@ -29,6 +31,7 @@ public final class RestoreCapability implements Capability {
                 RestoreSnapshot.class,
                 RemoveRestoredData.class,
                 VerifyReplayAction.class,
+                SingleWriterProbe.class,
                 TemporaryClusterAction.class);
     }
 
@@ -37,11 +40,16 @@ public final class RestoreCapability implements Capability {
             throws UnfulfilledRequestException {
         var replays = new LinkedHashSet<ReplayRequest>();
         var bumps = new LinkedHashSet<RevisionBump.Request>();
+        var snapshots = new LinkedHashSet<Path>();
         for (var each : requests) {
             if (each.request() instanceof ReplayRequest replay) {
                 replays.add(replay);
             } else if (each.request() instanceof RevisionBump.Request bump) {
                 bumps.add(bump);
+                snapshots.add(bump.snapshot());
+            } else if (each.request() instanceof KmsKeyCheck.Request(var snapshot)) {
+                // A restore step that uses the output of another step makes no request, but its pre-flight checks do.
+                snapshots.add(snapshot);
             }
         }
         var facts = RestoreTargets.gather(gathered, requests, sources);
@@ -49,6 +57,7 @@ public final class RestoreCapability implements Capability {
             facts = facts.with(RevisionBump.compareWithCluster(bump, ClusterFacts.from(facts), sources));
             new LaterWritesCheck(ClusterFacts.from(facts), sources, bump.snapshot()).run();
         }
+        facts = SingleWriterRule.gather(facts, snapshots, sources);
         if (replays.isEmpty()) {
             return facts;
         }

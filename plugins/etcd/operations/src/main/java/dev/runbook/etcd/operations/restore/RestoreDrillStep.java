@@ -21,7 +21,6 @@ import dev.runbook.api.step.ValueType;
 import dev.runbook.etcd.cluster.binaries.EtcdServerBinary;
 import dev.runbook.etcd.cluster.binaries.EtcdctlLocator;
 import dev.runbook.etcd.cluster.binaries.SnapshotRestoreBinary;
-import dev.runbook.etcd.cluster.checks.PreflightStep;
 import dev.runbook.etcd.cluster.checks.RestorePreflightErrors;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
@@ -79,8 +78,9 @@ public final class RestoreDrillStep extends ControlPlaneStep<RestoreDrillStep.Pa
             @Doc("Accept a copy of member/snap/db, which has no SHA-256 checksum.") @Default("false")
             boolean skipHashCheck,
 
-            @Doc("Problem codes to accept. With trial-failed, a trial API server that the data keeps from"
-                    + " becoming ready causes only a warning.")
+            @Doc("Problem codes to accept: trial-found-errors for objects that the trial API server cannot read, and"
+                    + " trial-failed for data that keeps it from becoming ready. Otherwise, either makes the command"
+                    + " exit with status 6.")
             List<String> allow) {
         public Parameters {
             if (members < 0 || members > MAX_MEMBERS) {
@@ -151,7 +151,7 @@ public final class RestoreDrillStep extends ControlPlaneStep<RestoreDrillStep.Pa
             this.context = context;
             this.snapshot = snapshot;
             this.trial = new TrialPlanner(
-                    context, snapshot, parameters.workDir(), parameters.allow().contains(PreflightStep.TRIAL_FAILED));
+                    context, snapshot, parameters.workDir(), parameters.allow()::contains, /* isDrill= */ true);
         }
 
         StepPlan plan() {

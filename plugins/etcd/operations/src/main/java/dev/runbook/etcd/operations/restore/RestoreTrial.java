@@ -7,6 +7,7 @@ import dev.runbook.api.step.StepPlan;
 import dev.runbook.etcd.cluster.binaries.EtcdServerBinary;
 import dev.runbook.etcd.cluster.components.ApiServerAddress;
 import dev.runbook.etcd.cluster.facts.ControlPlaneComponent;
+import dev.runbook.etcd.cluster.model.AcceptedProblem;
 import dev.runbook.etcd.cluster.model.ControlPlaneFlag;
 import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
 import dev.runbook.etcd.cluster.model.EtcdTool;
@@ -42,7 +43,8 @@ final class RestoreTrial {
                 context,
                 snapshot,
                 WORK_DIRECTORY,
-                context.isStateFlagSetByEarlierStep(ControlPlaneFlag.TRIAL_FAILURE_ACCEPTED));
+                code -> context.isStateFlagSetByEarlierStep(new AcceptedProblem(code)),
+                /* isDrill= */ false);
         if (!trial.isKubernetesSnapshot()) {
             return StepPlan.PlannedActions.routineNoOp("the snapshot has no Kubernetes objects, so there is no trial");
         }

@@ -11,6 +11,7 @@ import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.FactRequest;
 import dev.runbook.etcd.cluster.binaries.EtcdServerBinary;
 import dev.runbook.etcd.cluster.binaries.SnapshotRestoreBinary;
+import dev.runbook.etcd.cluster.checks.PreflightStep;
 import dev.runbook.etcd.cluster.components.ApiServerAddress;
 import dev.runbook.etcd.cluster.facts.ApiServerFacts;
 import dev.runbook.etcd.cluster.facts.ControlPlaneComponent;
@@ -33,6 +34,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import tools.jackson.databind.JsonNode;
 
 /** Plans the parts of a trial API server that a drill and a restore share. */
@@ -52,14 +54,21 @@ final class TrialPlanner {
     private final ControlPlaneContext context;
     private final SnapshotFacts snapshot;
     private final RemoteTemporaryDirectory scratch;
-    private final boolean acceptsFailure;
+    private final Predicate<String> acceptedCodes;
+    private final boolean isDrill;
     private final Set<String> prefixes;
 
-    TrialPlanner(ControlPlaneContext context, SnapshotFacts snapshot, String workDir, boolean acceptsFailure) {
+    TrialPlanner(
+            ControlPlaneContext context,
+            SnapshotFacts snapshot,
+            String workDir,
+            Predicate<String> acceptedCodes,
+            boolean isDrill) {
         this.context = context;
         this.snapshot = snapshot;
         this.scratch = new RemoteTemporaryDirectory(workDir, context.run().id());
-        this.acceptsFailure = acceptsFailure;
+        this.acceptedCodes = acceptedCodes;
+        this.isDrill = isDrill;
         this.prefixes = findPrefixes();
     }
 
@@ -205,7 +214,9 @@ final class TrialPlanner {
                         snapshot.sha256(),
                         server.keyPrefix(),
                         time,
-                        acceptsFailure));
+                        acceptedCodes.test(PreflightStep.TRIAL_FAILED),
+                        Optional.of(acceptedCodes.test(VerifyTrialApiServer.FOUND_ERRORS)),
+                        Optional.of(isDrill)));
     }
 
     private static List<String> copyFlags(ApiServerFacts server) {

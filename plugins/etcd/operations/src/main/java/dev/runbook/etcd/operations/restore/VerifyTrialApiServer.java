@@ -17,9 +17,10 @@ import java.util.OptionalInt;
  *
  * <ul>
  *   <li>A success without a note: every list has succeeded.
- *   <li>A success with a note: the data has errors.
+ *   <li>A success with a note: the data has errors that the operator has accepted.
+ *   <li>An ignored failure: a drill has found other errors, and goes on to remove its cluster.
  *   <li>A skipped action: the trial says nothing about the data.
- *   <li>A failure: the data keeps the server from becoming ready.
+ *   <li>A failure: a restore has found such errors.
  * </ul>
  *
  * @param snapshot the file on the controller that has the keys. Without that file, only resources can be named. It is not
@@ -27,6 +28,9 @@ import java.util.OptionalInt;
  * @param sha256 the checksum without which the file is not used, so that a plan from a host can read only what that host knows
  * @param prefix the value of {@code --etcd-prefix}, with a leading and a final slash
  * @param timeout the time for becoming ready, and again for the lists
+ * @param acceptsFailure whether the data may keep the server from becoming ready
+ * @param acceptsErrors whether a ready server may be unable to read some objects. False if absent.
+ * @param isDrill false if absent
  */
 @StoredName("temporary.verify-api-server")
 public record VerifyTrialApiServer(
@@ -35,11 +39,15 @@ public record VerifyTrialApiServer(
         String sha256,
         String prefix,
         Duration timeout,
-        boolean acceptsFailure)
+        boolean acceptsFailure,
+        Optional<Boolean> acceptsErrors,
+        Optional<Boolean> isDrill)
         implements TemporaryClusterAction {
     /** The line of the run's summary for a trial that has passed. */
     public static final String PASSED =
             "a trial API server became ready, and listed every stored resource that needs no webhook";
+
+    static final String FOUND_ERRORS = "trial-found-errors";
 
     private static final String NOT_READY = "the data in the snapshot keeps a trial API server from becoming ready";
 
@@ -79,20 +87,31 @@ public record VerifyTrialApiServer(
             case TrialExaminer.Inconclusive(var reason) ->
                 new ActionResult.UnchangedResult(Duration.ZERO, Optional.of(reason));
             case TrialExaminer.Unreadable(var details) ->
-                succeedWithNote("a trial API server became ready, but cannot read all of the data\n" + details);
-            case TrialExaminer.NotReady(var details) when acceptsFailure -> succeedWithNote(NOT_READY + "\n" + details);
-            case TrialExaminer.NotReady(var details) -> {
-                var summary = NOT_READY + ". Add a missing encryption key, or choose another snapshot. To accept that"
-                        + " no API server may become ready on this data, pass -e allow=" + PreflightStep.TRIAL_FAILED
-                        + " (or allow: on the preflight step)";
-                yield new ActionResult.FailedResult(
-                        new OperationFailure(summary, Optional.empty(), OptionalInt.empty(), details), Duration.ZERO);
-            }
+                reportErrors(
+                        FOUND_ERRORS,
+                        acceptsErrors.orElse(false),
+                        "a trial API server became ready, but cannot read all of the data",
+                        details);
+            case TrialExaminer.NotReady(var details) ->
+                reportErrors(PreflightStep.TRIAL_FAILED, acceptsFailure, NOT_READY, details);
         };
     }
 
-    private static ActionResult succeedWithNote(String note) {
-        return new ActionResult.SuccessResult(Duration.ZERO, Optional.of(note));
+    private ActionResult reportErrors(String code, boolean isAccepted, String summary, String details) {
+        if (isAccepted) {
+            return new ActionResult.SuccessResult(Duration.ZERO, Optional.of(summary + "\n" + details));
+        }
+        var advice = "Add a missing encryption key, or choose another snapshot. To accept these errors, "
+                + AcceptanceHint.format(code);
+        return isDrill.orElse(false)
+                ? new ActionResult.SuccessResult(
+                        Duration.ZERO,
+                        Optional.of(summary + "\n" + details + "\n" + advice),
+                        Optional.empty(),
+                        Optional.of(true))
+                : new ActionResult.FailedResult(
+                        new OperationFailure(summary + ". " + advice, Optional.empty(), OptionalInt.empty(), details),
+                        Duration.ZERO);
     }
 
     /** Returns the warning for a result of this action that has neither passed nor failed. */
@@ -105,7 +124,7 @@ public record VerifyTrialApiServer(
             return success.note()
                     .map(note -> Problem.onHost(
                                     host,
-                                    "trial-found-errors",
+                                    FOUND_ERRORS,
                                     note.lines().findFirst().orElse(note),
                                     "the output of the step names the errors and the keys. A cluster with this data has the same errors. Add"
                                             + " a missing encryption key, definition or Service. Remove a corrupt object with `etcdctl del KEY`, after you have saved its value")
