@@ -29,6 +29,7 @@ import dev.runbook.engine.controller.reports.html.PlanReportPage;
 import dev.runbook.engine.controller.revert.RepeatableCommands;
 import dev.runbook.engine.controller.runs.PreviousRun;
 import dev.runbook.engine.controller.runs.RunResult;
+import dev.runbook.engine.controller.sequence.RemainingWork;
 import dev.runbook.engine.controller.sequence.RunSequence;
 import dev.runbook.engine.controller.store.DecryptedFileCleaner;
 import dev.runbook.engine.controller.store.RunIdentityGenerator;
@@ -174,6 +175,45 @@ public final class ApplyWorkflow {
         new RunSequence(engine, settings.strict(), planning, operator)
                 .apply(new CliHostConnector(connections).attachCredentials(request), run);
         return operator.lastExitCode;
+    }
+
+    /** Does the work that follows a resumed run, unless the hosts show that none is left. */
+    public ExitCode continueAfter(
+            Engine engine, String run, RemainingWork.Continuation work, RunbookLoadRequest hosts, boolean yes)
+            throws UsageException, IOException {
+        var operator = new TerminalOperator(engine, new ApplySettings(yes, false, true));
+        var runs = new RunSequence(engine, false, planning, operator);
+        var request = work.toRequest(hosts);
+        if (runs.hasReachedGoal(request)) {
+            return ExitCode.DONE;
+        }
+        if (work.isConfirmed()) {
+            operator.announce("Run " + run + " is one of several. Continuing with "
+                    + work.toCommand().inBackticks() + ".");
+            // A refusal must suggest that command, and not the resume.
+            var given = Invocation.current();
+            Invocation.install(new Invocation(
+                    given.plugins(),
+                    given.inventories(),
+                    given.connectionArguments(),
+                    given.remainingArguments(),
+                    work.listArguments(given.inventories())));
+            runs.apply(request, runs.createRunIdentity());
+            if (operator.lastExitCode != ExitCode.BAD_INPUT && operator.lastExitCode != ExitCode.PREFLIGHT) {
+                return operator.lastExitCode;
+            }
+        }
+        return reportRemainingWork(run, work);
+    }
+
+    /** Reports that a run has succeeded, but the command that started it has not. */
+    public ExitCode reportRemainingWork(String run, RemainingWork work) {
+        planning.onProblems(List.of(Problem.onCommandLine(
+                "command-unfinished",
+                "run " + run + " was only a part of its command, and the rest has not been done",
+                "unless you have repeated the command since, run "
+                        + work.toCommand().inBackticks())));
+        return ExitCode.STUCK;
     }
 
     private final class TerminalOperator implements RunSequence.Operator {

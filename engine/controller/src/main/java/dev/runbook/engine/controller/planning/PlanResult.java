@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.SortedMap;
@@ -85,6 +86,23 @@ public sealed interface PlanResult {
          */
         public PreparedPlan withoutComparingFacts() {
             return copyWith(plan, new LinkedHashMap<>(), secrets, excluded);
+        }
+
+        /** Returns a plan whose run records further options. */
+        public PreparedPlan withOptions(Map<String, String> options) {
+            return new PreparedPlan(
+                    fleet,
+                    plan,
+                    call.withOptions(options),
+                    fingerprints,
+                    inventory,
+                    files,
+                    saved,
+                    secrets,
+                    driver,
+                    savedTasks,
+                    excluded,
+                    savedDecisions);
         }
 
         private PreparedPlan copyWith(

@@ -1,6 +1,7 @@
 package dev.runbook.engine.controller.sequence;
 
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.RunIdentity;
 import dev.runbook.engine.controller.Engine;
 import dev.runbook.engine.controller.caller.PlanListener;
@@ -60,6 +61,16 @@ public record RunSequence(Engine engine, boolean strict, PlanListener listener, 
             }
         }
         return Optional.empty();
+    }
+
+    /** See {@link SequenceStrategy#hasReachedGoal}. */
+    public boolean hasReachedGoal(RunbookLoadRequest request) throws UsageException {
+        for (var strategy : listStrategies()) {
+            if (strategy.hasReachedGoal(this, request)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Applies a runbook. The first run has the given identity. */
@@ -225,7 +236,12 @@ public record RunSequence(Engine engine, boolean strict, PlanListener listener, 
         return false;
     }
 
-    private boolean applyOnce(PlanResult planned, boolean isPrerequisite) throws UsageException, IOException {
+    private boolean applyOnce(PlanResult result, boolean isPrerequisite) throws UsageException, IOException {
+        var planned = isPrerequisite
+                ? new RemainingWork.Repetition(
+                                SuggestedCommand.Invocation.current().arguments())
+                        .addTo(result)
+                : result;
         if (isPrerequisite
                 && planned instanceof PreparedPlan ready
                 && listStrategies().stream().anyMatch(strategy -> strategy.canSkipConfirmation(ready))) {

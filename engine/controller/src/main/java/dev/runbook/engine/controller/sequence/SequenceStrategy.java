@@ -51,6 +51,9 @@ public interface SequenceStrategy {
     Optional<PreparedSequence> prepare(
             Engine engine, RunbookLoadRequest request, RunIdentity run, PlanListener listener) throws UsageException;
 
+    /** Returns whether the hosts show that nothing remains of a {@link RemainingWork.Continuation}. Changes nothing. */
+    boolean hasReachedGoal(RunSequence runs, RunbookLoadRequest request) throws UsageException;
+
     /** Returns whether a prerequisite changes no service, so that it may start before the excluded hosts have timed out. */
     boolean canStartEarly(PreparedPlan prerequisite);
 

@@ -390,9 +390,13 @@ public record RunStore(Path directory) {
         writeMarker(run, REVERTS, revert + "\n" + readMarker(run, REVERTS).orElse(""));
     }
 
+    public List<String> listRevertAttempts(String run) throws IOException {
+        return readMarker(run, REVERTS).orElse("").lines().toList();
+    }
+
     /** Returns a run of this controller that has reverted a run on some host, unless that revert was reverted too. */
     public Optional<String> findRevertingRun(String run) throws IOException {
-        for (var revert : readMarker(run, REVERTS).orElse("").lines().toList()) {
+        for (var revert : listRevertAttempts(run)) {
             if (readEventsBeforeCorruption(revert).stream().anyMatch(RunEvent.RunCommitted.class::isInstance)
                     && findRevertingRun(revert).isEmpty()) {
                 return Optional.of(revert);

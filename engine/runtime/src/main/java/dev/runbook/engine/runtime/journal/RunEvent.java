@@ -93,8 +93,15 @@ public sealed interface RunEvent {
         public static final String UNREACHABLE = "--unreachable";
         public static final String BECOME = "ansible_become";
 
+        /** The work of the same command that follows the run. */
+        public static final String CONTINUE = "--continue";
+
+        public static final String REPEAT = "--repeat";
+        public static final String REPEAT_WITH_INPUTS = "--repeat-with-inputs";
+
         /** The keys of {@link #inputs} whose values the hosts store. None is an input of the runbook. */
-        static final Set<String> OPTIONS = Set.of(LIMIT, TAGS, SKIP_TAGS, ALLOW_OUTAGE, ALLOW, UNREACHABLE, BECOME);
+        static final Set<String> OPTIONS =
+                Set.of(LIMIT, TAGS, SKIP_TAGS, ALLOW_OUTAGE, ALLOW, UNREACHABLE, BECOME, CONTINUE, REPEAT);
 
         public RunInvocation(
                 String runbookFile, List<String> inventories, Map<String, String> inputs, String artifacts) {
@@ -137,6 +144,21 @@ public sealed interface RunEvent {
                     includedSha256,
                     inventorySha256,
                     Optional.of(other),
+                    overriddenInputs);
+        }
+
+        public RunInvocation withOptions(Map<String, String> options) {
+            var all = new LinkedHashMap<>(inputs);
+            all.putAll(options);
+            return new RunInvocation(
+                    runbookFile,
+                    inventories,
+                    all,
+                    artifacts,
+                    runbookSha256,
+                    includedSha256,
+                    inventorySha256,
+                    supplement,
                     overriddenInputs);
         }
 

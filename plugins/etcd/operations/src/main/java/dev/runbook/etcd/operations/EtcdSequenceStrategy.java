@@ -34,6 +34,11 @@ public final class EtcdSequenceStrategy implements SequenceStrategy {
         return Rejoin.prepare(engine, request, run, listener);
     }
 
+    @Override
+    public boolean hasReachedGoal(RunSequence runs, RunbookLoadRequest request) throws UsageException {
+        return Rejoin.haveAllJoined(runs, request);
+    }
+
     /** A temporary cluster works on a copy of the data. */
     @Override
     public boolean canStartEarly(PreparedPlan prerequisite) {

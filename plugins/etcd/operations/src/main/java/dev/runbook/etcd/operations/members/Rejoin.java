@@ -9,6 +9,7 @@ import dev.runbook.engine.controller.caller.PlanListener;
 import dev.runbook.engine.controller.caller.ProgressTracker;
 import dev.runbook.engine.controller.caller.UsageException;
 import dev.runbook.engine.controller.planning.PlanResult;
+import dev.runbook.engine.controller.sequence.RemainingWork;
 import dev.runbook.engine.controller.sequence.RunSequence;
 import dev.runbook.engine.controller.sequence.SequenceStrategy.PreparedSequence;
 import dev.runbook.engine.formats.text.Durations;
@@ -77,14 +78,11 @@ public record Rejoin(
      */
     public static Optional<PreparedSequence> prepare(
             Engine engine, RunbookLoadRequest request, RunIdentity run, PlanListener listener) throws UsageException {
-        if (!request.runbook().endsWith("rejoin.yml")
-                || request.inventories().isEmpty()
-                || !(new RunbookLoader(engine.catalog()).load(request)
-                        instanceof RunbookLoadResult.LoadedRunbook loaded)
-                || loaded.runbook().inputs().stream()
-                        .noneMatch(input -> input.position().file().endsWith(STOP_RUNBOOK))) {
+        var found = load(engine, request);
+        if (found.isEmpty()) {
             return Optional.empty();
         }
+        var loaded = found.get();
         var hosts = new ArrayList<>(loaded.selectHostsOf(loaded.selectedSteps().getFirst()));
         hosts.removeIf(host -> loaded.unreachable().contains(host.name()));
         var members = new ArrayList<>(new LinkedHashSet<>(readList(loaded, "member")));
@@ -99,12 +97,7 @@ public record Rejoin(
                                 "name hosts of the inventory, and do not exclude them with --limit, --unreachable or `expect: unreachable`"));
             }
         }
-        var reached = new HashSet<String>();
-        NodeSet.runInParallel(hosts, host -> isResponding(engine, host)).forEach((host, responds) -> {
-            if (responds) {
-                reached.add(host.name());
-            }
-        });
+        var reached = findRespondingHosts(engine, hosts);
         // Plan rejoin.yml as a single run instead, because its errors say why each host is unreachable.
         if (members.containsAll(reached) || (!patience.isPositive() && Collections.disjoint(members, reached))) {
             return Optional.empty();
@@ -150,6 +143,72 @@ public record Rejoin(
         stop.close();
         var join = engine.plan(rejoin.createJoinRequest(members.getFirst(), facts), run, /* strict= */ false, listener);
         return Optional.of(new Rejoin(request, members, allow, patience, hosts, facts, false, run, join, details));
+    }
+
+    private static Optional<RunbookLoadResult.LoadedRunbook> load(Engine engine, RunbookLoadRequest request) {
+        return request.runbook().endsWith("rejoin.yml")
+                        && !request.inventories().isEmpty()
+                        && new RunbookLoader(engine.catalog()).load(request)
+                                instanceof RunbookLoadResult.LoadedRunbook loaded
+                        && loaded.runbook().inputs().stream()
+                                .anyMatch(input -> input.position().file().endsWith(STOP_RUNBOOK))
+                ? Optional.of(loaded)
+                : Optional.empty();
+    }
+
+    /** Returns whether a request is for {@code rejoin.yml}, and all of its members serve the current cluster. */
+    public static boolean haveAllJoined(RunSequence runs, RunbookLoadRequest request) throws UsageException {
+        var loaded = load(runs.engine(), request);
+        if (loaded.isEmpty()) {
+            return false;
+        }
+        var hosts = new ArrayList<>(
+                loaded.get().selectHostsOf(loaded.get().selectedSteps().getFirst()));
+        hosts.removeIf(host -> loaded.get().unreachable().contains(host.name()));
+        var first = createStopRequest(request, findRespondingHosts(runs.engine(), hosts))
+                .with(new RunbookLoadRequest.InputArgument("wait=0s", "-e"));
+        if (runs.engine().plan(first, runs.createRunIdentity(), /* strict= */ false, _ -> {})
+                instanceof PlanResult.PreparedPlan stop) {
+            stop.close();
+            return ClusterFacts.from(stop.plan().facts())
+                    .findCurrent()
+                    .current()
+                    .map(ClusterSide::listServingHosts)
+                    .orElse(List.of())
+                    .containsAll(readList(loaded.get(), "member"));
+        }
+        return false;
+    }
+
+    private static Set<String> findRespondingHosts(Engine engine, List<InventoryHost> hosts) {
+        var reached = new HashSet<String>();
+        NodeSet.runInParallel(hosts, host -> isResponding(engine, host)).forEach((host, responds) -> {
+            if (responds) {
+                reached.add(host.name());
+            }
+        });
+        return reached;
+    }
+
+    /** Returns the record with which a resume joins the given members. */
+    RemainingWork describeRemainingWork(List<String> remaining, boolean isConfirmed) {
+        var inputs = new ArrayList<>(List.of("member=" + String.join(",", remaining)));
+        facts.forSteps().historyOrNone().survivor().ifPresent(host -> inputs.add("survivor=" + host));
+        if (!allow.isEmpty()) {
+            inputs.add("allow=" + String.join(",", allow));
+        }
+        if (!isConfirmed && patience.isPositive()) {
+            inputs.add("wait=" + Durations.format(patience));
+        }
+        return new RemainingWork.Continuation(
+                request.environment()
+                        .workingDirectory()
+                        .resolve(request.runbook())
+                        .toString(),
+                inputs,
+                request.limit().orElse(""),
+                request.unreachable().orElse(""),
+                isConfirmed);
     }
 
     /** Returns false after a recovery by hand, which has removed the awaited members and has left no record. */

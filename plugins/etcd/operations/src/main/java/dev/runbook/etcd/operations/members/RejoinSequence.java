@@ -102,15 +102,19 @@ final class RejoinSequence {
                 dataLocations.put(directory.host(), directory.location());
             }
         }
-        boolean isConfirmedData = facts.hosts().values().stream()
-                .allMatch(host ->
-                        host.member().isEmpty() || rejoin.facts().hosts().containsKey(host.host()));
-        var obstacle = isConfirmedData ? Optional.<String>empty() : findReasonToAsk(writes.values());
+        var obstacle = isConfirmedData() ? Optional.<String>empty() : findReasonToAsk(writes.values());
         if (obstacle.isEmpty()) {
             obstacle = joinMembers();
         }
         operator.announce(describeResult(writes).toArray(String[]::new));
         obstacle.ifPresent(this::reportUnfinished);
+    }
+
+    /** Returns whether the confirmed plan has shown the data of every member that has been reached since. */
+    private boolean isConfirmedData() {
+        return facts.hosts().values().stream()
+                .allMatch(host ->
+                        host.member().isEmpty() || rejoin.facts().hosts().containsKey(host.host()));
     }
 
     /**
@@ -230,7 +234,9 @@ final class RejoinSequence {
         }
         shownRun = Optional.empty();
         // The facts of a booting host change all the time, and the plan stops its services whatever their state.
-        if (operator.applyConfirmed(plan.withoutComparingFacts())) {
+        var work = rejoin.describeRemainingWork(
+                remaining, isConfirmedData() && facts.hosts().keySet().containsAll(remaining));
+        if (operator.applyConfirmed(work.addTo(plan.withoutComparingFacts()))) {
 
             return new Stopped();
         }
@@ -311,6 +317,11 @@ final class RejoinSequence {
                     && !isConfirmedClusterCurrent(ClusterFacts.from(ready.plan().facts()))) {
                 ready.close();
                 return Optional.of("the current cluster has changed since the confirmation");
+            }
+            if (remaining.size() > 1) {
+                planned = rejoin.describeRemainingWork(
+                                remaining, facts.hosts().keySet().containsAll(remaining))
+                        .addTo(planned);
             }
             boolean succeeded = operator.applyConfirmed(planned);
             if (planned instanceof PlanResult.PreparedPlan ready && (succeeded || hasCommitted(ready.plan()))) {
